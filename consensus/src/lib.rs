@@ -26,7 +26,7 @@
 //! | `core` | [`Core`]: the start, requests of other members, the status |
 //! | `ordering` | the write path: submitting, forwarding, the sequencer |
 //! | `leadership` | elections after a lost leader, stepping down, leadership transfer |
-//! | `recovery` | detection of a disk that was rolled back; [`backup`], [`fsck`], [`stopped`] |
+//! | `recovery` | detection of a disk that was rolled back; the certified state during an outage; [`lost_disk`], [`backup`], [`fsck`], [`stopped`] |
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
 //! | `pending` | entries without an outcome: the leader's queue, waiting clients, rejections |
@@ -70,11 +70,12 @@ pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };
 pub use crate::peers::key_proof::WrongSetting;
-pub use crate::peers::quorum::Quorum;
+pub use crate::peers::quorum::{Cosigners, Quorum};
 pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
-pub use crate::recovery::{backup, fsck, stopped};
+pub use crate::recovery::rollback::ResumeError;
+pub use crate::recovery::{backup, fsck, lost_disk, stopped};
 pub use crate::snapshot::erasures::{ErasureStep, PendingErasures};
 pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
 pub use crate::stop::{StopCause, StopSignal};

@@ -19,6 +19,8 @@ pub enum StopCause {
     RolledBack,
     /// The members know the node under another `raft_id`.
     WrongRaftId,
+    /// The member cannot return safely after the loss of its disk.
+    RecoveryRefused,
     /// Raft ended without an error.
     ShutDown,
     /// A thread or a task panicked, which is a bug.

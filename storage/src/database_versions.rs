@@ -71,13 +71,13 @@ pub trait DatabaseVersions: Send + Sync + 'static {
         most: usize,
     ) -> Result<Bytes, DiskError>;
 
-    /// Creates a durable snapshot for a backup in the folder [`BACKUP_FOLDER`]. It replaces the previous
-    /// one, and stays until somebody removes it.
-    fn stage_backup(&self, _source: BackupSource) -> Result<(), DiskError> {
-        Err(DiskError::Unsupported {
-            what: "snapshot for a backup",
-        })
-    }
+    /// Creates a durable snapshot of `state` for a backup, in the folder [`BACKUP_FOLDER`]. It replaces the
+    /// previous one, and stays until somebody removes it.
+    fn stage_backup(&self, state: &dyn Disk) -> Result<(), DiskError>;
+
+    /// Opens a copy of the snapshot at this height, or an empty version. It never becomes the current one,
+    /// and is removed when nobody uses it any more.
+    fn temporary(&self, from: Option<u64>) -> Result<Arc<dyn Disk>, DiskError>;
 
     /// Begins a version from the snapshot at `height`.
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError>;
@@ -90,17 +90,6 @@ pub trait DatabaseVersions: Send + Sync + 'static {
 
     /// Syncs the received files and opens them as the version that was begun.
     fn received(&self) -> Result<Arc<dyn Disk>, DiskError>;
-}
-
-/// The source of a snapshot for a backup.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum BackupSource {
-    /// The current version in its present state.
-    Current,
-    /// The version that was begun.
-    Begun,
-    /// The kept snapshot at this height.
-    Kept(u64),
 }
 
 /// A file of a snapshot.

@@ -50,6 +50,8 @@ pub enum Slot {
     /// The highest header that each member cosigned, as this node saw it. Members ask for it after
     /// a restart.
     Observed,
+    /// Whether the sign guard and the vote are known to be complete. `consensus` defines the values.
+    GuardState,
 }
 
 impl Slot {
@@ -60,6 +62,7 @@ impl Slot {
             Slot::SignGuard => b'g',
             Slot::Identity => b'i',
             Slot::Observed => b's',
+            Slot::GuardState => b'd',
         };
         [SLOT, slot]
     }

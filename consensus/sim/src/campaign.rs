@@ -35,7 +35,7 @@ impl What {
 
 /// The number of members for a seed, unless it is fixed. Some scenarios need at least four.
 /// Scenarios with changing members begin with four.
-pub fn nodes_of(seed: u64, what: What) -> u64 {
+fn nodes_of(seed: u64, what: What) -> u64 {
     let scenario = what.scenario(seed);
     if matches!(scenario, Scenario::Members | Scenario::Newcomer) {
         return 4;
@@ -48,19 +48,37 @@ pub fn nodes_of(seed: u64, what: What) -> u64 {
     what.nodes.unwrap_or(drawn).max(match scenario {
         // The other scenarios need four: one member is down or lies, and the rest must be able to
         // certify.
-        Scenario::Storm | Scenario::LeaderAhead | Scenario::HeldBack | Scenario::PowerLoss => 3,
+        Scenario::Storm
+        | Scenario::LeaderAhead
+        | Scenario::HeldBack
+        | Scenario::PowerLoss
+        | Scenario::Outage
+        | Scenario::LostDisk => 3,
         _ => 4,
+    })
+}
+
+/// The members and the policy for a seed.
+pub fn setup_of(seed: u64, what: What) -> Setup {
+    let rng = Rng::new(seed ^ 0x0070_6f6c_6963);
+    let likely: &[Setup] = match what.scenario(seed) {
+        _ if what.nodes.is_some() => &[],
+        Scenario::Storm if rng.per_mille(500) => &Setup::LIKELY,
+        // The other policies refuse the return.
+        Scenario::LostDisk if rng.per_mille(750) => &[Setup::THREE, Setup::THREE, Setup::FIVE],
+        Scenario::Outage | Scenario::LostDisk => &Setup::LIKELY,
+        _ => &[],
+    };
+    let members = nodes_of(seed, what);
+    rng.pick(likely).copied().unwrap_or(Setup {
+        members,
+        ..Setup::FOUR
     })
 }
 
 /// Runs one seed like in a campaign.
 pub fn one(seed: u64, what: What) -> Run {
-    let members = nodes_of(seed, what);
-    let setup = Setup {
-        members,
-        ..Setup::FOUR
-    };
-    scenarios::run(seed, setup, what.scenario(seed))
+    scenarios::run(seed, setup_of(seed, what), what.scenario(seed))
 }
 
 /// The results of a campaign.

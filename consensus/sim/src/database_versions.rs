@@ -195,6 +195,14 @@ impl DatabaseVersions for FaultyDatabaseVersions {
         self.disks.read_file(height, name, offset, most)
     }
 
+    fn stage_backup(&self, state: &dyn Disk) -> Result<(), DiskError> {
+        self.disks.stage_backup(state)
+    }
+
+    fn temporary(&self, from: Option<u64>) -> Result<Arc<dyn Disk>, DiskError> {
+        self.disks.temporary(from)
+    }
+
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError> {
         self.disks.begin_from(height)
     }

@@ -102,6 +102,27 @@ impl Ledger {
         }
     }
 
+    /// Makes member 1 a notary and all others departments, and requires both roles.
+    pub fn with_lone_notary(self) -> Self {
+        let mut genesis = self.chain.genesis.clone();
+        let set = genesis.members.as_mut().unwrap();
+        set.policy.as_mut().unwrap().min_roles = 2;
+        for member in &mut set.members {
+            member.set_role(if member.raft_id == 1 {
+                v1::Role::Notary
+            } else {
+                v1::Role::Government
+            });
+            let mut authors = genesis.authors.iter_mut();
+            authors
+                .find(|it| it.public_key == member.office_key)
+                .unwrap()
+                .role = member.role;
+        }
+        let chain = Arc::new(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
+        Self { chain }
+    }
+
     /// A member's cosigning key.
     pub fn cosign_key(&self, raft_id: u64) -> SigningKey {
         key(raft_id)

@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
+use cairn_consensus::lost_disk;
 use cairn_storage::{Batch, Disk, Durability, LogStore, SignGuard, SimDatabaseVersions, SimDisk};
 
+use crate::planted::Planted;
 use crate::world::{World, locked};
 
 /// One node's data. Clones share the disks; the default is empty.
@@ -22,6 +24,13 @@ fn copy_into(from: &SimDisk, to: &SimDisk) {
     if let Some(marker) = from.tail_marker().unwrap() {
         to.set_tail_marker(&marker, Durability::Synced).unwrap();
     }
+}
+
+/// A folder `ledger` with a copy of this backup.
+pub fn state_from(backup: &SimDisk) -> SimDatabaseVersions {
+    let versions = SimDatabaseVersions::new();
+    copy_into(backup, &versions.disk());
+    versions
 }
 
 impl Folders {
@@ -49,6 +58,19 @@ impl World {
     pub fn folders(&self, id: u64) -> Folders {
         let (raft, ledger) = self.disks(id);
         Folders { raft, ledger }
+    }
+
+    /// Switches the node off, and gives it an empty disk on which it will recover.
+    pub async fn lose_disk(&self, id: u64) {
+        self.crash(&[id], true).await;
+        self.notes.fault("lost disk");
+        self.trace.event(format_args!("{id} loses its disk"));
+        self.network.observer.set_recovering(Some(id));
+        let folders = Folders::default();
+        if self.setup.planted != Planted::ReturnsTooEarly {
+            assert!(lost_disk::begin(Arc::new(folders.raft.clone())).unwrap());
+        }
+        self.put_back(id, folders);
     }
 
     /// Replaces the node's data, from its next start on.

@@ -251,6 +251,17 @@ pub fn table() -> Vec<Bug> {
         },
         budget: 10,
     });
+    table.push(Bug {
+        planted: Planted::ReturnsTooEarly,
+        number: 17,
+        what: "a node votes before it has recovered",
+        scenario: Scenario::LostDisk,
+        setup: Setup {
+            members: 3,
+            ..setup(Planted::ReturnsTooEarly)
+        },
+        budget: 10,
+    });
     table
 }
 

@@ -68,7 +68,7 @@ fn one(seed: u64, what: What) -> bool {
     let run = campaign::one(seed, what);
     println!("seed        {seed}");
     println!("scenario       {:?}", what.scenario(seed));
-    println!("members     {}", campaign::nodes_of(seed, what));
+    println!("members     {}", campaign::setup_of(seed, what).members);
     println!("trace       {} ({} events)", run.hash, run.events);
     println!("simulated   {:.1} s", run.simulated.as_secs_f64());
     for (fault, count) in run.notes.faults() {

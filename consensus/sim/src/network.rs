@@ -205,6 +205,13 @@ impl SimNetwork {
         tampered.unwrap_or(request)
     }
 
+    /// Changes the answer to a request, for a planted bug.
+    pub(crate) fn tampered_answer(&self, lane: Lane, request: &[u8], answer: Bytes) -> Bytes {
+        let applies = self.planted == Planted::ReturnsTooEarly && lane == Lane::Control;
+        let tampered = applies.then(|| tampering::without_cosignatures(request, &answer));
+        tampered.flatten().unwrap_or(answer)
+    }
+
     /// The answer that a planted bug invents for a lost request.
     pub(crate) fn made_up(&self, frame: &Frame, why: &str) -> Option<Bytes> {
         let left = self.planted == Planted::LeaverIsHeard;

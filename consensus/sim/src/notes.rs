@@ -35,10 +35,12 @@ pub enum Mark {
     LiarsCopyRejected,
     DeceivedMemberStopped,
     LogTornByPowerLoss,
+    StartedAboveItsCertificate,
+    RecoveredFromALostDisk,
 }
 
 impl Mark {
-    pub const ALL: [Mark; 23] = [
+    pub const ALL: [Mark; 25] = [
         Mark::ElectedDuringInstall,
         Mark::CrashBetweenGuardAndSend,
         Mark::CrashBeforeThePointerMoved,
@@ -62,6 +64,8 @@ impl Mark {
         Mark::LiarsCopyRejected,
         Mark::DeceivedMemberStopped,
         Mark::LogTornByPowerLoss,
+        Mark::StartedAboveItsCertificate,
+        Mark::RecoveredFromALostDisk,
     ];
 
     pub fn name(self) -> &'static str {
@@ -89,6 +93,10 @@ impl Mark {
             Mark::DeceivedMemberStopped => "member that believed a false leader's commit stopped",
             Mark::CheckpointForced => "checkpoint forced that no leader asked for",
             Mark::LogTornByPowerLoss => "log torn in its middle by power loss",
+            Mark::StartedAboveItsCertificate => {
+                "node served reads below uncertified blocks after a start"
+            }
+            Mark::RecoveredFromALostDisk => "member recovered from a lost disk",
         }
     }
 }

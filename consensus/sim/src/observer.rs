@@ -49,6 +49,8 @@ struct State {
     fewest_members: Option<u64>,
     /// The lying member, if there is one. What it acknowledges need not be true.
     liar: Option<u64>,
+    /// The member whose disk lacks what it acknowledged, until it has recovered.
+    recovering: Option<u64>,
 }
 
 fn media(state: &State) -> BTreeMap<u64, Medium> {
@@ -99,6 +101,16 @@ impl Observer {
         self.state().liar = Some(node);
     }
 
+    pub fn set_recovering(&self, node: Option<u64>) {
+        let state = &mut *self.state();
+        state.recovering = node;
+        node.inspect(|node| state.messages.forget_lost_elections(*node));
+    }
+
+    pub fn is_recovering(&self) -> bool {
+        self.state().recovering.is_some()
+    }
+
     /// Forgets all messages, because other nodes continue the ledger.
     pub fn reset(&self) {
         *self.state() = State::default();
@@ -136,7 +148,13 @@ impl Observer {
                 if new {
                     let fewest = state.fewest_members.unwrap_or(self.members);
                     let majority = usize::try_from(fewest / 2 + 1).unwrap();
-                    durable::elected(notes, *leader, &media(state), majority, state.liar);
+                    durable::elected(
+                        notes,
+                        *leader,
+                        &media(state),
+                        majority,
+                        state.liar.or(state.recovering),
+                    );
                 }
                 if let Some(committed) = committed {
                     self.committed(state, from, *committed);
@@ -161,7 +179,13 @@ impl Observer {
 
     fn committed(&self, state: &State, leader: u64, committed: LogId) {
         if !state.members_change {
-            durable::committed(&self.notes, leader, &media(state), committed, state.liar);
+            durable::committed(
+                &self.notes,
+                leader,
+                &media(state),
+                committed,
+                state.liar.or(state.recovering),
+            );
         }
     }
 

@@ -73,4 +73,6 @@ pub enum Planted {
     NoForcedCheckpoint,
     /// The transport does not authenticate the sender.
     NamesUnchecked,
+    /// A node that lost its disk votes as soon as the others have answered it.
+    ReturnsTooEarly,
 }

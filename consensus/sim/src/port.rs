@@ -153,7 +153,8 @@ impl Network for Port {
         if lane == Lane::Snapshot {
             network.observer.copying(to);
         }
-        let mut answer = core.handle(me, lane, request).await;
+        let answer = core.handle(me, lane, request.clone()).await;
+        let mut answer = answer.map(|answer| network.tampered_answer(lane, &request, answer));
         drop(core);
         if let Err(why) = &answer
             && let Some(made_up) = network.made_up(&frame, why)

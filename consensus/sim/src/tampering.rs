@@ -7,6 +7,7 @@ use bytes::Bytes;
 use cairn_ledger::canonical;
 use cairn_proto::v1;
 use cairn_storage::seal;
+use prost::Message as _;
 
 use crate::frames::Ballot;
 use crate::raft_frames::{
@@ -99,6 +100,14 @@ pub fn higher((term, node): Ballot) -> Bytes {
 pub fn no_vote((term, node): Ballot) -> Bytes {
     let answer: Voted = ((term, Some(node), false), false, None);
     written(&answer).into()
+}
+
+/// The answer to a rollback check, without what the asking member has signed.
+pub fn without_cosignatures(request: &[u8], answer: &[u8]) -> Option<Bytes> {
+    Kind::split(request).filter(|(kind, _)| *kind == Kind::RollbackCheck)?;
+    let mut answer = v1::RollbackCheckResponse::decode(answer).ok()?;
+    (answer.cosigned, answer.cosigned_at_start) = (None, None);
+    Some(answer.encode_to_vec().into())
 }
 
 /// A record of the Raft log with a matching checksum, whatever its content.

@@ -49,6 +49,8 @@ pub struct Setup {
     pub members: u64,
     /// The number of cosignatures that certify. `None`: the safe default.
     pub threshold: Option<u32>,
+    /// Whether member 1 is the only notary among departments, and a certificate needs both roles.
+    pub lone_notary: bool,
     /// The planted bug.
     pub planted: Planted,
     /// The edition of the rules for a ledger that can hold lotteries. `None`: the plain one.
@@ -61,7 +63,32 @@ impl Setup {
         threshold: None,
         planted: Planted::Nothing,
         lotteries: None,
+        lone_notary: false,
     };
+    pub const THREE: Setup = Setup {
+        members: 3,
+        ..Setup::FOUR
+    };
+    /// Two of three, with `detect_only`.
+    pub const DETECT_ONLY: Setup = Setup {
+        threshold: Some(2),
+        ..Setup::THREE
+    };
+    pub const LONE_NOTARY: Setup = Setup {
+        lone_notary: true,
+        ..Setup::FOUR
+    };
+    pub const FIVE: Setup = Setup {
+        members: 5,
+        ..Setup::FOUR
+    };
+    /// The ledgers that institutions are likely to run.
+    pub const LIKELY: [Setup; 4] = [
+        Setup::THREE,
+        Setup::DETECT_ONLY,
+        Setup::LONE_NOTARY,
+        Setup::FIVE,
+    ];
 }
 
 pub(crate) struct Node {
@@ -156,6 +183,11 @@ impl World {
             _ => CHECKPOINT_EVERY,
         };
         let ledger = Ledger::with_checkpoints(setup.members, setup.threshold, every);
+        let ledger = if setup.lone_notary {
+            ledger.with_lone_notary()
+        } else {
+            ledger
+        };
         let ledger = match setup.lotteries {
             Some(edition) => ledger.with_lotteries(edition),
             None => ledger,
@@ -231,7 +263,7 @@ impl World {
     }
 
     /// The disks of a node: its Raft log and its state.
-    pub(crate) fn disks(&self, id: u64) -> (SimDisk, SimDatabaseVersions) {
+    pub fn disks(&self, id: u64) -> (SimDisk, SimDatabaseVersions) {
         let nodes = locked(&self.nodes);
         (nodes[&id].raft.clone(), nodes[&id].ledger.clone())
     }

@@ -7,7 +7,7 @@
 //! - Requests of nodes that are not members (any more) are rejected, so they can neither be elected
 //!   nor lead nor cosign.
 //! - Until this node knows what it voted for and signed before (`recovery::rollback`), it neither votes nor
-//!   acknowledges entries.
+//!   acknowledges entries. After a lost disk, it receives the log before that (`recovery::lost_disk`).
 //!
 //! The transport has authenticated the sender and checked that it may connect.
 
@@ -35,7 +35,8 @@ use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_no
 use crate::peers::message_checks::{Sent, check_sender, clocks};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::read_state;
-use crate::types::{AppendAnswer, LogId, Membership, Types, Vote, VoteMessage, to_bytes};
+use crate::recovery::lost_disk::Recovery;
+use crate::types::{AppendAnswer, LogId, Membership, Types, Vote, VoteMessage, place_of, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
 /// may have 256 KiB. A member that needs more asks again.
@@ -44,6 +45,25 @@ const MAX_CHANGES: usize = 16;
 /// The response to votes, appends and snapshots until the rollback check has passed (`recovery::rollback`).
 const NOT_READY: &str =
     "not ready: this node is waiting for the other members to answer its rollback check";
+
+/// The same response of a node that recovers.
+const RECOVERING: &str = "not ready: this node is recovering from a lost disk";
+
+/// Fails unless this node votes and cosigns, or recovers and is at a step that `allows` the request.
+fn check_ready(shared: &Shared, allows: impl FnOnce(&Recovery) -> bool) -> Result<(), String> {
+    if *shared.ready.borrow() {
+        return Ok(());
+    }
+    match shared.rollback_check.recovery.borrow().as_ref().map(allows) {
+        Some(true) => Ok(()),
+        Some(false) => Err(RECOVERING.to_owned()),
+        None => Err(NOT_READY.to_owned()),
+    }
+}
+
+fn is_catching_up(recovery: &Recovery) -> bool {
+    matches!(recovery, Recovery::CatchingUp { .. })
+}
 
 /// The answer of a node that has stopped taking part, for `reason`.
 fn stopped_for(reason: Option<String>) -> String {
@@ -76,19 +96,13 @@ pub(crate) async fn handle(
     }
     match lane {
         Lane::Forward => shared.submitter.forwarded(from, &request).await,
-        Lane::Snapshot if !*shared.ready.borrow() => Err(NOT_READY.to_owned()),
-        Lane::Snapshot => shared.receiver.handle(from, request).await,
+        Lane::Snapshot => {
+            check_ready(shared, is_catching_up)?;
+            shared.receiver.handle(from, request).await
+        }
         Lane::Control | Lane::Append => {
             let (kind, body) = RequestKind::split(&request).ok_or("unknown request type")?;
             match kind {
-                RequestKind::Append
-                | RequestKind::Vote
-                | RequestKind::PreVote
-                | RequestKind::TransferLeader
-                    if !*shared.ready.borrow() =>
-                {
-                    Err(NOT_READY.to_owned())
-                }
                 RequestKind::Append => append(shared, from, &body).await,
                 RequestKind::Vote | RequestKind::PreVote => vote(shared, from, kind, &body).await,
                 RequestKind::TransferLeader => transfer(shared, from, &body).await,
@@ -113,6 +127,7 @@ fn is_known(shared: &Shared, node: u64) -> bool {
 }
 
 async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, String> {
+    check_ready(shared, is_catching_up)?;
     // Long payloads are not copied, so the message stays in memory as long as one of its blocks.
     let Sent {
         sent_ms,
@@ -141,7 +156,13 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     shared.checks.observe_term(from, leader.1)?;
     end_disputed_term(shared, leader).await;
     let Some(unexpected) = unexpected else {
-        return answer(shared.follower.append(request).await);
+        let last = request.entries.last().map(|entry| entry.log_id);
+        let (last, committed) = (last.or(request.prev_log_id), request.leader_commit);
+        let appended = shared.follower.append(request).await;
+        if appended == Ok(AppendAnswer::Success) {
+            check_ready(shared, |recovery| recovery.may_acknowledge(last, committed))?;
+        }
+        return answer(appended);
     };
     // A leader that probes for the end of this node's log sends entries from anywhere in its own, and
     // these may be several membership changes ahead. It needs a log conflict as the response, not a
@@ -170,7 +191,8 @@ async fn end_disputed_term(shared: &Shared, (from, term): (u64, u64)) {
     let Some(other) = follows.filter(|known| ![from, shared.checks.me].contains(known)) else {
         return;
     };
-    if shared.checks.may_end_dispute() {
+    // An election would be a vote of this node.
+    if *shared.ready.borrow() && shared.checks.may_end_dispute() {
         tracing::warn!(
             term,
             one = other,
@@ -229,6 +251,7 @@ async fn vote(
     kind: RequestKind,
     body: &Bytes,
 ) -> Result<Bytes, String> {
+    check_ready(shared, |_| false)?;
     let Sent { sent_ms, request }: Sent<VoteMessage> = shared.checks.read(from, body)?;
     check_sender(&request.vote, from, false)?;
     let checked = clocks::check(sent_ms, shared.checks.now_ms());
@@ -242,7 +265,8 @@ async fn vote(
         is_transfer.then(|| Vote::new_committed(term - 1, shared.me));
     let transferred_term = shared.transferred_term.load(Ordering::Relaxed);
     if !is_transfer
-        && let Some(refusal) = lost_leader::refusal(&shared.raft, transferred_term).await
+        && let Some(refusal) =
+            lost_leader::refusal(&shared.raft, transferred_term, shared.links.limits).await
     {
         return answer::<_, String>(Ok(refusal));
     }
@@ -254,6 +278,7 @@ async fn vote(
 }
 
 async fn transfer(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, String> {
+    check_ready(shared, |_| false)?;
     let Sent { request, .. }: Sent<TransferLeaderRequest<Types>> =
         shared.checks.read(from, body)?;
     check_sender(request.from_leader(), from, true)?;
@@ -268,10 +293,12 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
     if Hash::from_slice(&notice.header_hash).is_none() {
         return Err("a header hash must have 32 bytes".to_owned());
     }
+    shared.links.heights.heard(from, notice.height);
     match shared.cosigner.receive(from, &notice) {
-        // A stopped node returns an error, because members that answer are counted as available.
+        // A node that takes no part returns an error, because members that answer are counted as available.
         Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared.stopped.reason())),
         Ok(mut answer) => {
+            check_ready(shared, |_| false)?;
             answer.keys = Some(shared.submitter.presence.own_keys.clone());
             Ok(answer.encode_to_vec().into())
         }
@@ -306,6 +333,9 @@ fn epochs(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
 
 /// This member's signatures of the log at a certified header.
 fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
+    if shared.rollback_check.recovery.borrow().is_some() {
+        return Err(RECOVERING.to_owned());
+    }
     let request = v1::TreeHeadRequest::decode(body).map_err(|error| error.to_string())?;
     let signed = shared.cosigner.sign_tree_head(request.height);
     let signed = signed.map_err(|error| error.to_string())?;
@@ -316,7 +346,6 @@ fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
 
 /// What this node knows of the cosignatures and terms of `from`.
 async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
-    let epoch = shared.cosigner.epochs().borrow().newest().epoch;
     if !is_known(shared, from) {
         return Err(format!(
             "{from} never was a member, as far as this node knows"
@@ -325,13 +354,43 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
     if shared.stopped.cause().is_some() {
         return Err(stopped_for(shared.stopped.reason()));
     }
-    let term = read_state(&shared.raft, |state| state.vote_ref().leader_id.term).await;
+    // Read before the log, so that the log has their blocks.
+    let (is_ready, signed) = (*shared.ready.borrow(), shared.cosigner.last_signed());
+    let cosigned = shared.cosigner.observed(from);
+    let read = read_state(&shared.raft, |state| {
+        let configurations = [
+            state.membership_state.committed(),
+            state.membership_state.effective(),
+        ];
+        let voters: Vec<u64> = configurations
+            .iter()
+            .flat_map(|it| it.voter_ids())
+            .collect();
+        (
+            state.vote_ref().leader_id.term,
+            state.log_ids.last().map(place_of),
+            voters,
+        )
+    });
+    let (term, last, voters) = read.await.map_err(|error| error.to_string())?;
+    let epochs = shared.cosigner.epochs().borrow().clone();
+    // A recovering node asks only members. A voter that is none may have entries that they lack.
+    let last = last.filter(|_| is_ready && voters.iter().all(|id| epochs.has(*id)));
     let answer = v1::RollbackCheckResponse {
-        cosigned: shared.cosigner.observed(from),
-        term: term.map_err(|error| error.to_string())?,
-        epoch,
+        cosigned,
+        cosigned_at_start: shared.cosigner.observed_at_start(from),
+        term,
+        epoch: epochs.newest().epoch,
         raft_id: from,
-        ..Default::default()
+        recovering: shared.rollback_check.recovery.borrow().is_some(),
+        progress: last.map(|last| v1::MemberProgress {
+            log_term: last.term,
+            log_index: last.index,
+            signed_height: signed.map_or(0, |signed| signed.height),
+            signed_hash: signed
+                .map(|signed| signed.hash.to_bytes())
+                .unwrap_or_default(),
+        }),
     };
     Ok(answer.encode_to_vec().into())
 }

@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::cosign::{Cosigner, others};
+use crate::peers::links::Links;
 
 /// The interval at which heights are compared.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
@@ -90,7 +91,12 @@ impl LagDetector {
 }
 
 /// Compares this node's newest block with those of the others until the runtime ends.
-pub(crate) async fn follow(me: u64, cosigner: Arc<Cosigner>, lag: watch::Sender<Lag>) {
+pub(crate) async fn follow(
+    me: u64,
+    cosigner: Arc<Cosigner>,
+    links: Arc<Links>,
+    lag: watch::Sender<Lag>,
+) {
     let mut comparison = LagDetector::new(Instant::now());
     loop {
         let others: Vec<u64> = others(&cosigner.epochs().borrow(), me).collect();
@@ -98,7 +104,7 @@ pub(crate) async fn follow(me: u64, cosigner: Arc<Cosigner>, lag: watch::Sender<
         let found = match others.is_empty() {
             true => Lag::None,
             false => {
-                let newest = cosigner.heights().newest(&others, now, GRACE_PERIOD);
+                let newest = links.heights.newest(&others, now, GRACE_PERIOD);
                 comparison.lag(now, cosigner.progress().tip, newest)
             }
         };
@@ -108,7 +114,7 @@ pub(crate) async fn follow(me: u64, cosigner: Arc<Cosigner>, lag: watch::Sender<
             changed
         });
         // A new height counts at once, so that a node is ready as soon as it knows that it lacks nothing.
-        let _ = tokio::time::timeout(CHECK_INTERVAL, cosigner.heights().changed()).await;
+        let _ = tokio::time::timeout(CHECK_INTERVAL, links.heights.changed()).await;
     }
 }
 

@@ -5,7 +5,7 @@
 //! certified. A node that stopped taking part ([`CoreStatus::stopped`]) still answers reads.
 //!
 //! - `config`: what a start needs, and why it fails.
-//! - `start`: opens the disks, starts Raft and spawns every task. `shared` holds the result.
+//! - `start`: opens the disks and starts Raft. `tasks` spawns every task, and `shared` holds the result.
 //! - `compact`: shortens the Raft log for the operator.
 //! - `inbound`: answers the requests of other members.
 //! - `status`, `lag`, `quorum_monitor`: what operators and clients learn of this node.
@@ -18,6 +18,7 @@ mod quorum_monitor;
 mod shared;
 mod start;
 pub(crate) mod status;
+mod tasks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -54,9 +55,10 @@ use crate::locked;
 use crate::map_changes::MapChanges;
 use crate::network::{Clock as _, Inbound, Lane};
 use crate::peers::key_proof;
-use crate::peers::quorum::Quorum;
+use crate::peers::quorum::{Cosigners, Quorum};
 use crate::pending::rejected::SubmitRejected;
 use crate::recovery::backup;
+use crate::recovery::rollback::ResumeError;
 use crate::stop::StopSignal;
 
 /// How long forming a cluster waits for the other members, which may still be starting.
@@ -224,7 +226,7 @@ impl Core {
     }
 
     /// The view from which reads are answered: the state right after the newest certified
-    /// checkpoint of which this node has a snapshot. `None`: nothing was certified since the start.
+    /// checkpoint. `None`: nothing is certified yet, or that state is being rebuilt after a start.
     pub fn view(&self) -> Option<Arc<View>> {
         self.shared.ledger.view()
     }
@@ -336,6 +338,17 @@ impl Core {
         self.shared.quorum.subscribe()
     }
 
+    /// Who can cosign. `None`: this node is no member.
+    pub fn cosigners(&self) -> Option<Cosigners> {
+        quorum_monitor::cosigners(&self.shared)
+    }
+
+    /// Lets this node take part before its rollback check has passed, because its operator states that its
+    /// disk was not restored. Returns the members that it keeps asking.
+    pub async fn resume(&self) -> Result<Vec<u64>, ResumeError> {
+        self.shared.rollback_check.resume().await
+    }
+
     /// Whether this node lacks blocks that others have.
     pub fn lag(&self) -> watch::Receiver<Lag> {
         self.shared.lag.subscribe()
@@ -371,6 +384,11 @@ impl Core {
             let has_keys = presence.has_keys_of(epochs.member(raft_id)?)?;
             (!has_keys).then(|| OTHER_KEYS.to_owned())
         };
+        let (check, cosigners) = (&shared.rollback_check, self.cosigners());
+        let waits = !*shared.ready.borrow() && shared.stopped.cause().is_none();
+        let can_resume = waits && check.may_resume().is_ok();
+        let unanswered = check.unanswered.borrow().clone();
+        let recovery = check.recovery.borrow().clone();
         let metrics = shared.raft.metrics();
         let metrics = metrics.borrow_watched();
         let clock_ahead_ms = shared.cosigner.clock_ahead_ms();
@@ -398,6 +416,11 @@ impl Core {
             },
             term: metrics.current_term,
             quorum,
+            cosigners,
+            unanswered,
+            can_resume,
+            recovery,
+            log_reversions: shared.reversions.load(Ordering::Relaxed),
             lag: *shared.lag.borrow(),
             // Raft remembers the last leader, but nobody leads without a majority.
             leader: metrics.current_leader.filter(|_| !lost),
@@ -412,7 +435,7 @@ impl Core {
             peers: peers.collect(),
             prepared,
             wrong_setting,
-            longest_round_trip: shared.links.longest(),
+            longest_round_trip: shared.links.limits.round_trip,
             equivocations: shared.cosigner.conflicts(),
             log_fork: shared.hashes.fork(),
             rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
@@ -456,10 +479,9 @@ impl Core {
         (snapshot, purged.map(|purged| purged.index))
     }
 
-    /// Makes a backup of the certified state, of the current one if possible. See [`backup`].
+    /// Makes a backup of the newest certified state. See [`backup`].
     pub async fn stage_backup(&self) -> Result<v1::Checkpoint, backup::StageError> {
-        let shared = &self.shared;
-        backup::stage_running(&shared.snapshots, &shared.store, shared.receiver.io).await
+        backup::stage_running(&self.shared.certified_state).await
     }
 
     /// Begins at once to remove erased bodies from this node's files. [`Core::status`] shows the progress.
@@ -481,6 +503,8 @@ impl Core {
             // An error only says that the task was cancelled.
             let _ = task.await;
         }
+        // If this fails, the next start shows its block as a few seconds older.
+        let _ = self.shared.cosigner.keep_renewed();
         if let Err(error) = self.shared.raft.shutdown().await {
             tracing::warn!(%error, "Raft did not shut down cleanly");
         }

@@ -1,4 +1,4 @@
-//! Notices that too few members answer, so that nothing can be recorded.
+//! Notices that too few members answer, so that nothing can be recorded or certified.
 //!
 //! Each member is sent a cosignature at least once a second (`cosign::gossip`), and `peers::links` notes who
 //! answers. A leader that this node hears has a majority, or gives up leadership within seconds
@@ -9,17 +9,55 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::epochs::Epochs;
+use cairn_proto::v1;
 use openraft::async_runtime::Instant as _;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use tokio::sync::watch;
 
-use crate::network::Network;
+use crate::core::shared::Shared;
+use crate::network::{Clock as _, Network};
 use crate::peers::links::Links;
-use crate::peers::quorum::Quorum;
+use crate::peers::quorum::{Cosigners, Quorum};
 use crate::raft::handle::{RaftHandle, RaftState, read_state};
 
 /// The interval at which the members that answer are counted.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// A cosignature that came through a third member is renewed within this time (`leadership::relay`).
+const RELAYED_WITHIN: Duration = Duration::from_secs(12);
+
+/// Counts the members that can cosign. `None`: members do not answer this node, because it is not one of them.
+pub(super) fn cosigners(shared: &Shared) -> Option<Cosigners> {
+    let epochs = shared.cosigner.epochs().borrow().clone();
+    let certified = shared.cosigner.certified().borrow().clone();
+    let cosignatures = certified
+        .map(|it| it.to_proto().cosignatures)
+        .unwrap_or_default();
+    let answers = |member: &v1::Member| {
+        let (id, connected) = (member.raft_id, shared.network.connected(member.raft_id));
+        if id == shared.me {
+            return *shared.ready.borrow() && shared.stopped.cause().is_none();
+        }
+        // It has signed since its link to this node failed.
+        let within = shared
+            .links
+            .evidence(id, connected)
+            .watched_for
+            .min(RELAYED_WITHIN);
+        let is_relayed = |it: &v1::Cosignature| {
+            let age = Duration::from_millis(shared.clock.now_ms().abs_diff(it.cosigned_at_ms));
+            it.public_key == member.cosign_key && age < within
+        };
+        !shared.links.is_silent(id, connected) || cosignatures.iter().any(is_relayed)
+    };
+    let presence = &shared.submitter.presence;
+    let cosigns =
+        |member: &v1::Member| answers(member) && presence.has_keys_of(member) != Some(false);
+    shared
+        .node_keys
+        .is_in(epochs.newest())
+        .then(|| Cosigners::count(epochs.newest(), cosigns))
+}
 
 /// Counts the members that answer.
 pub(crate) struct QuorumMonitor {

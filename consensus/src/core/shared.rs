@@ -28,6 +28,8 @@ use crate::raft::handle::RaftHandle;
 use crate::raft::log::SyncTimes;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::receive::Receiver;
+use crate::recovery::certified_state::CertifiedState;
+use crate::recovery::rollback::RollbackCheck;
 use crate::snapshot::Snapshots;
 use crate::stop::StopSignal;
 
@@ -53,6 +55,10 @@ pub(crate) struct Shared {
     pub(crate) stopped: StopSignal,
     /// Whether the rollback check has passed. Until then, this node neither votes nor cosigns.
     pub(crate) ready: watch::Sender<bool>,
+    pub(crate) rollback_check: Arc<RollbackCheck>,
+    pub(crate) certified_state: Arc<CertifiedState>,
+    /// How often a voter has lost acknowledged entries while this node led.
+    pub(crate) reversions: Arc<AtomicU64>,
     pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,
     pub(crate) checks: MessageChecks,
     pub(crate) clock: Arc<MembersClock>,

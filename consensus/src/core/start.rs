@@ -1,6 +1,6 @@
 //! Starts a member: opens its disks, starts Raft, and spawns its tasks.
 //!
-//! The order of the steps and of the spawns determines the simulator's trace of each seed.
+//! The order of the steps determines the simulator's trace of each seed.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::atomic::{AtomicBool, AtomicU64};
@@ -13,45 +13,40 @@ use cairn_storage::{Durability, LogError, LogStore, SignGuard, Slot, StateStore,
 use futures::future::BoxFuture;
 use openraft::LogIdOptionExt as _;
 use tokio::sync::watch;
-use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use super::config::{CoreConfig, StartError};
-use super::lag::{self, Lag};
-use super::quorum_monitor::QuorumMonitor;
+use super::lag::Lag;
 use super::shared::Shared;
+use super::tasks;
 use crate::apply::applier::{self, Applier};
 use crate::apply::installer::Installer;
-use crate::cosign::{Cosigner, gossip, stored_epochs};
+use crate::cosign::{Cosigner, GuardState, gossip, others, stored_certificate, stored_epochs};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
-use crate::leadership::lost_leader;
-use crate::leadership::relay::Relay;
-use crate::leadership::step_down::LeaderMonitor;
 use crate::ledger_state::LedgerState;
 use crate::network::MAX_FRAME_BYTES;
 use crate::ordering::recent_reads::RecentReads;
-use crate::ordering::sequencer::Sequencer;
 use crate::ordering::submit::Submitter;
 use crate::peers::key_proof;
 use crate::peers::links::Links;
+use crate::peers::log_throttle::LogThrottle;
 use crate::peers::members_clock::MembersClock;
 use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
 use crate::raft::commit_notice::CommitNotices;
-use crate::raft::eraser::Eraser;
 use crate::raft::erasure_guard::ErasureGuard;
 use crate::raft::follower::Follower;
-use crate::raft::handle::{self, Leadership, RaftHandle};
+use crate::raft::handle::{Leadership, RaftHandle};
 use crate::raft::log::{Durable, RaftLog, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
-use crate::raft::membership::MembershipFollower;
 use crate::raft::network::RaftNetworks;
 use crate::raft::presence::Presence;
-use crate::raft::purge;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::raft::state_machine::StateMachine;
+use crate::recovery::certified_state::CertifiedState;
+use crate::recovery::lost_disk::Recovery;
 use crate::recovery::rollback::RollbackCheck;
 use crate::snapshot::Snapshots;
 use crate::stop::{StopCause, StopSignal};
@@ -72,22 +67,23 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     check_blocks(&config.chain)?;
     let stores = open_stores(&config)?;
     let epochs = stored_epochs(&config.chain, &stores.state)?;
+    let certificate = stored_certificate(&stores.log)?;
     let ledger = open_ledger(&config, stores)?;
     check_member(&config, mode, &epochs, &ledger)?;
     check_state_reaches_log(&ledger)?;
     let (raft, follow_leader) = start_raft(&config, &ledger).await?;
+    // Raft has now applied the committed blocks again. A crash may have cost the state their certificates.
+    let of_snapshot = ledger.snapshots.newest().map(|it| it.certificate.clone());
+    let mut certificates = certificate.iter().chain(&of_snapshot);
+    if let Err(error) = certificates.try_for_each(|it| ledger.cosigner.adopt(it)) {
+        gossip::stop(&raft.stopped, &error);
+    }
     let durable = raft.durable.clone();
     let (publisher, leadership) = watch::channel(Leadership::default());
     let mut shared = assemble(&config, ledger, raft, &leadership);
 
     let mut tasks = vec![tokio::spawn(follow_leader)];
-    tasks.extend(spawn_raft_watchers(&shared, publisher));
-    tasks.extend(spawn_monitors(&config, &shared, &leadership, durable));
-    tasks.extend(spawn_write_path(&shared, &leadership));
-    tasks.extend(spawn_maintenance(&config, &shared));
-    tasks.extend(spawn_membership(&shared));
-    tasks.push(spawn_rollback_check(&shared));
-    tasks.push(spawn_eraser(&config, &shared));
+    tasks.extend(tasks::spawn(&config, &shared, publisher, durable));
     shared.tasks = Mutex::new(tasks);
     Ok(shared)
 }
@@ -258,9 +254,11 @@ fn assemble(
     leadership: &watch::Receiver<Leadership>,
 ) -> Shared {
     let (me, store) = (config.raft_id, ledger.state.store.clone());
+    let rollback_check = Arc::new(rollback_check(config, &ledger, &raft));
+    let certified_state = Arc::new(certified_state(config, &ledger));
     let stopped = raft.stopped;
     let quorum = watch::Sender::new(None);
-    let links = Arc::new(Links::new(config.timing.longest_round_trip()));
+    let links = Arc::new(Links::new(config.timing.limits()));
     let presence = Presence {
         me,
         chain_id: config.chain.id,
@@ -268,9 +266,9 @@ fn assemble(
         raft: raft.handle.clone(),
         network: config.network.clone(),
         links: links.clone(),
+        queue: ledger.queue.clone(),
     };
-    let transfer = LeadershipTransfer::new(me, raft.handle.clone(), config.network.clone());
-    let transfer = Arc::new(transfer);
+    let transfer = Arc::new(LeadershipTransfer::new(presence.clone()));
     let submitter = Submitter {
         transfer: transfer.clone(),
         presence,
@@ -287,6 +285,7 @@ fn assemble(
         stopped: stopped.subscribe(),
         quorum: quorum.subscribe(),
         deadline: config.timing.forward,
+        log_throttle: LogThrottle::default(),
         io: config.io,
     };
     let receiver = Receiver {
@@ -317,7 +316,10 @@ fn assemble(
         tracker: ledger.tracker,
         queue: ledger.queue,
         stopped,
-        ready: watch::Sender::new(false),
+        ready: rollback_check.ready.clone(),
+        rollback_check,
+        certified_state,
+        reversions: Arc::default(),
         reachable: watch::Sender::new(Arc::default()),
         checks: raft.checks,
         clock: ledger.clock,
@@ -336,157 +338,37 @@ fn assemble(
     }
 }
 
-/// Publishes the current leader, and ends Raft and the node together. `leadership` must be the only
-/// sender, because other tasks end when it is dropped.
-fn spawn_raft_watchers(
-    shared: &Shared,
-    leadership: watch::Sender<Leadership>,
-) -> [JoinHandle<()>; 2] {
-    let follow = handle::follow(
-        shared.raft.clone(),
-        shared.checks.clone(),
-        shared.hashes.clone(),
-        leadership,
-        shared.stopped.clone(),
-    );
-    let shut_down = handle::shut_down_when(shared.raft.clone(), shared.stopped.subscribe());
-    [tokio::spawn(follow), tokio::spawn(shut_down)]
+fn rollback_check(config: &CoreConfig, ledger: &LedgerParts, raft: &RaftParts) -> RollbackCheck {
+    let is_recovering = ledger.cosigner.guard_state() == GuardState::Recovering;
+    let epochs = ledger.cosigner.epochs().borrow().clone();
+    let unanswered = others(&epochs, config.raft_id).filter(|_| !is_recovering);
+    RollbackCheck {
+        checks: raft.checks.clone(),
+        node_keys: config.node_keys(),
+        raft: raft.handle.clone(),
+        cosigner: ledger.cosigner.clone(),
+        network: config.network.clone(),
+        deadline: config.timing.limits().deadline(),
+        ready: watch::Sender::new(false),
+        stopped: raft.stopped.clone(),
+        started: Instant::now(),
+        unanswered: watch::Sender::new(unanswered.collect()),
+        vouched: watch::Sender::new(false),
+        recovery: watch::Sender::new(is_recovering.then(|| Recovery::Asking(Vec::new()))),
+    }
 }
 
-/// Watches for a lost leader, an own failure to lead, a lost quorum, lag, and missing cosignatures.
-fn spawn_monitors(
-    config: &CoreConfig,
-    shared: &Shared,
-    leadership: &watch::Receiver<Leadership>,
-    durable: watch::Receiver<Durable>,
-) -> [JoinHandle<()>; 5] {
-    let lost_leader = lost_leader::watch(
-        shared.raft.clone(),
-        shared.checks.clone(),
-        (shared.network.clone(), shared.links.clone()),
-        shared.ready.subscribe(),
-        leadership.clone(),
-    );
-    let leader_monitor = LeaderMonitor {
-        me: shared.me,
-        raft: shared.raft.clone(),
-        network: shared.network.clone(),
-        transfer: shared.transfer.clone(),
-        cosigner: shared.cosigner.clone(),
-        durable,
-        election: config.timing.election,
-    };
-    let quorum_monitor = QuorumMonitor {
-        epochs: shared.cosigner.epochs(),
-        me: shared.me,
-        raft: shared.raft.clone(),
-        network: shared.network.clone(),
-        links: shared.links.clone(),
-        stopped: shared.stopped.subscribe(),
-        quorum: shared.quorum.clone(),
-        leader_timeout: config.timing.election.1 * 4 / 3,
-    };
-    let lag = lag::follow(shared.me, shared.cosigner.clone(), shared.lag.clone());
-    let relay = Relay {
-        me: shared.me,
-        cosigner: shared.cosigner.clone(),
-        network: shared.network.clone(),
-        links: shared.links.clone(),
-        transfer: shared.transfer.clone(),
-        leadership: leadership.clone(),
-        stopped: shared.stopped.clone(),
-    };
-    [
-        tokio::spawn(lost_leader),
-        tokio::spawn(leader_monitor.run(leadership.clone())),
-        tokio::spawn(quorum_monitor.run()),
-        tokio::spawn(lag),
-        tokio::spawn(relay.run()),
-    ]
-}
-
-/// Makes proposals while this node leads, and resubmits pending entries to each new leader.
-fn spawn_write_path(
-    shared: &Shared,
-    leadership: &watch::Receiver<Leadership>,
-) -> [JoinHandle<()>; 2] {
-    let limits = shared.chain.limits();
-    let sequencer = Sequencer {
-        chain: shared.chain.clone(),
-        raft: shared.raft.clone(),
-        queue: shared.queue.clone(),
-        cosigner: shared.cosigner.clone(),
-        ledger: shared.ledger.clone(),
-        snapshots: shared.snapshots.clone(),
-        clock: shared.clock.clone(),
-        hashes: shared.hashes.clone(),
-        notices: shared.notices.clone(),
-        max_entries: limits.max_block_entries as usize,
-        max_bytes: limits.max_block_bytes as usize,
-    };
-    [
-        tokio::spawn(sequencer.run(leadership.clone())),
-        tokio::spawn(shared.submitter.clone().follow_leader()),
-    ]
-}
-
-/// Renews this member's cosignature, and purges the Raft log.
-fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 2] {
-    let renew = gossip::renew(
-        shared.cosigner.clone(),
-        config.timing.renew,
-        shared.stopped.clone(),
-    );
-    let purge = purge::run(
-        shared.snapshots.clone(),
-        shared.raft.clone(),
-        shared.cosigner.certified(),
-        config.io,
-        shared.stopped.clone(),
-    );
-    [tokio::spawn(renew), tokio::spawn(purge)]
-}
-
-/// Makes Raft's voters and the exchange of cosignatures follow the certified members.
-fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
-    let membership = MembershipFollower {
-        me: shared.me,
-        raft: shared.raft.clone(),
-        cosigner: shared.cosigner.clone(),
-        network: shared.network.clone(),
-        links: shared.links.clone(),
-        stopped: shared.stopped.clone(),
-        store: shared.store.clone(),
-        presence: shared.submitter.presence.clone(),
-        reachable: shared.reachable.clone(),
-    };
-    membership.spawn()
-}
-
-/// Runs the rollback check, and then lets this node vote and cosign.
-fn spawn_rollback_check(shared: &Shared) -> JoinHandle<()> {
-    let check = RollbackCheck {
-        checks: shared.checks.clone(),
-        raft: shared.raft.clone(),
-        cosigner: shared.cosigner.clone(),
-        network: shared.network.clone(),
-        ready: shared.ready.clone(),
-        stopped: shared.stopped.clone(),
-    };
-    tokio::spawn(check.run())
-}
-
-/// Removes erased bodies from this node's files.
-fn spawn_eraser(config: &CoreConfig, shared: &Shared) -> JoinHandle<()> {
-    let eraser = Eraser {
-        snapshots: shared.snapshots.clone(),
-        store: shared.store.clone(),
-        log: shared.log.clone(),
-        raft: shared.raft.clone(),
-        clock: shared.clock.clone(),
+fn certified_state(config: &CoreConfig, ledger: &LedgerParts) -> CertifiedState {
+    CertifiedState {
+        chain: config.chain.clone(),
+        log: ledger.log.clone(),
+        ledger: ledger.state.clone(),
+        snapshots: ledger.snapshots.clone(),
+        cosigner: ledger.cosigner.clone(),
         io: config.io,
-    };
-    tokio::spawn(eraser.run(shared.stopped.clone()))
+        wanted: watch::Sender::new(None),
+        result: Mutex::default(),
+    }
 }
 
 /// Checks that the largest block that the genesis allows can be sent to other members.
@@ -517,6 +399,8 @@ fn check_member(
         Standing::Removed { height } => Err(StartError::Removed { raft_id, height }),
         Standing::KeysReplaced { height } => Err(StartError::KeysReplaced { raft_id, height }),
         Standing::NotListed if mode == StartMode::Joining || node.is_in(&recorded) => Ok(()),
+        // It learns the present members from the others.
+        Standing::NotListed if ledger.cosigner.guard_state() == GuardState::Recovering => Ok(()),
         Standing::NotListed if epochs.has(raft_id) => Err(StartError::WrongKey { raft_id }),
         Standing::NotListed => Err(StartError::NotAMember { raft_id }),
     }

@@ -7,7 +7,8 @@ use cairn_proto::v1;
 
 use crate::core::lag::Lag;
 use crate::peers::key_proof::WrongSetting;
-use crate::peers::quorum::Quorum;
+use crate::peers::quorum::{Cosigners, Quorum};
+use crate::recovery::lost_disk::Recovery;
 use crate::snapshot::erasures::PendingErasures;
 
 /// One other member, as this node sees it.
@@ -39,6 +40,16 @@ pub struct CoreStatus {
     pub term: u64,
     /// How many members answer. `None`: the cluster is not formed yet, or the node has just started.
     pub quorum: Option<Quorum>,
+    /// Who can cosign. `None`: this node is no member.
+    pub cosigners: Option<Cosigners>,
+    /// The members that the rollback check still waits for.
+    pub unanswered: Vec<u64>,
+    /// Whether [`Core::resume`](crate::Core::resume) would let this node take part now.
+    pub can_resume: bool,
+    /// What this node waits for, while it recovers from a lost disk.
+    pub recovery: Option<Recovery>,
+    /// How often a voter has lost acknowledged entries while this node led.
+    pub log_reversions: u64,
     /// Whether this node lacks blocks that others have.
     pub lag: Lag,
     /// The `raft_id` of the leader, if known. `None` as long as too few members answer.

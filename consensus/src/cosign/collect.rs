@@ -10,7 +10,7 @@ use cairn_ledger::equivocation;
 use cairn_ledger::policy;
 use cairn_ledger::state::StateError;
 use cairn_proto::v1;
-use cairn_storage::EquivocationKey;
+use cairn_storage::{EquivocationKey, StateSnapshot};
 use tokio::time::Instant;
 
 use super::verify::CosignatureCheck;
@@ -27,7 +27,6 @@ impl Cosigner {
         from: u64,
         notice: &v1::CosignatureNotice,
     ) -> Result<v1::CosignatureAnswer, CosignError> {
-        self.heights.heard(from, notice.height);
         match self.check(from, notice) {
             CosignatureCheck::Valid => {
                 locked(&self.inner).observer.note(from, notice);
@@ -241,13 +240,14 @@ impl Cosigner {
         }
         self.keep_first(height, proto)?;
         let higher = self.certified_height() < Some(height);
-        self.publish(inner, new);
+        self.publish(inner, new.clone());
+        inner.is_renewed = !higher;
         if higher {
             inner.candidates = inner.candidates.split_off(&height);
             inner.tail = inner.tail.split_off(&(height + 1));
             inner.tail_bytes = inner.tail.values().sum();
             inner.uncertified_since = (inner.tip > height).then(Instant::now);
-            inner.observer.keep(self.guard.log())?;
+            inner.observer.keep(self.guard.log(), &new)?;
         }
         Ok(())
     }
@@ -282,6 +282,21 @@ impl Cosigner {
             fresher
         });
         inner.snapshots = inner.snapshots.split_off(&(height + 1));
+    }
+
+    /// Serves the state after the block at `height`, if that is the newest certified one and has no view.
+    pub(crate) fn serve_rebuilt(&self, height: u64, snapshot: StateSnapshot) {
+        // Keeps `publish` from running meanwhile.
+        let _inner = locked(&self.inner);
+        let is_missing = self.ledger.view().is_none_or(|view| view.height() < height);
+        self.certified
+            .send_if_modified(|certified| match certified {
+                Some(newest) if is_missing && newest.header().height == height => {
+                    self.ledger.serve(snapshot, newest.clone());
+                    true
+                }
+                _ => false,
+            });
     }
 
     /// Stores the first cosignatures of each height, because they show best by when the block

@@ -19,8 +19,6 @@ use crate::peers::links::Links;
 use crate::peers::request_kind::RequestKind;
 use crate::stop::StopSignal;
 
-/// A cosignature without an answer after this time is sent again.
-const DEADLINE: Duration = Duration::from_secs(1);
 /// The interval at which a peer receives the same cosignature again. It is shorter than the time
 /// after which followers replace a leader, so all others know of a changed clock before that.
 const RESEND_INTERVAL: Duration = Duration::from_secs(1);
@@ -51,7 +49,7 @@ pub(crate) async fn send_to(
         let request = RequestKind::Cosignature.frame(&newest.encode_to_vec());
         let sent_at = Instant::now();
         let call = network.call(peer, Lane::Control, request);
-        match tokio::time::timeout(DEADLINE, call).await {
+        match tokio::time::timeout(links.limits.deadline(), call).await {
             Ok(Ok(answer)) => {
                 links.answered(peer, sent_at.elapsed());
                 delivered = Some(newest);
@@ -62,11 +60,10 @@ pub(crate) async fn send_to(
                 if answer.clock_ms != 0 {
                     cosigner.compare_clocks(peer, answer.clock_ms, sent_at + sent_at.elapsed() / 2);
                 }
-                if let Some(theirs) = answer.mine
-                    && let Err(error) = cosigner.receive(peer, &theirs)
-                {
-                    stop(&failed, &error);
-                    return;
+                let Some(theirs) = answer.mine else { continue };
+                links.heights.heard(peer, theirs.height);
+                if let Err(error) = cosigner.receive(peer, &theirs) {
+                    return stop(&failed, &error);
                 }
             }
             failed => {
@@ -87,7 +84,7 @@ pub(crate) async fn send_to(
 pub(crate) async fn renew(cosigner: Arc<Cosigner>, every: Duration, failed: StopSignal) {
     loop {
         tokio::time::sleep(every).await;
-        if let Err(error) = cosigner.renew(every) {
+        if let Err(error) = cosigner.renew(every).and_then(|()| cosigner.keep_renewed()) {
             stop(&failed, &error);
             return;
         }

@@ -19,6 +19,7 @@
 //! - `relay`: cosignatures that come through a third member.
 //! - `evidence`: proofs that a member cosigned two headers at one height.
 //! - `observer`: the newest cosignature of each member.
+//! - `guard_state`: whether the sign guard has everything that this member signed.
 //! - `epochs`: which members cosign, across membership changes.
 //! - `times`: cosignatures from clocks that were wrong.
 //! - `tree_heads`: signatures for other transparency log tools.
@@ -29,6 +30,7 @@ mod epochs;
 mod error;
 mod evidence;
 pub(crate) mod gossip;
+mod guard_state;
 mod observer;
 mod progress;
 mod relay;
@@ -60,14 +62,14 @@ use tokio::time::Instant;
 pub(crate) use self::epochs::{others, stored_epochs};
 pub use self::error::CosignError;
 use self::evidence::Contradictions;
+pub(crate) use self::guard_state::GuardState;
 use self::observer::Observer;
-pub(crate) use self::observer::RollbackVerdict;
+pub(crate) use self::observer::stored_certificate;
 pub(crate) use self::progress::Progress;
 pub(crate) use self::relay::MissingCosignatures;
 use self::verify::CosignatureCheck;
 use crate::ledger_state::LedgerState;
 use crate::locked;
-use crate::peers::heights::Heights;
 use crate::peers::log_throttle::LogThrottle;
 use crate::peers::members_clock::MembersClock;
 use crate::peers::message_checks::clocks::{ClockEvent, OwnClock};
@@ -100,6 +102,8 @@ struct Inner {
     /// Cosignatures for blocks that this node has not computed yet, by member and height.
     early: BTreeMap<u64, BTreeMap<u64, v1::CosignatureNotice>>,
     observer: Observer,
+    /// Whether the newest certificate may be fresher than the one beside the Raft log.
+    is_renewed: bool,
     /// The height of the newest block that this node applied.
     tip: u64,
     /// The size of each proposal above the last certificate, by height.
@@ -122,6 +126,8 @@ pub(crate) struct Cosigner {
     public: Bytes,
     clock: Arc<MembersClock>,
     guard: SignGuard,
+    guard_state: Mutex<GuardState>,
+    observed_at_start: Observer,
     /// The height that is being written to the sign guard, or 0.
     recording: AtomicU64,
     store: Arc<StateStore>,
@@ -140,7 +146,6 @@ pub(crate) struct Cosigner {
     behind: watch::Sender<Option<u64>>,
     log_throttle: LogThrottle,
     own_clock: OwnClock,
-    heights: Heights,
 }
 
 impl Cosigner {
@@ -173,6 +178,8 @@ impl Cosigner {
             key,
             public,
             clock,
+            guard_state: Mutex::new(GuardState::read(guard.log())?),
+            observed_at_start: observer.clone(),
             guard,
             recording: AtomicU64::new(0),
             store,
@@ -189,7 +196,6 @@ impl Cosigner {
             behind: watch::Sender::new(None),
             log_throttle: LogThrottle::default(),
             own_clock: OwnClock::default(),
-            heights: Heights::default(),
         };
         if let Some(own) = own {
             cosigner.is_known(me, &own)?;
@@ -223,11 +229,6 @@ impl Cosigner {
             Some(certificate) => self.adopt(&certificate),
             None => Ok(()),
         }
-    }
-
-    /// Limits what is logged about members that send invalid messages.
-    pub(crate) fn log_throttle(&self) -> &LogThrottle {
-        &self.log_throttle
     }
 
     /// Notes that the clock of `member` showed `theirs_ms` at the time `at`. Logs once that this
@@ -357,15 +358,18 @@ impl Cosigner {
         if !above || !self.cosigns_in(epoch) {
             return Ok(false);
         }
+        self.record_in_guard(epoch, height, hash).map(|()| true)
+    }
+
+    fn record_in_guard(&self, epoch: u64, height: u64, hash: &Hash) -> Result<(), CosignError> {
         let descends = |held: &LastSigned| {
-            let ours = apply::header_at(&*self.store, held.height);
-            matches!(ours, Ok(Some(ours)) if checkpoint::header_hash(&ours) == held.hash)
+            self.hash_at(held.height)
+                .is_ok_and(|ours| ours == Some(held.hash))
         };
         self.recording.store(height, Ordering::Relaxed);
         let permitted = self.guard.permit(epoch, height, hash, descends);
         self.recording.store(0, Ordering::Relaxed);
-        permitted?;
-        Ok(true)
+        Ok(permitted?)
     }
 
     /// Signs a checkpoint if this member may, and begins to collect cosignatures for it.
@@ -436,12 +440,13 @@ impl Cosigner {
     /// Signs the checkpoint at `height` with the current time, and sends the cosignature to all
     /// others.
     fn sign(&self, height: u64) -> Result<(), CosignError> {
+        let now = self.clock.own_ms();
+        self.note_signing_time(now)?;
         let notice = {
             let inner = locked(&self.inner);
             let Some(candidate) = inner.candidates.get(&height) else {
                 return Ok(());
             };
-            let now = self.clock.own_ms();
             let cosignature = checkpoint::cosign(&self.key, &self.chain.id, &candidate.hash, now);
             v1::CosignatureNotice {
                 height,
@@ -552,11 +557,6 @@ impl Cosigner {
     /// The member that last mentioned an epoch that this node does not know.
     pub(crate) fn behind(&self) -> watch::Receiver<Option<u64>> {
         self.behind.subscribe()
-    }
-
-    /// The heights up to which other members say that they signed.
-    pub(crate) fn heights(&self) -> &Heights {
-        &self.heights
     }
 
     /// The height of the newest header that `member` cosigned, as far as this node knows.

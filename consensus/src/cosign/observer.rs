@@ -3,9 +3,9 @@
 //! From notices and certificates, a node knows the newest header that each member cosigned, and
 //! stores it with the cosignature beside the Raft log whenever a later block is certified. That
 //! write is not synced by itself, but with the next sync of the log. When a node starts, it asks
-//! the others for its own newest cosignature. An answer counts only if that cosignature is valid,
-//! so a lying member stops nobody. "No cosignature" and "height 0", the genesis, are different
-//! answers. Whom to ask, and for how long, is in `recovery::rollback`.
+//! the others for its own newest cosignature (`guard_state`). "No cosignature" and "height 0", the
+//! genesis, are different answers. The same record has the newest certificate, so that a node that
+//! starts alone knows until when its block was the latest.
 //!
 //! These cosignatures also show which times the ledger and the members' clocks have reached. So a
 //! timestamp in the Raft log that is ahead of real time is accepted if clocks were wrong when it
@@ -19,31 +19,39 @@ use cairn_proto::v1;
 use cairn_storage::{Durability, LogError, LogStore, Slot};
 use prost::Message as _;
 
-use super::verify::CosignatureCheck;
 use super::{CosignError, Cosigner, others};
 use crate::locked;
-use crate::peers::log_throttle::ProblemKind;
 use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
 /// The newest cosignature of each member.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Observer(BTreeMap<u64, v1::CosignatureNotice>);
+
+fn read(log: &LogStore) -> Result<v1::Observed, LogError> {
+    let bytes = log.get_meta(Slot::Observed)?.unwrap_or_default();
+    v1::Observed::decode(bytes).map_err(|_| LogError::Damaged {
+        place: "the members' last cosignatures".to_owned(),
+        detail: "the record is malformed",
+    })
+}
+
+/// The newest certificate that was stored beside the Raft log.
+pub(crate) fn stored_certificate(log: &LogStore) -> Result<Option<v1::Checkpoint>, LogError> {
+    Ok(read(log)?.certificate)
+}
 
 impl Observer {
     pub(super) fn open(log: &LogStore) -> Result<Self, LogError> {
-        let Some(bytes) = log.get_meta(Slot::Observed)? else {
-            return Ok(Self::default());
-        };
-        let kept = v1::Observed::decode(bytes).map_err(|_| LogError::Damaged {
-            place: "the members' last cosignatures".to_owned(),
-            detail: "the record is malformed",
-        })?;
-        let members = kept.members.into_iter();
+        let members = read(log)?.members.into_iter();
         let members = members.map(|m| (m.raft_id, m.notice.unwrap_or_default()));
         Ok(Self(members.collect()))
     }
 
-    pub(super) fn keep(&self, log: &LogStore) -> Result<(), LogError> {
+    pub(super) fn keep(
+        &self,
+        log: &LogStore,
+        newest: &CertifiedCheckpoint,
+    ) -> Result<(), LogError> {
         let members = self.0.iter().map(|(raft_id, notice)| v1::WitnessedMember {
             raft_id: *raft_id,
             notice: Some(notice.clone()),
@@ -51,7 +59,7 @@ impl Observer {
         let members = members.collect();
         let bytes = v1::Observed {
             members,
-            certificate: None,
+            certificate: Some(newest.to_proto()),
         }
         .encode_to_vec();
         log.put_meta(Slot::Observed, &bytes, Durability::Buffered)
@@ -95,69 +103,25 @@ impl Observer {
     }
 }
 
-/// The result of checking another member's answer about this node's own cosignatures.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RollbackVerdict {
-    /// The sign guard has everything that the answer shows.
-    Known,
-    /// The answer mentions an epoch that this node does not know yet, or contains an invalid
-    /// cosignature.
-    NotYet,
-}
-
 impl Cosigner {
     /// The newest cosignature of `member` that this node knows.
     pub(crate) fn observed(&self, member: u64) -> Option<v1::CosignatureNotice> {
         locked(&self.inner).observer.of(member).cloned()
     }
 
-    /// Checks which of this node's cosignatures `member` has seen. After an error, this node must
-    /// never sign again.
-    pub(crate) fn rollback_verdict(
-        &self,
-        member: u64,
-        answer: &v1::RollbackCheckResponse,
-    ) -> Result<RollbackVerdict, CosignError> {
-        if answer.epoch > self.epochs.borrow().newest().epoch {
-            self.request_epochs_from(member);
-            return Ok(RollbackVerdict::NotYet);
-        }
-        let Some(notice) = &answer.cosigned else {
-            return Ok(RollbackVerdict::Known);
-        };
-        match self.try_check(self.me, notice) {
-            CosignatureCheck::Valid => {}
-            CosignatureCheck::Invalid | CosignatureCheck::UnknownEpoch => {
-                if let Some(times) = self.log_throttle.record(member, ProblemKind::Cosignature) {
-                    tracing::warn!(
-                        member,
-                        times,
-                        "a member sent an invalid cosignature and attributed it to this node"
-                    );
-                }
-                return Ok(RollbackVerdict::NotYet);
-            }
-        }
-        self.is_known(member, notice)?;
-        Ok(RollbackVerdict::Known)
+    /// Like [`Self::observed`], as of the start. A member that was resumed meanwhile replaces the newest one.
+    pub(crate) fn observed_at_start(&self, member: u64) -> Option<v1::CosignatureNotice> {
+        self.observed_at_start.of(member).cloned()
     }
 
-    /// Checks that the sign guard includes this cosignature of this node. The guard is synced
-    /// before a cosignature is sent, so a crash cannot lose it.
-    pub(super) fn is_known(
-        &self,
-        shown_by: u64,
-        notice: &v1::CosignatureNotice,
-    ) -> Result<(), CosignError> {
-        let held = self.guard.held().map(|held| held.height);
-        if held >= Some(notice.height) {
-            return Ok(());
+    /// Stores the newest certificate, if members have renewed it.
+    pub(crate) fn keep_renewed(&self) -> Result<(), CosignError> {
+        let inner = &mut *locked(&self.inner);
+        let newest = self.certified.borrow().clone();
+        if let Some(newest) = newest.filter(|_| std::mem::take(&mut inner.is_renewed)) {
+            inner.observer.keep(self.guard.log(), &newest)?;
         }
-        Err(CosignError::Older {
-            held,
-            shown_by,
-            seen: notice.height,
-        })
+        Ok(())
     }
 }
 

@@ -91,7 +91,7 @@ impl Cosigner {
             let signer = match verified {
                 Ok(signer) => signer.raft_id,
                 Err(error) => {
-                    if let Some(times) = self.log_throttle().record(by, ProblemKind::Cosignature) {
+                    if let Some(times) = self.log_throttle.record(by, ProblemKind::Cosignature) {
                         tracing::warn!(
                             member = by,
                             height = wanted.height,

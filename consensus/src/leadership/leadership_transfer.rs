@@ -6,24 +6,22 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use openraft::ServerState;
-use openraft::async_runtime::Instant as _;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use tokio::time::Instant;
 
 use crate::locked;
-use crate::network::Network;
+use crate::peers::liveness::Liveness;
 use crate::raft::handle::{RaftHandle, vote_for_nobody};
+use crate::raft::presence::Presence;
 
-/// How long a member may take to become the leader when it is asked to: one round of votes.
-const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1_000);
 /// How long a leader that cannot lead tries to find a successor.
 const STEP_DOWN_TIMEOUT: Duration = Duration::from_secs(2);
-/// A member counts as responsive if it acknowledged a heartbeat sent within this time.
-const RESPONSIVE_WITHIN: Duration = Duration::from_millis(1_500);
+/// The pause while it is unknown whether a member answers.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How often an operator's request is tried.
 const ATTEMPTS: usize = 3;
 /// How long an operator waits for the next leader: several elections.
@@ -57,17 +55,17 @@ pub enum TransferError {
 pub(crate) struct LeadershipTransfer {
     me: u64,
     raft: RaftHandle,
-    network: Arc<dyn Network>,
+    presence: Presence,
     /// The member that this node last handed leadership to, and the term that it gave up.
     successor: Mutex<Option<(u64, u64)>>,
 }
 
 impl LeadershipTransfer {
-    pub(crate) fn new(me: u64, raft: RaftHandle, network: Arc<dyn Network>) -> LeadershipTransfer {
+    pub(crate) fn new(presence: Presence) -> LeadershipTransfer {
         LeadershipTransfer {
-            me,
-            raft,
-            network,
+            me: presence.me,
+            raft: presence.raft.clone(),
+            presence,
             successor: Mutex::default(),
         }
     }
@@ -110,20 +108,23 @@ impl LeadershipTransfer {
         // If the successor loses its election, this node often wins the next one.
         for _ in 0..ATTEMPTS {
             // A leader accepts no entries during a transfer, so it begins one only if it can succeed.
-            let mut fit = self
-                .successors()
-                .into_iter()
-                .filter(|(_, answers)| *answers);
-            let Some((next, _)) = fit.find(|(id, _)| is_wanted(*id)) else {
-                return Err(target.map_or(TransferError::NoSuccessor, TransferError::Unfit));
+            let deadline = Instant::now() + NEW_LEADER_TIMEOUT;
+            let next = loop {
+                match self.successors().into_iter().find(|(id, _)| is_wanted(*id)) {
+                    Some((next, Liveness::Up)) => break next,
+                    Some((_, Liveness::Unknown)) if Instant::now() < deadline => {
+                        tokio::time::sleep(POLL_INTERVAL).await
+                    }
+                    _ => {
+                        return Err(target.map_or(TransferError::NoSuccessor, TransferError::Unfit));
+                    }
+                }
             };
             self.step_down(term, Some(next)).await;
             (leader, term) = self.leader_from(term + 1).await?;
             if leader != self.me {
                 break;
             }
-            // Until the others have answered a heartbeat.
-            tokio::time::sleep(ATTEMPT_TIMEOUT).await;
         }
         is_wanted(leader)
             .then_some(leader)
@@ -180,25 +181,22 @@ impl LeadershipTransfer {
                 }
             }
         };
-        tokio::time::timeout(ATTEMPT_TIMEOUT, moved).await.is_ok()
+        tokio::time::timeout(self.presence.links.limits.deadline(), moved)
+            .await
+            .is_ok()
     }
 
     /// The connected voters, and whether each answers. The best comes first: of those that answer, the
     /// one with the longest log. Empty if this node does not lead.
-    fn successors(&self) -> Vec<(u64, bool)> {
-        let metrics = self.raft.metrics();
-        let metrics = metrics.borrow_watched();
+    fn successors(&self) -> Vec<(u64, Liveness)> {
+        let metrics = self.raft.metrics().borrow_watched().clone();
         let voters: BTreeSet<u64> = metrics.membership_config.voter_ids().collect();
-        let answers = |id: &u64| {
-            let acknowledged = metrics.heartbeat.as_ref()?.get(id)?.as_ref()?;
-            Some(acknowledged.elapsed() < RESPONSIVE_WITHIN)
-        };
         // Only a leader has replication metrics.
         let others = metrics.replication.iter().flatten();
         let mut all: Vec<_> = others
             .filter(|(id, _)| voters.contains(id) && **id != self.me)
-            .filter(|(id, _)| self.network.connected(**id))
-            .map(|(id, matched)| (*id, answers(id) == Some(true), *matched))
+            .filter(|(id, _)| self.presence.network.connected(**id))
+            .map(|(id, matched)| (*id, self.presence.can_lead(*id), *matched))
             .collect();
         all.sort_by_key(|(id, answers, matched)| (Reverse((*answers, *matched)), *id));
         all.into_iter()

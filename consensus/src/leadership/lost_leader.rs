@@ -3,7 +3,7 @@
 //! A follower neither votes for another member nor starts an election until the longest election
 //! timeout after the last message of its leader has passed. This is the leader's lease, so that a
 //! short stall does not replace a leader. But the connections of a process that died are closed. If
-//! there is no connection to the leader for [`DISCONNECT_TIMEOUT`], this follower ends the lease and starts
+//! there is no connection to the leader for a moment ([`Purpose::Lease`]), this follower ends the lease and starts
 //! an election when it is its turn. It needs the votes of a majority, and members that heard from
 //! the leader within that time refuse. Votes and terms are up to Raft. No read relies on the lease,
 //! so safety does not depend on it.
@@ -18,13 +18,11 @@ use tokio::time::Instant;
 
 use crate::network::Network;
 use crate::peers::links::Links;
+use crate::peers::liveness::{Evidence, Limits, Liveness, Purpose};
 use crate::peers::message_checks::MessageChecks;
 use crate::raft::handle::{Leadership, NOBODY, RaftHandle, RaftState, read_state};
 use crate::types::Types;
 
-/// A closed connection is opened again at once if the leader still runs. This time is shorter than
-/// the shortest election timeout, so it delays no election.
-const DISCONNECT_TIMEOUT: Duration = Duration::from_millis(400);
 /// The interval at which the connection is checked.
 const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -44,12 +42,13 @@ pub(crate) async fn watch(
     ready: watch::Receiver<bool>,
     mut leadership: watch::Receiver<Leadership>,
 ) {
+    let limits = links.limits;
     loop {
         let now = leadership.borrow_and_update().clone();
         let lost = async {
             match now.leader {
                 Some(leader) if !now.leading => {
-                    disconnected(&*network, leader).await;
+                    disconnected(&*network, leader, limits).await;
                     leader
                 }
                 _ => std::future::pending().await,
@@ -73,7 +72,7 @@ pub(crate) async fn watch(
             tokio::time::sleep(wait).await;
             // Meanwhile, the leader may be back, or another member may have started an election.
             let leaderless = move |state: &RaftState| {
-                state.vote_ref().leader_id.term == term && !has_live_leader(state)
+                state.vote_ref().leader_id.term == term && !has_live_leader(state, limits)
             };
             if read_state(&raft, leaderless).await.ok()? && *ready.borrow() {
                 raft.trigger().elect(true).await.ok()?;
@@ -92,9 +91,19 @@ pub(crate) async fn watch(
 
 /// Whether this node received a message from a leader so recently that no follower has ended its
 /// lease.
-fn has_live_leader(state: &RaftState) -> bool {
+fn has_live_leader(state: &RaftState, limits: Limits) -> bool {
     let heard = state.vote_last_modified();
-    state.vote_ref().committed && heard.is_some_and(|heard| heard.elapsed() < DISCONNECT_TIMEOUT)
+    state.vote_ref().committed && heard.is_some_and(|heard| keeps_lease(heard.elapsed(), limits))
+}
+
+/// Whether a leader that was last seen `ago` keeps its lease.
+fn keeps_lease(ago: Duration, limits: Limits) -> bool {
+    let evidence = Evidence {
+        connected: false,
+        silent_for: Some(ago),
+        watched_for: ago,
+    };
+    limits.liveness(Purpose::Lease, evidence) == Liveness::Up
 }
 
 /// A refusal for a candidate, if this node still follows a leader that did not hand over its term
@@ -103,9 +112,11 @@ fn has_live_leader(state: &RaftState) -> bool {
 pub(crate) async fn refusal(
     raft: &RaftHandle,
     transferred_term: u64,
+    limits: Limits,
 ) -> Option<VoteResponse<Types>> {
     let refuse = move |state: &RaftState| {
-        let leads = state.vote_ref().leader_id.term != transferred_term && has_live_leader(state);
+        let leads =
+            state.vote_ref().leader_id.term != transferred_term && has_live_leader(state, limits);
         leads.then(|| VoteResponse::new(state.vote_ref(), None, false))
     };
     read_state(raft, refuse).await.ok()?
@@ -118,13 +129,13 @@ async fn reconnected(network: &dyn Network, peer: u64) {
     }
 }
 
-/// Returns once there was no connection to `peer` for [`DISCONNECT_TIMEOUT`].
-async fn disconnected(network: &dyn Network, peer: u64) {
+/// Returns once there was no connection to `peer` for so long that its lease ends.
+async fn disconnected(network: &dyn Network, peer: u64, limits: Limits) {
     let mut since = None;
     loop {
         if network.connected(peer) {
             since = None;
-        } else if since.get_or_insert_with(Instant::now).elapsed() >= DISCONNECT_TIMEOUT {
+        } else if !keeps_lease(since.get_or_insert_with(Instant::now).elapsed(), limits) {
             return;
         }
         tokio::time::sleep(CHECK_INTERVAL).await;
@@ -161,6 +172,8 @@ mod tests {
     use super::*;
     use crate::network::{Lane, NetworkError};
 
+    const DISCONNECT_TIMEOUT: Duration = Duration::from_millis(400);
+
     struct Line(AtomicBool);
 
     #[async_trait]
@@ -179,7 +192,9 @@ mod tests {
         let line = Arc::new(Line(AtomicBool::new(true)));
         let watched = line.clone();
         let began = Instant::now();
-        let watching = tokio::spawn(async move { disconnected(&*watched, 1).await });
+        let watching = tokio::spawn(async move {
+            disconnected(&*watched, 1, crate::Timing::default().limits()).await
+        });
         for _ in 0..10 {
             tokio::time::sleep(DISCONNECT_TIMEOUT).await;
             line.0.store(false, Ordering::Relaxed);

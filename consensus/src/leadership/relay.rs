@@ -34,8 +34,6 @@ const CERTIFICATE_TIMEOUT: Duration = Duration::from_millis(1_500);
 const SHORT_TIMEOUT: Duration = Duration::from_millis(100);
 /// How often others are asked for renewed cosignatures.
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
-/// The deadline for an answer.
-const DEADLINE: Duration = Duration::from_secs(1);
 /// How long a leader waits for a certificate before it hands leadership over for it.
 const TRANSFER_AFTER: Duration = Duration::from_secs(1);
 const TRANSFER_COOLDOWN: Duration = Duration::from_secs(10);
@@ -116,7 +114,12 @@ impl Relay {
         let mut asked: FuturesUnordered<_> = connected
             .map(|member| {
                 let call = self.network.call(*member, Lane::Control, request.clone());
-                async move { (*member, tokio::time::timeout(DEADLINE, call).await) }
+                async move {
+                    (
+                        *member,
+                        tokio::time::timeout(self.links.limits.deadline(), call).await,
+                    )
+                }
             })
             .collect();
         let mut reaches = Vec::new();

@@ -4,21 +4,87 @@
 //! Only the leader checks this, before it queues the entry. Apply never does: which nodes run is no
 //! part of the state, and a committed change must have the same result everywhere.
 
+use cairn_ledger::admission::Admitted;
 use cairn_ledger::{members, signers};
-use cairn_proto::v1;
+use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
 use prost::Message as _;
 
+use super::submit::Submitter;
+use crate::peers::liveness::Liveness;
 use crate::pending::rejected::SubmitRejected;
+use crate::pending::tracker::PendingEntry;
 use crate::raft::presence::Presence;
+
+/// The members after an entry of this kind, if it changes them.
+fn next_members(kind: v1::EntryKind, entry: &v1::SignedEntry) -> Option<v1::MemberSet> {
+    let body = (kind == v1::EntryKind::MembershipChange).then(|| entry.body.clone())?;
+    v1::MembershipChange::decode(body).ok()?.next_members
+}
+
+/// Whether only the client's call may submit an entry again. With two senders, the leader could refuse
+/// the client's copy of a change, and accept the other one a moment later.
+pub(super) fn has_one_sender(entry: &PendingEntry) -> bool {
+    entry.kind == v1::EntryKind::MembershipChange
+}
+
+/// The reason for an entry that lacks approvals. The later of two activations does, because the first
+/// one has used up the preparation. More signatures would not help it.
+pub(super) fn without_approval(entry: &Admitted, store: &StateStore) -> SubmitRejected {
+    if let Some(next) = next_members(entry.envelope.kind(), &entry.signed)
+        && let Ok(Some(recorded)) = members::newest(store)
+        && next.epoch <= recorded.epoch
+    {
+        return SubmitRejected::Rule(RejectReason::MembershipStaleEpoch);
+    }
+    SubmitRejected::ApprovalMissing
+}
+
+/// Checks an entry before the leader of `term` queues it. After `NoLeader`, it is sent again.
+pub(super) fn check(
+    leader: &Submitter,
+    entry: &PendingEntry,
+    term: u64,
+) -> Result<(), SubmitRejected> {
+    let next = next_members(entry.kind, &entry.signed);
+    let Some(next) = next.filter(|_| !leader.queue.contains(&entry.id)) else {
+        return Ok(());
+    };
+    let (store, presence) = (&*leader.store, &leader.presence);
+    if !presence.has_applied_earlier_terms() {
+        // The log may already hold this change.
+        return Err(SubmitRejected::NoLeader);
+    }
+    let epochs = leader.cosigner.epochs().borrow().clone();
+    // A recorded change may get its certificate before this one is applied.
+    let recorded = members::newest(store).ok().flatten();
+    let current = recorded.as_ref().unwrap_or(epochs.newest());
+    let is_prepared = members::last_prepared(store).map_or(true, |set| set.as_ref() == Some(&next));
+    let liveness = |id| match (find(current, id), find(&next, id)) {
+        (Some(member), _) => presence.runs(member),
+        (None, new) => new.map_or(Liveness::Down, |new| presence.is_prepared(new)),
+    };
+    verdict(current, &next, is_prepared, liveness)?;
+    let Some(to) = successor(&entry.signed, epochs.newest(), &next, store, presence) else {
+        return Ok(());
+    };
+    let transfer = leader.transfer.clone();
+    tokio::spawn(async move { transfer.step_down(term, Some(to)).await });
+    Err(SubmitRejected::NoLeader)
+}
+
+fn find(set: &v1::MemberSet, id: u64) -> Option<&v1::Member> {
+    set.members.iter().find(|member| member.raft_id == id)
+}
 
 /// The member to which leadership should be transferred before the change is queued, because the
 /// change removes this node. Once it is certified, the others reject this node's appends. As
 /// leader, this node would be left with entries that they lack, and would refuse them a vote that
 /// they may need.
-pub(super) fn successor(
+fn successor(
     entry: &v1::SignedEntry,
     current: &v1::MemberSet,
+    next: &v1::MemberSet,
     store: &StateStore,
     presence: &Presence,
 ) -> Option<u64> {
@@ -29,52 +95,106 @@ pub(super) fn successor(
         .members
         .iter()
         .any(|member| member.office_key == author);
-    let next = v1::MembershipChange::decode(entry.body.clone())
-        .ok()?
-        .next_members?;
-    let stays = |id: &u64| next.members.iter().any(|member| member.raft_id == *id);
+    let stays = |id: &u64| find(next, *id).is_some();
     if !is_by_office || next.epoch <= current.epoch || stays(&presence.me) {
         return None;
     }
     let members = current.members.iter().map(|member| member.raft_id);
     members
         .filter(stays)
-        .find(|id| presence.votes(*id) && presence.has_caught_up(*id))
+        .find(|id| presence.votes(*id) && presence.caught_up(*id) == Liveness::Up)
 }
 
-/// Checks a change of the `current` members. One that the rules reject passes, so that its author
+/// Judges a change of the `current` members. One that the rules reject passes, so that its author
 /// gets their reason.
-pub(super) fn check(
-    entry: &v1::SignedEntry,
+fn verdict(
     current: &v1::MemberSet,
-    store: &StateStore,
-    presence: &Presence,
+    next: &v1::MemberSet,
+    is_prepared: bool,
+    liveness: impl Fn(u64) -> Liveness,
 ) -> Result<(), SubmitRejected> {
-    let change = v1::MembershipChange::decode(entry.body.clone()).unwrap_or_default();
-    let Some(next) = change.next_members else {
-        return Ok(());
-    };
-    // A recorded change may get its certificate before this one is applied.
-    let recorded = members::newest(store).ok().flatten();
-    let current = recorded.as_ref().unwrap_or(current);
-    if next.epoch <= current.epoch {
-        return Ok(());
-    }
     // Only a prepared change assigns a `raft_id` to a node that is not a member yet.
-    let member = |id| current.members.iter().find(|member| member.raft_id == id);
-    let is_ready = |new: &v1::Member| {
-        presence.has_caught_up(new.raft_id) && presence.has_keys_of(new) == Some(true)
-    };
-    let mut incoming = next.members.iter().filter(|new| new.raft_id != 0);
-    if incoming.any(|new| member(new.raft_id).is_none() && !is_ready(new)) {
-        return match members::last_prepared(store) {
-            Ok(prepared) if prepared.as_ref() != Some(&next) => Ok(()),
-            _ => Err(SubmitRejected::NewMemberNotReady),
-        };
+    let ids = next.members.iter().map(|member| member.raft_id);
+    let incoming: Vec<u64> = ids
+        .filter(|id| *id != 0 && find(current, *id).is_none())
+        .collect();
+    if next.epoch <= current.epoch || (!incoming.is_empty() && !is_prepared) {
+        return Ok(());
     }
-    let runs = |id| member(id).is_none_or(|member| presence.runs(member));
-    match members::shortfall(current, &next, runs) {
-        Some(_) => Err(SubmitRejected::TooFewMembersRun),
-        None => Ok(()),
+    let counting = |least: Liveness| {
+        let runs = |id| liveness(id) >= least;
+        if !incoming.iter().copied().all(runs) {
+            Err(SubmitRejected::NewMemberNotReady)
+        } else if members::shortfall(current, next, runs).is_some() {
+            Err(SubmitRejected::TooFewMembersRun)
+        } else {
+            Ok(())
+        }
+    };
+    counting(Liveness::Unknown)?;
+    counting(Liveness::Up).map_err(|_| SubmitRejected::NoLeader)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::SubmitRejected::{NewMemberNotReady, NoLeader, TooFewMembersRun};
+    use super::*;
+
+    /// Three must sign, with two roles. Member 1 is the only notary.
+    fn set(epoch: u64, ids: &[u64]) -> v1::MemberSet {
+        let member = |&raft_id| v1::Member {
+            raft_id,
+            role: if raft_id == 1 {
+                v1::Role::Notary
+            } else {
+                v1::Role::Government
+            }
+            .into(),
+            ..Default::default()
+        };
+        v1::MemberSet {
+            epoch,
+            members: ids.iter().map(member).collect(),
+            policy: Some(v1::QuorumPolicy {
+                threshold: 3,
+                min_roles: 2,
+                detect_only: false,
+            }),
+        }
+    }
+
+    #[test]
+    fn a_change_is_refused_only_for_nodes_that_are_known_to_be_down() {
+        // The epoch and the members of the change, whether it is prepared, and nodes 1 to 5.
+        let cases: [(u64, &[u64], bool, &str, _); 13] = [
+            (1, &[1, 2, 3], false, "+++--", Ok(())),
+            (1, &[1, 2, 3], false, "++-+-", Err(TooFewMembersRun)),
+            (1, &[1, 2, 3], false, "++?+-", Err(NoLeader)),
+            (1, &[1, 2, 3], false, "+-?+-", Err(TooFewMembersRun)),
+            (1, &[1, 2, 3, 4], false, "+++?-", Ok(())),
+            (1, &[1, 2, 3, 4], false, "-+++-", Err(TooFewMembersRun)),
+            (1, &[1, 2, 3, 0], false, "+++--", Ok(())),
+            (1, &[1, 2, 0], false, "+++++", Err(TooFewMembersRun)),
+            (1, &[1, 2, 5], true, "++--+", Ok(())),
+            (1, &[1, 2, 3, 5], true, "++++-", Err(NewMemberNotReady)),
+            (1, &[1, 2, 3, 5], true, "++++?", Err(NoLeader)),
+            // The rules reject these.
+            (1, &[1, 2, 3, 5], false, "++++-", Ok(())),
+            (0, &[1, 2, 3], false, "+----", Ok(())),
+        ];
+        for (epoch, ids, is_prepared, nodes, expected) in cases {
+            let liveness = |id: u64| match nodes.as_bytes()[id as usize - 1] {
+                b'+' => Liveness::Up,
+                b'?' => Liveness::Unknown,
+                _ => Liveness::Down,
+            };
+            let found = verdict(
+                &set(0, &[1, 2, 3, 4]),
+                &set(epoch, ids),
+                is_prepared,
+                liveness,
+            );
+            assert_eq!(found, expected, "{ids:?} {nodes}");
+        }
     }
 }

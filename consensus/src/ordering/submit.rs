@@ -24,14 +24,14 @@ use super::recent_reads::RecentReads;
 use crate::cosign::{Cosigner, Progress};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Clock, Lane, Network};
-use crate::peers::log_throttle::ProblemKind;
+use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::peers::quorum::Quorum;
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::{PendingEntry, Tracker};
 use crate::raft::handle::Leadership;
-use crate::raft::presence::{ACKNOWLEDGED_WITHIN, Presence};
+use crate::raft::presence::Presence;
 use crate::threads::Io;
 use cairn_storage::StateStore;
 
@@ -57,6 +57,7 @@ pub(crate) struct Submitter {
     pub(crate) stopped: watch::Receiver<Option<String>>,
     pub(crate) quorum: watch::Receiver<Option<Quorum>>,
     pub(crate) deadline: Duration,
+    pub(crate) log_throttle: LogThrottle,
     pub(crate) io: Io,
 }
 
@@ -153,11 +154,7 @@ impl Submitter {
         let mut at_fault = HashMap::new();
         let queue = |signed| {
             let admitted = admission::admit(&self.chain, signed).map_err(|error| {
-                if let Some(times) = self
-                    .cosigner
-                    .log_throttle()
-                    .record(from, ProblemKind::Forwarded)
-                {
+                if let Some(times) = self.log_throttle.record(from, ProblemKind::Forwarded) {
                     tracing::warn!(
                         from,
                         %error,
@@ -188,23 +185,7 @@ impl Submitter {
 
     /// Adds an entry to this node's queue. It leads in `term`.
     fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
-        if entry.kind == v1::EntryKind::MembershipChange && !self.queue.contains(&entry.id) {
-            let epochs = self.cosigner.epochs().borrow().clone();
-            let (change, members) = (&entry.signed, epochs.newest());
-            let checked = member_check::check(change, members, &self.store, &self.presence);
-            // A new leader has not heard from every node yet, and its log may already hold the change.
-            if checked.is_err() && self.queue.open_time() < ACKNOWLEDGED_WITHIN {
-                return Err(SubmitRejected::NoLeader);
-            }
-            checked?;
-            let successor = member_check::successor(change, members, &self.store, &self.presence);
-            if let Some(to) = successor {
-                let transfer = self.transfer.clone();
-                tokio::spawn(async move { transfer.step_down(term, Some(to)).await });
-                // The entry is then sent to the next leader.
-                return Err(SubmitRejected::NoLeader);
-            }
-        }
+        member_check::check(self, entry, term)?;
         self.queue.push(entry, term, progress)
     }
 
@@ -225,7 +206,9 @@ impl Submitter {
         let reason = apply::drop_reason(&self.chain, &*state, &entry, self.clock.now_ms());
         match reason.ok().flatten() {
             None => Ok(Some(self.pending_entry(entry, awaited))),
-            Some(RejectReason::ApprovalMissing) => Err(SubmitRejected::ApprovalMissing),
+            Some(RejectReason::ApprovalMissing) => {
+                Err(member_check::without_approval(&entry, &self.store))
+            }
             Some(RejectReason::AllowanceSpent) => Err(SubmitRejected::AllowanceSpent),
             Some(RejectReason::SignerUnknown) => Err(SubmitRejected::SignerUnknown),
             Some(RejectReason::EditionTooEarly) => Err(SubmitRejected::EditionTooEarly),
@@ -247,9 +230,7 @@ impl Submitter {
             }
             loop {
                 let (changes, pending): (Vec<_>, Vec<_>) = (self.tracker.all().into_iter())
-                    .partition(|entry| entry.kind == v1::EntryKind::MembershipChange);
-                // Only the client's call submits a change of members again. With two senders, the leader
-                // could refuse the client's copy, and accept this one a moment later.
+                    .partition(|entry| member_check::has_one_sender(entry));
                 for change in changes {
                     self.tracker.dropped(&change.id, &change.signed_hash);
                 }

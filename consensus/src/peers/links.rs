@@ -12,26 +12,26 @@ use cairn_proto::v1;
 use tokio::time::Instant;
 
 use crate::locked;
+use crate::peers::heights::Heights;
+use crate::peers::liveness::{Evidence, Limits, Liveness, Purpose};
 
 /// The fastest of this many newest answers counts. A busy processor delays some answers, a slow
 /// link all of them.
 const RTT_WINDOW: usize = 4;
-/// A member that has not answered for this time counts as unavailable. A shorter silence is usual:
-/// a new connection, or a busy machine.
-const SILENT_AFTER: Duration = Duration::from_secs(3);
 
 /// The measurements of all links.
 #[derive(Debug)]
 pub(crate) struct Links {
-    /// The longest round trip that works with the timing settings.
-    longest: Duration,
+    pub(crate) limits: Limits,
+    pub(crate) heights: Heights,
     began: Instant,
     links: Mutex<BTreeMap<u64, Link>>,
 }
 
 #[derive(Debug, Default)]
 struct Link {
-    answers: bool,
+    /// Whether it has ever answered.
+    was_heard: bool,
     /// Since when it has not answered.
     silent_since: Option<Instant>,
     /// Why it rejected the newest message.
@@ -43,15 +43,27 @@ struct Link {
 }
 
 impl Link {
+    fn evidence(&self, connected: bool) -> Evidence {
+        let silence = self
+            .silent_since
+            .map_or(Duration::ZERO, |since| since.elapsed());
+        Evidence {
+            connected,
+            silent_for: self.was_heard.then_some(silence),
+            watched_for: silence,
+        }
+    }
+
     fn round_trip(&self) -> Option<Duration> {
         self.newest.iter().min().copied()
     }
 }
 
 impl Links {
-    pub(crate) fn new(longest: Duration) -> Links {
+    pub(crate) fn new(limits: Limits) -> Links {
         Links {
-            longest,
+            limits,
+            heights: Heights::default(),
             began: Instant::now(),
             links: Mutex::default(),
         }
@@ -61,7 +73,7 @@ impl Links {
     pub(crate) fn answered(&self, member: u64, took: Duration) {
         let links = &mut *locked(&self.links);
         let link = links.entry(member).or_default();
-        link.answers = true;
+        link.was_heard = true;
         link.silent_since = None;
         link.refusal = None;
         self.measured(member, link, took);
@@ -72,11 +84,12 @@ impl Links {
     pub(crate) fn silent(&self, member: u64, waited: Option<Duration>, refusal: Option<String>) {
         let links = &mut *locked(&self.links);
         let link = links.entry(member).or_default();
-        link.answers = false;
-        let since = *link.silent_since.get_or_insert_with(Instant::now);
+        link.silent_since.get_or_insert_with(Instant::now);
         link.refusal = refusal;
         // After one late answer, a node with the wrong keys must not count as running.
-        if waited.is_none() || since.elapsed() >= SILENT_AFTER {
+        if waited.is_none()
+            || self.limits.liveness(Purpose::Report, link.evidence(true)) == Liveness::Down
+        {
             link.keys = None;
         }
         if let Some(waited) = waited {
@@ -100,14 +113,16 @@ impl Links {
             link.newest.pop_front();
         }
         let full = link.newest.len() == RTT_WINDOW;
-        let slow = link.round_trip().filter(|took| *took > self.longest);
+        let slow = link
+            .round_trip()
+            .filter(|took| *took > self.limits.round_trip);
         match slow {
             Some(took) if full && !link.slow => {
                 link.slow = true;
                 tracing::warn!(
                     member,
                     round_trip_ms = took.as_millis(),
-                    longest_ms = self.longest.as_millis(),
+                    longest_ms = self.limits.round_trip.as_millis(),
                     "the link to this member is too slow for the timing settings: leaders may change \
                      frequently; use a faster link, or raise election_min_ms and election_max_ms on all \
                      members"
@@ -124,18 +139,30 @@ impl Links {
     /// The members that answered the newest message to them.
     pub(crate) fn reached(&self) -> BTreeSet<u64> {
         let links = locked(&self.links);
-        let answering = links.iter().filter(|(_, link)| link.answers);
+        let answering = links
+            .iter()
+            .filter(|(_, link)| link.was_heard && link.silent_since.is_none());
         answering.map(|(member, _)| *member).collect()
     }
 
-    /// Whether `member` has not answered for [`SILENT_AFTER`]. Before the first request to it, a
-    /// member counts as responsive if it is `connected`.
-    pub(crate) fn is_silent(&self, member: u64, connected: bool) -> bool {
-        let since = match locked(&self.links).get(&member) {
-            Some(link) => link.silent_since,
-            None => (!connected).then_some(self.began),
+    /// What the answers of `member` show. A node that does not cosign sends no requests, and then sees only
+    /// whether it is `connected`.
+    pub(crate) fn evidence(&self, member: u64, connected: bool) -> Evidence {
+        let unasked = Link {
+            silent_since: (!connected).then_some(self.began),
+            ..Link::default()
         };
-        since.is_some_and(|since| since.elapsed() >= SILENT_AFTER)
+        locked(&self.links)
+            .get(&member)
+            .unwrap_or(&unasked)
+            .evidence(connected)
+    }
+
+    /// Whether `member` is reported as absent.
+    pub(crate) fn is_silent(&self, member: u64, connected: bool) -> bool {
+        self.limits
+            .liveness(Purpose::Report, self.evidence(member, connected))
+            == Liveness::Down
     }
 
     /// Why `member` does not take part in consensus although it is connected.
@@ -159,24 +186,21 @@ impl Links {
         let mut all: Vec<Duration> = links.values().filter_map(Link::round_trip).collect();
         all.sort_unstable();
         let usual = all.get(all.len() / 2).copied().unwrap_or_default();
-        usual.min(self.longest)
-    }
-
-    /// The longest round trip that works with the timing settings.
-    pub(crate) fn longest(&self) -> Duration {
-        self.longest
+        usual.min(self.limits.round_trip)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Timing;
 
+    const SILENT_AFTER: Duration = Duration::from_secs(3);
     const MS: Duration = Duration::from_millis(1);
 
     #[test]
     fn one_late_answer_makes_no_slow_link_and_late_answers_alone_do() {
-        let links = Links::new(500 * MS);
+        let links = Links::new(Timing::default().limits());
         for took in [900, 20, 900, 900] {
             links.answered(2, took * MS);
         }
@@ -192,7 +216,7 @@ mod tests {
 
     #[test]
     fn a_member_that_does_not_answer_is_not_reached() {
-        let links = Links::new(500 * MS);
+        let links = Links::new(Timing::default().limits());
         links.answered(2, MS);
         links.answered(3, MS);
         links.silent(3, None, None);
@@ -203,7 +227,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_proof_of_keys_outlasts_a_late_answer_but_no_silence_or_disconnection() {
-        let links = Links::new(500 * MS);
+        let links = Links::new(Timing::default().limits());
         let has_proof = || [2, 3].map(|member| links.keys(member).is_some());
         for member in [2, 3] {
             links.set_keys(member, Some(v1::KeyProof::default()));
@@ -218,7 +242,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_member_takes_no_part_if_it_is_silent_or_rejects_for_some_seconds() {
-        let links = Links::new(500 * MS);
+        let links = Links::new(Timing::default().limits());
         let reason = |member| links.takes_no_part(member);
         links.silent(2, None, Some("this node has stopped".to_owned()));
         links.silent(3, Some(MS), None);

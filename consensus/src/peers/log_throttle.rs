@@ -30,6 +30,8 @@ pub(crate) enum ProblemKind {
     Forwarded,
     /// An invalid membership change.
     Members,
+    /// Its log lacks entries that it has acknowledged.
+    Reversion,
 }
 
 #[derive(Debug, Default)]

@@ -4,7 +4,8 @@
 //! - `request_kind`: the first byte of a request.
 //! - `message_checks`: rejects terms, indexes, times and configurations that no honest member sends.
 //! - `log_throttle`: limits the log lines that one member can cause.
-//! - `links`, `quorum`: who answers and how fast, and whether they are a majority.
+//! - `links`, `liveness`: who answers and how fast, and who therefore counts as present.
+//! - `quorum`: whether they are a majority, and can certify.
 //! - `key_proof`: whether a node runs with the keys and the number of its member.
 //! - `heights`: the heights that the others say they signed.
 //! - `members_clock`: this node's clock, bounded by those of a majority.
@@ -12,6 +13,7 @@
 pub(crate) mod heights;
 pub(crate) mod key_proof;
 pub(crate) mod links;
+pub(crate) mod liveness;
 pub(crate) mod log_throttle;
 pub(crate) mod members_clock;
 pub(crate) mod message_checks;

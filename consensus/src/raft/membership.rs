@@ -25,7 +25,8 @@ use tokio::task::{JoinHandle, JoinSet};
 use crate::cosign::{Cosigner, gossip, others};
 use crate::network::{Lane, Network};
 use crate::peers::links::Links;
-use crate::peers::log_throttle::ProblemKind;
+use crate::peers::liveness::Liveness;
+use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::configuration::Configuration;
 use crate::raft::handle::RaftHandle;
@@ -106,7 +107,7 @@ impl MembershipFollower {
             return false;
         }
         let incoming = incoming.iter().map(|member| member.raft_id).collect();
-        let caught_up = |id| self.presence.has_caught_up(id);
+        let caught_up = |id| self.presence.caught_up(id) == Liveness::Up;
         let Some(next) = configuration.next(&members, &incoming, caught_up) else {
             return false;
         };
@@ -194,6 +195,7 @@ impl MembershipFollower {
 
     /// Asks members that mentioned an unknown epoch for the certified changes.
     async fn fetch_epochs(self) {
+        let log_throttle = LogThrottle::default();
         let mut behind = self.cosigner.behind();
         while behind.changed().await.is_ok() {
             let Some(peer) = *behind.borrow_and_update() else {
@@ -209,10 +211,7 @@ impl MembershipFollower {
             };
             let changes = v1::EpochsResponse::decode(&answer[..]).unwrap_or_default();
             if let Err(error) = self.cosigner.learn(&changes.epoch_changes)
-                && let Some(times) = self
-                    .cosigner
-                    .log_throttle()
-                    .record(peer, ProblemKind::Members)
+                && let Some(times) = log_throttle.record(peer, ProblemKind::Members)
             {
                 tracing::warn!(
                     peer,

@@ -8,6 +8,7 @@
 //! - `state_machine`: passes committed entries to `apply`, on other threads.
 //! - `network`: sends votes and appends. `commit_notice`: when the commit index may wait for an append.
 //! - `snapshot_transfer`: sends and receives snapshots.
+//! - `reversions`: reports voters that have lost acknowledged entries.
 //! - `purge`: keeps the log short.
 //! - `eraser`: removes erased bodies from the log and all other files. Until then, `erasure_guard`
 //!   keeps them from other nodes.
@@ -27,6 +28,7 @@ pub(crate) mod membership;
 pub(crate) mod network;
 pub(crate) mod presence;
 pub(crate) mod purge;
+pub(crate) mod reversions;
 pub(crate) mod snapshot_transfer;
 pub(crate) mod state_machine;
 #[cfg(test)]

@@ -136,8 +136,14 @@ impl Peer {
 
     fn append(
         &self,
-        request: AppendEntriesRequest<Types>,
+        mut request: AppendEntriesRequest<Types>,
     ) -> impl Future<Output = Answer> + Send + use<> {
+        if self.appends == Lane::Control {
+            // Until a leader's first commit, heartbeats have the index that the previous leader sent. If that
+            // one lied, it would reach members that never followed it.
+            let term = request.vote.leader_id.term;
+            request.leader_commit.take_if(|id| *id.leader_id != term);
+        }
         let peer = self.clone();
         async move {
             let is_connected = peer.network.connected(peer.target);

@@ -1,4 +1,5 @@
-//! Which nodes run, with which keys, and which have caught up, as the leader sees them.
+//! Which nodes run, with which keys, and which have caught up, as the leader sees them. This collects
+//! the evidence, and `peers::liveness` judges it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,12 +12,12 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use crate::network::Network;
 use crate::peers::key_proof;
 use crate::peers::links::Links;
+use crate::peers::liveness::{Evidence, Liveness, Purpose};
+use crate::pending::queue::Queue;
 use crate::raft::handle::RaftHandle;
 
 /// A node has caught up if it lacks fewer log entries than this. It gets the rest in one append.
 const CAUGHT_UP_WITHIN: u64 = 64;
-/// It must also have acknowledged a message from the leader within this time.
-pub(crate) const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
 
 /// The leader's view of the other nodes.
 #[derive(Clone)]
@@ -27,15 +28,36 @@ pub(crate) struct Presence {
     pub(crate) raft: RaftHandle,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) links: Arc<Links>,
+    /// Knows for how long this node has led.
+    pub(crate) queue: Arc<Queue>,
 }
 
 impl Presence {
-    /// Whether a member is connected and takes part with the right keys, as far as this node can know.
-    /// It may lack blocks.
-    pub(crate) fn runs(&self, member: &v1::Member) -> bool {
+    /// Whether a member is connected and takes part with the right keys. It may lack blocks.
+    pub(crate) fn runs(&self, member: &v1::Member) -> Liveness {
         let id = member.raft_id;
-        (id == self.me || self.network.connected(id) && !self.links.is_silent(id, true))
-            && self.has_keys_of(member) != Some(false)
+        if self.has_keys_of(member) == Some(false) {
+            return Liveness::Down;
+        }
+        if id == self.me {
+            return Liveness::Up;
+        }
+        let evidence = self.links.evidence(id, self.network.connected(id));
+        match self.links.limits.liveness(Purpose::Change, evidence) {
+            // A leader that does not cosign has only Raft's acknowledgements.
+            Liveness::Unknown => self.follows(id, Purpose::Change, u64::MAX),
+            known => known,
+        }
+    }
+
+    /// Whether the new node of a prepared change has caught up, and has proved its keys.
+    pub(crate) fn is_prepared(&self, member: &v1::Member) -> Liveness {
+        let keys = match self.has_keys_of(member) {
+            Some(true) => Liveness::Up,
+            Some(false) => Liveness::Down,
+            None => self.as_leader(member.raft_id, Purpose::Change, None),
+        };
+        keys.min(self.caught_up(member.raft_id))
     }
 
     /// Whether the node of `member` has proved its keys and its `raft_id`. `None`: it does not answer, or has
@@ -60,9 +82,40 @@ impl Presence {
     }
 
     /// Whether a voter or a learner follows this leader, and has almost all of its log.
-    pub(crate) fn has_caught_up(&self, id: u64) -> bool {
-        let follows = |(missing, ago)| missing < CAUGHT_UP_WITHIN && ago < ACKNOWLEDGED_WITHIN;
-        id == self.me || self.network.connected(id) && self.progress(id).is_some_and(follows)
+    pub(crate) fn caught_up(&self, id: u64) -> Liveness {
+        self.follows(id, Purpose::Change, CAUGHT_UP_WITHIN)
+    }
+
+    /// Whether a node answers this leader soon enough to be handed leadership.
+    pub(crate) fn can_lead(&self, id: u64) -> Liveness {
+        self.follows(id, Purpose::Transfer, u64::MAX)
+    }
+
+    /// Whether a node acknowledges this leader's messages, and lacks fewer than `within` entries.
+    fn follows(&self, id: u64, purpose: Purpose, within: u64) -> Liveness {
+        if id == self.me {
+            return Liveness::Up;
+        }
+        let progress = self.progress(id).filter(|(missing, _)| *missing < within);
+        self.as_leader(id, purpose, progress.map(|(_, ago)| ago))
+    }
+
+    fn as_leader(&self, id: u64, purpose: Purpose, silent_for: Option<Duration>) -> Liveness {
+        let evidence = Evidence {
+            connected: self.network.connected(id),
+            silent_for,
+            watched_for: self.queue.open_time(),
+        };
+        self.links.limits.liveness(purpose, evidence)
+    }
+
+    /// Whether this leader has applied all entries of earlier leaders.
+    pub(crate) fn has_applied_earlier_terms(&self) -> bool {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        metrics
+            .last_applied
+            .is_some_and(|id| *id.leader_id == metrics.current_term)
     }
 
     /// How many log entries a node lacks, and how long ago it acknowledged a message. Only a leader knows.

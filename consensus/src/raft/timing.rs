@@ -8,6 +8,7 @@ use std::time::Duration;
 use openraft::{Config, ConfigError, SnapshotPolicy};
 
 use crate::cosign::STALE_AFTER;
+use crate::peers::liveness::Limits;
 
 /// Timeouts and intervals of a node. All members should have the same.
 #[derive(Debug, Clone)]
@@ -50,6 +51,14 @@ impl Timing {
         vote.min(lease)
     }
 
+    /// The times after which other members count as absent.
+    pub(crate) fn limits(&self) -> Limits {
+        Limits {
+            election: self.election,
+            round_trip: self.longest_round_trip(),
+        }
+    }
+
     /// The deadline for the answer to a heartbeat. It is longer than the longest round trip, and
     /// shorter than an election timeout, because the next heartbeat waits for it.
     pub(crate) fn heartbeat_deadline(&self) -> Duration {
@@ -75,8 +84,8 @@ impl Timing {
             // requests a checkpoint.
             enable_leader_restore: Some(false),
             // A follower may deny entries that it has acknowledged: a learner that began again with an
-            // empty folder, or a member that lies. The leader then sends them again. What is
-            // committed stays so, and a voter that lost its log stops by itself (`recovery::rollback`).
+            // empty folder, a member that recovers, or one that lies. The leader then sends them again,
+            // and reports a voter (`raft::reversions`). What is committed stays so.
             allow_log_reversion: Some(true),
             // Apply makes the snapshots, and purging follows them (`snapshot`), not openraft's
             // counters.

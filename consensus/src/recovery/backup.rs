@@ -10,7 +10,6 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::apply;
@@ -21,27 +20,24 @@ use cairn_ledger::equivocation;
 use cairn_ledger::foreign::Checked;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
-use cairn_storage::database_versions::BackupSource;
 use cairn_storage::{DatabaseVersions, StateStore};
 use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
+use crate::recovery::certified_state::{CertifiedState, STALLED_AFTER};
 use crate::recovery::replay::{Replay, position_of};
 use crate::snapshot::Snapshots;
 use crate::snapshot::verify::{check_state, invalid_data};
-use crate::threads::{Io, run_blocking};
+use crate::threads::run_blocking;
 use crate::types::{Membership, Position, StoredMembership, log_id, place_of, to_bytes};
 
-/// How long to wait for a certified checkpoint of the current state. A busy ledger certifies
-/// several per second, and an idle one has its newest one certified already.
-const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(10);
-/// The interval between two checks for it.
+/// How long one call waits. A busy ledger certifies several checkpoints per second, and an idle one has
+/// its newest one certified already.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// The interval between two checks.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-
-/// How long one call waits until erased bodies are gone from the state.
-const ERASURE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Why a running node made no backup.
 #[derive(Debug, thiserror::Error)]
@@ -54,72 +50,59 @@ pub enum StageError {
         "this node is removing erased bodies from its state, so that the backup does not contain them"
     )]
     Erasing,
-    /// The only certified snapshot has erased bodies.
+    /// The node is computing the state of its newest certified block. Ask again.
     #[error(
-        "the ledger certifies no new blocks, and this node's last snapshot has erased bodies; start the \
-         members that are down, or stop this node and run the backup again"
+        "later blocks have no certificate, so this node is rebuilding the state of its newest certified block"
     )]
-    SnapshotHasErased,
+    Rebuilding,
     /// The disk failed.
     #[error(transparent)]
     Io(#[from] io::Error),
 }
 
-/// Makes a backup of a running node: of its state right after a checkpoint or, if none is certified
-/// in time, of its newest snapshot. It has no body of an erasure that was certified before this call.
-pub(crate) async fn stage_running(
-    snapshots: &Arc<Snapshots>,
-    store: &Arc<StateStore>,
-    io: Io,
-) -> Result<v1::Checkpoint, StageError> {
-    let erasure = wait_for_compaction(snapshots, store).await?;
-    let until = Instant::now() + CHECKPOINT_TIMEOUT;
+/// Makes a backup of a running node. It has every block that the node had certified before this call,
+/// and no body that one of them erased.
+pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoint, StageError> {
+    let erasures = &node.snapshots.erasures;
+    let certified = node.cosigner.certified_height();
+    let erasure = certified.and_then(|height| erasures.newest_up_to(height));
+    let until = Instant::now() + TIMEOUT;
     let mut staged = None;
-    while Instant::now() < until {
-        let (snapshots, store) = (snapshots.clone(), store.clone());
-        let poll = move || match staged {
-            None => Ok((stage_tip(&snapshots, &store)?, None)),
-            Some(height) => certificate_of(&store, height),
-        };
-        let certificate;
-        (staged, certificate) = run_blocking(io, poll).await?;
-        if let Some(certificate) = certificate {
-            return Ok(certificate);
+    loop {
+        let (snapshots, store) = (node.snapshots.clone(), node.ledger.store.clone());
+        let mut waits_for = StageError::Rebuilding;
+        if node.cosigner.uncertified_for() >= Some(STALLED_AFTER) {
+            if let Some((state, certified)) = node.request()? {
+                let stage = move || {
+                    snapshots.versions().stage_backup(&*state.disk())?;
+                    state.checkpoint_at(certified.header().height)
+                };
+                let certificate = run_blocking(node.io, move || stage().map_err(io::Error::other));
+                return certificate.await?.ok_or(StageError::NothingCertified);
+            }
+        } else if erasure
+            .as_ref()
+            .is_some_and(|erasure| erasures.compacted() < erasure.height)
+        {
+            erasures.request();
+            waits_for = StageError::Erasing;
+        } else {
+            let poll = move || match staged {
+                None => Ok((stage_tip(&snapshots, &store)?, None)),
+                Some(height) => certificate_of(&store, height),
+            };
+            let certificate;
+            (staged, certificate) = run_blocking(node.io, poll).await?;
+            if let Some(certificate) = certificate {
+                return Ok(certificate);
+            }
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-    let newest = snapshots.newest().ok_or(StageError::NothingCertified)?;
-    if newest.compacted < erasure {
-        return Err(StageError::SnapshotHasErased);
-    }
-    let (versions, source) = (
-        snapshots.versions().clone(),
-        BackupSource::Kept(newest.height),
-    );
-    run_blocking(io, move || {
-        versions.stage_backup(source).map_err(io::Error::other)
-    })
-    .await?;
-    Ok(newest.certificate.clone())
-}
-
-/// Waits until the state's files have no body of a certified erasure. Returns the height of the newest one
-/// that is pending, or 0.
-async fn wait_for_compaction(snapshots: &Snapshots, store: &StateStore) -> Result<u64, StageError> {
-    let certified = store.latest_checkpoint().map_err(io::Error::other)?;
-    let erasures = &snapshots.erasures;
-    let Some(erasure) = certified.and_then(|(height, _)| erasures.newest_up_to(height)) else {
-        return Ok(0);
-    };
-    let until = Instant::now() + ERASURE_TIMEOUT;
-    while erasures.compacted() < erasure.height {
         if Instant::now() >= until {
-            return Err(StageError::Erasing);
+            let certified = node.cosigner.certified_height();
+            return Err(certified.map_or(StageError::NothingCertified, |_| waits_for));
         }
-        erasures.request();
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    Ok(erasure.height)
 }
 
 /// Stages the current state as a backup if its last block is a checkpoint. Returns the block's height.
@@ -130,7 +113,7 @@ fn stage_tip(snapshots: &Snapshots, store: &StateStore) -> io::Result<Option<u64
         return Ok(None);
     };
     let versions = snapshots.versions();
-    let staged = versions.stage_backup(BackupSource::Current);
+    let staged = versions.stage_backup(&*store.disk());
     staged.map_err(io::Error::other)?;
     Ok(Some(header.height))
 }

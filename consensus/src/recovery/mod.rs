@@ -2,13 +2,20 @@
 //!
 //! - `rollback`: at every start, detects disks that are older than what this node voted for or
 //!   signed.
+//! - `lost_disk`: brings a member back that has forgotten its votes and signatures.
+//! - `survey`: asks the other members, for both.
+//! - `certified_state`: the newest certified state of a running node, while later blocks wait.
 //! - `backup`: makes a backup of a running node, and restores one.
 //! - `stopped`: reads the newest certified state of a stopped node.
 //! - `fsck`: checks all data of a stopped node.
-//! - `replay`: computes blocks again, for `backup` and `stopped`.
+//! - `rebuild`, `replay`: compute an earlier state, and blocks, again.
 
 pub mod backup;
+pub(crate) mod certified_state;
 pub mod fsck;
+pub mod lost_disk;
+mod rebuild;
 pub(crate) mod replay;
 pub(crate) mod rollback;
 pub mod stopped;
+mod survey;

@@ -1,4 +1,4 @@
-//! Applies blocks again into another state, while the node does not run.
+//! Applies blocks again into another state.
 //!
 //! The results must have the same headers as before. The Raft log has everything that apply needs.
 //! The blocks of a state have it, too, except for bodies that were erased.
@@ -15,6 +15,7 @@ use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 use prost::Message as _;
+use tokio_util::sync::CancellationToken;
 
 use crate::secret;
 use crate::snapshot::verify::invalid_data;
@@ -43,7 +44,12 @@ pub(crate) fn each_entry(
     let mut next = first.max(begin);
     while next <= last {
         let read = log.read(next..last + 1, READ_BYTES);
-        for (index, record) in read.map_err(io::Error::other)? {
+        let read = read.map_err(io::Error::other)?;
+        if read.is_empty() {
+            // The log of a running node was shortened meanwhile.
+            break;
+        }
+        for (index, record) in read {
             let entry: Entry = from_bytes(&record)?;
             if entry.log_id.index != index {
                 return Err(invalid_data(format!(
@@ -65,6 +71,8 @@ pub(crate) struct Replay<'a> {
     into: &'a StateStore,
     cache: MapCache,
     rule_caches: RuleCaches,
+    /// Makes the next block fail.
+    pub(crate) cancelled: CancellationToken,
 }
 
 impl<'a> Replay<'a> {
@@ -74,11 +82,15 @@ impl<'a> Replay<'a> {
             into,
             cache: MapCache::new(CACHE_BYTES),
             rule_caches: RuleCaches::new(&secret()),
+            cancelled: CancellationToken::new(),
         }
     }
 
     /// Applies one proposal. Returns the header hash and the height of its block.
     fn apply(&self, proposal: &Proposal, position: &Position) -> io::Result<(Hash, u64)> {
+        if self.cancelled.is_cancelled() {
+            return Err(io::ErrorKind::Interrupted.into());
+        }
         let caches = self.rule_caches.with_map(&self.cache);
         let place = position.last_applied.map(|last| place_of(&last));
         let (chain, place) = (self.chain, place.unwrap_or_default());

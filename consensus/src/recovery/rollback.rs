@@ -12,55 +12,95 @@
 //! detected: a vote or cosignature that reached only members that are down now. Answers are checked
 //! in `cosign`.
 //!
-//! The answers also say under which `raft_id` the others know this node's network key. A node with
-//! another `raft_id` stops: it would acknowledge entries as one member, and cosign as none.
+//! Two of three members would thus wait for the third after every restart. Under `detect_only`, the
+//! operator may vouch for the disk instead ([`RollbackCheck::resume`]), and the check goes on beside Raft.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_proto::v1;
-use futures::stream::{FuturesUnordered, StreamExt};
+use cairn_ledger::epochs::NodeKeys;
 use openraft::async_runtime::watch::WatchReceiver as _;
-use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cosign::{CosignError, Cosigner, RollbackVerdict, gossip, others};
-use crate::network::{Lane, Network};
+use super::lost_disk::{self, Recovery, Refusal};
+use super::survey::Survey;
+use crate::cosign::{CosignError, Cosigner, GuardState, gossip};
+use crate::network::Network;
 use crate::peers::message_checks::MessageChecks;
-use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::{RaftHandle, vote_for_nobody};
 use crate::stop::{StopCause, StopSignal};
 use crate::types::place_of;
 
-/// The deadline for an answer, after which the member is asked again.
-const DEADLINE: Duration = Duration::from_secs(1);
-/// The pause before a member is asked again.
-const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// After this time, the log says that this node waits, and for which members.
 const WARN_AFTER: Duration = Duration::from_secs(10);
 
-/// Asks the other members what this node voted for and signed.
+/// Decides when this node may vote and sign.
 pub(crate) struct RollbackCheck {
     pub(crate) checks: MessageChecks,
+    pub(crate) node_keys: NodeKeys,
     pub(crate) raft: RaftHandle,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) network: Arc<dyn Network>,
+    /// The deadline for an answer, after which the member is asked again.
+    pub(crate) deadline: Duration,
     pub(crate) ready: watch::Sender<bool>,
     pub(crate) stopped: StopSignal,
+    pub(crate) started: Instant,
+    /// The members that the check waits for. It is empty once the check has passed.
+    pub(crate) unanswered: watch::Sender<Vec<u64>>,
+    /// Whether the operator has vouched for the disk.
+    pub(crate) vouched: watch::Sender<bool>,
+    /// The step of a return after a lost disk.
+    pub(crate) recovery: watch::Sender<Option<Recovery>>,
 }
 
-/// What enough members have answered.
-enum Answers {
-    /// The highest term that they know.
-    Term(u64),
-    /// They know this node under this `raft_id`, which differs from its own.
-    OtherNumber(u64),
+/// Why this node will not take part.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Failure {
+    #[error(transparent)]
+    Cosign(#[from] CosignError),
+    #[error(
+        "the members know this node's network key as that of member {known}, not {me}: set \
+         raft_id = {known}, and start it with an empty data folder"
+    )]
+    OtherNumber { me: u64, known: u64 },
+    #[error(transparent)]
+    Refused(#[from] Refusal),
+    #[error("Raft has stopped")]
+    RaftEnded,
+}
+
+/// Why the operator's word does not replace the answers of other members.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ResumeError {
+    /// The node has stopped, for example because a member showed a later cosignature.
+    #[error("this node has stopped taking part: {0}")]
+    Stopped(String),
+    /// The policy promises that no certificates conflict.
+    #[error(
+        "the ledger's policy has no detect_only, so this node has to hear from the other members: start those that are down"
+    )]
+    Policy,
+    /// The node has no sign guard to vouch for.
+    #[error(
+        "this node's data folder has no cosignature of its own, so it is new or was emptied: check that its disk is mounted, and start the members that are down"
+    )]
+    EmptyFolder,
+    /// Too few members have answered.
+    #[error(
+        "only {answering} of {members} members answer, this one included, and a majority is needed: start another one, and run this command again"
+    )]
+    NoMajority {
+        /// The members that have answered, and this one.
+        answering: usize,
+        /// All members.
+        members: usize,
+    },
 }
 
 /// How many of `others` must answer.
-fn needed(others: usize) -> usize {
+pub(super) fn needed(others: usize) -> usize {
     match others {
         0 => 0,
         others => (others + 1).div_ceil(2),
@@ -69,120 +109,141 @@ fn needed(others: usize) -> usize {
 
 impl RollbackCheck {
     /// Asks the others, and then lets the node take part, or stops it.
-    pub(crate) async fn run(self) {
-        let started = Instant::now();
-        let term = match self.ask().await {
-            Ok(Answers::Term(term)) => term,
-            Ok(Answers::OtherNumber(known)) => {
-                let me = self.checks.me;
-                let reason = format!(
-                    "the members know this node's network key as that of member {known}, not {me}: set \
-                     raft_id = {known}, and start it with an empty data folder"
-                );
-                tracing::error!("{reason}");
-                self.stopped.stop(StopCause::WrongRaftId, reason);
-                return;
+    pub(crate) async fn run(self: Arc<Self>) {
+        let result = match self.cosigner.guard_state() {
+            GuardState::Complete | GuardState::Resumed { .. } => self.check().await,
+            GuardState::Recovering => lost_disk::run(&self).await,
+            GuardState::Outdated {
+                held,
+                shown_by,
+                seen,
+            } => Err(CosignError::Older {
+                held,
+                shown_by,
+                seen,
             }
-            Err(error) => return gossip::stop(&self.stopped, &error),
+            .into()),
         };
-        // After a restart with new members, the Raft log continues, but no member knows its earlier
-        // terms.
-        let last = self.raft.metrics().borrow_watched().last_applied;
-        let term = term.max(last.map_or(0, |last| place_of(&last).term));
-        if !vote_for_nobody(&self.raft, term).await {
-            return;
+        let Err(failure) = result else { return };
+        let cause = match &failure {
+            // This is reported elsewhere.
+            Failure::RaftEnded => return,
+            Failure::Cosign(error) => return gossip::stop(&self.stopped, error),
+            Failure::OtherNumber { .. } => StopCause::WrongRaftId,
+            Failure::Refused(_) => StopCause::RecoveryRefused,
+        };
+        tracing::error!("{failure}");
+        self.stopped.stop(cause, failure);
+    }
+
+    async fn check(&self) -> Result<(), Failure> {
+        let mut survey = Survey::new(self);
+        let (mut vouched, mut warned) = (self.vouched.subscribe(), false);
+        loop {
+            let (others, silent) = (survey.others(), survey.unanswered());
+            // A recovering member has forgotten what it saw. It counts only if nobody else is left to ask.
+            let answers = others.iter().filter_map(|id| survey.answers.get(id));
+            let needed = needed(others.len());
+            if silent.is_empty() || answers.filter(|answer| !answer.recovering).count() >= needed {
+                break;
+            }
+            self.unanswered.send_replace(silent.clone());
+            let waits = !*self.ready.borrow();
+            if waits && *vouched.borrow_and_update() {
+                tracing::warn!(
+                    ?silent,
+                    "the operator states that this node's disk was not restored; it votes and cosigns, and keeps asking"
+                );
+                self.cosigner.set_guard_resumed()?;
+                self.take_part(survey.term()).await?;
+                continue;
+            }
+            tokio::select! {
+                biased;
+                answer = survey.next() => survey.answers.extend(answer?),
+                _ = vouched.changed() => {}
+                () = tokio::time::sleep_until(self.started + WARN_AFTER), if waits && !warned => {
+                    warned = true;
+                    tracing::warn!(
+                        ?silent,
+                        needed,
+                        "too few members answer the rollback check; this node does not vote or cosign yet"
+                    );
+                }
+            }
         }
-        if let Err(error) = self.cosigner.begin() {
-            return gossip::stop(&self.stopped, &error);
-        }
-        let took = started.elapsed();
+        self.cosigner.set_guard_complete()?;
+        let (term, took) = (survey.term(), self.started.elapsed());
         tracing::info!(
             term,
             ?took,
             "rollback check passed; this node votes and cosigns"
         );
+        self.unanswered.send_replace(Vec::new());
+        if *self.ready.borrow() {
+            return Ok(());
+        }
+        self.take_part(term).await
+    }
+
+    /// Makes this node vote in no term up to `term`, and follow no leader of an earlier one.
+    pub(super) async fn skip_terms(&self, term: u64) -> Result<(), Failure> {
+        // After a restart with new members, the Raft log continues, but no member knows its earlier
+        // terms.
+        let last = self.raft.metrics().borrow_watched().last_applied;
+        let term = term.max(last.map_or(0, |last| place_of(&last).term));
+        let voted = vote_for_nobody(&self.raft, term).await;
+        voted.then_some(()).ok_or(Failure::RaftEnded)
+    }
+
+    /// Lets this node sign, and vote after `term`.
+    pub(super) async fn take_part(&self, term: u64) -> Result<(), Failure> {
+        self.skip_terms(term).await?;
+        self.cosigner.begin()?;
         self.ready.send_replace(true);
         self.raft.runtime_config().elect(true);
+        Ok(())
     }
 
-    /// Waits until enough others have answered.
-    async fn ask(&self) -> Result<Answers, CosignError> {
-        let mut epochs = self.cosigner.epochs();
-        let (mut terms, mut disagreeing) = (BTreeMap::new(), BTreeSet::new());
-        let (started, mut warned) = (Instant::now(), false);
-        loop {
-            let others: BTreeSet<u64> = {
-                let known = epochs.borrow_and_update();
-                others(&known, self.checks.me).collect()
-            };
-            let silent = others.iter().filter(|id| !terms.contains_key(*id));
-            let mut asked: FuturesUnordered<_> =
-                silent.map(|id| self.answer_of(*id, None)).collect();
-            loop {
-                let silent: Vec<u64> = others
-                    .iter()
-                    .copied()
-                    .filter(|id| !terms.contains_key(id))
-                    .collect();
-                let needed = needed(others.len());
-                if others.len() - silent.len() >= needed {
-                    return Ok(Answers::Term(terms.values().copied().max().unwrap_or(0)));
-                }
-                tokio::select! {
-                    biased;
-                    Some((member, answer)) = asked.next() => {
-                        if ![0, self.checks.me].contains(&answer.raft_id) {
-                            // One member alone cannot stop this node by a false answer.
-                            disagreeing.insert(member);
-                            if disagreeing.len() >= needed {
-                                return Ok(Answers::OtherNumber(answer.raft_id));
-                            }
-                            asked.push(self.answer_of(member, Some(RETRY_INTERVAL)));
-                        } else if self.cosigner.rollback_verdict(member, &answer)? == RollbackVerdict::Known {
-                            terms.insert(member, answer.term);
-                        } else {
-                            // The pause keeps a member that repeats such an answer from keeping
-                            // this node busy.
-                            asked.push(self.answer_of(member, Some(RETRY_INTERVAL)));
-                        }
-                    }
-                    // The members have changed, so the new ones must be asked.
-                    changed = epochs.changed() => match changed {
-                        Ok(()) => break,
-                        Err(_) => std::future::pending().await,
-                    },
-                    () = tokio::time::sleep_until(started + WARN_AFTER), if !warned => {
-                        warned = true;
-                        tracing::warn!(
-                            ?silent,
-                            needed,
-                            "too few members answer the rollback check; this node does not vote or cosign yet"
-                        );
-                    }
-                }
-            }
+    /// Whether the operator may vouch for the disk now.
+    pub(crate) fn may_resume(&self) -> Result<(), ResumeError> {
+        let epochs = self.cosigner.epochs().borrow().clone();
+        let members = epochs.newest().members.len();
+        let answering = members.saturating_sub(self.unanswered.borrow().len());
+        if !epochs
+            .newest()
+            .policy
+            .is_some_and(|policy| policy.detect_only)
+        {
+            Err(ResumeError::Policy)
+        } else if self.cosigner.last_signed().is_none() || self.recovery.borrow().is_some() {
+            Err(ResumeError::EmptyFolder)
+        } else if 2 * answering <= members {
+            Err(ResumeError::NoMajority { answering, members })
+        } else {
+            Ok(())
         }
     }
 
-    async fn answer_of(
-        &self,
-        member: u64,
-        after: Option<Duration>,
-    ) -> (u64, v1::RollbackCheckResponse) {
-        if let Some(pause) = after {
-            tokio::time::sleep(pause).await;
+    /// Lets this node take part on its operator's word. Returns the members that it keeps asking.
+    pub(crate) async fn resume(&self) -> Result<Vec<u64>, ResumeError> {
+        let (mut ready, mut stopped) = (self.ready.subscribe(), self.stopped.subscribe());
+        let vouch = async {
+            // Right after a start, a member that runs must have the time to connect and to object.
+            tokio::time::sleep_until(self.started + 3 * self.deadline).await;
+            self.may_resume()?;
+            self.vouched.send_replace(true);
+            std::future::pending().await
+        };
+        tokio::select! {
+            biased;
+            _ = stopped.wait_for(Option::is_some) => {}
+            _ = ready.wait_for(|ready| *ready) => {}
+            refused = vouch => return refused,
         }
-        let request =
-            RequestKind::RollbackCheck.frame(&v1::RollbackCheckRequest {}.encode_to_vec());
-        loop {
-            let call = self.network.call(member, Lane::Control, request.clone());
-            if let Ok(Ok(answer)) = tokio::time::timeout(DEADLINE, call).await
-                && let Ok(answer) = v1::RollbackCheckResponse::decode(answer)
-                && self.checks.bounds().term(answer.term).is_ok()
-            {
-                return (member, answer);
-            }
-            tokio::time::sleep(RETRY_INTERVAL).await;
+        match self.stopped.reason() {
+            Some(reason) => Err(ResumeError::Stopped(reason)),
+            None => Ok(self.unanswered.borrow().clone()),
         }
     }
 }

@@ -12,18 +12,15 @@ use std::sync::Arc;
 
 use cairn_ledger::apply::{self, Bodies, Proposal};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{canonical, checkpoint, header};
+use cairn_ledger::{canonical, hash, header};
 use cairn_proto::v1;
-use cairn_storage::database_versions::BackupSource;
-use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore, erased};
+use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
 use openraft::EntryPayload;
+use tokio_util::sync::CancellationToken;
 
-use crate::apply::applier::ensure_genesis;
 use crate::cosign;
-use crate::recovery::replay::{Replay, each_entry, position_of};
-use crate::snapshot::erasures;
-use crate::snapshot::verify::invalid_data;
+use crate::recovery::rebuild::{Rebuild, compact_erased};
+use crate::recovery::replay::each_entry;
 
 /// The disks of a stopped node.
 pub struct Stopped<'a> {
@@ -53,16 +50,21 @@ impl<'a> Stopped<'a> {
     pub fn newest_certificate(&self) -> io::Result<Option<(u64, v1::Checkpoint)>> {
         let mut newest = self.state.latest_checkpoint().map_err(io::Error::other)?;
         let epochs = cosign::stored_epochs(self.chain, &self.state).map_err(io::Error::other)?;
-        each_entry(&self.log, 0, |entry| {
-            if let EntryPayload::Normal(payload) = entry.payload
-                && let Some(certificate) = Proposal::certificate_in(&payload.0)
+        let mut note = |certificate: Option<v1::Checkpoint>| {
+            if let Some(certificate) = certificate
                 && let Ok(certified) = epochs.certify(&certificate)
                 && newest.as_ref().map(|(height, _)| *height) < Some(certified.header().height)
             {
                 newest = Some((certified.header().height, certificate));
             }
+        };
+        each_entry(&self.log, 0, |entry| {
+            if let EntryPayload::Normal(payload) = entry.payload {
+                note(Proposal::certificate_in(&payload.0));
+            }
             Ok(true)
         })?;
+        note(cosign::stored_certificate(&self.log).map_err(io::Error::other)?);
         Ok(newest)
     }
 
@@ -73,73 +75,23 @@ impl<'a> Stopped<'a> {
             return Ok(None);
         };
         let tip = apply::tip(&self.state).map_err(io::Error::other)?;
-        if tip.is_some_and(|tip| tip.header.height == height) {
-            self.stage(&self.state, BackupSource::Current)?;
-            return Ok(Some(certificate));
-        }
-        let made = self.begin_at(height, &certificate);
-        let staged = made.and_then(|made| self.stage(&made, BackupSource::Begun));
-        self.versions.abort();
-        staged.map(|()| Some(certificate))
-    }
-
-    /// Sets `state` aside for a backup, without the bodies that it has erased.
-    fn stage(&self, state: &StateStore, source: BackupSource) -> io::Result<()> {
-        let mut keys = erasures::body_keys(&erasures::unfinished(state)?);
-        while !keys.is_empty() {
-            keys = erased::compact_next(&*state.disk(), keys).map_err(io::Error::other)?;
-        }
-        self.versions.stage_backup(source).map_err(io::Error::other)
-    }
-
-    /// Begins a database version with the state right after the block of a certificate.
-    pub fn begin_at(&self, height: u64, certificate: &v1::Checkpoint) -> io::Result<StateStore> {
-        let expected = checkpoint::header_hash(&certificate.header);
-        let kept = self.versions.snapshots().map_err(io::Error::other)?;
-        let disk = match kept.iter().rfind(|(kept, _)| *kept <= height) {
-            Some((kept, _)) => self.versions.begin_from(*kept),
-            None => self.versions.begin(),
+        let state = if tip.is_some_and(|tip| tip.header.height == height) {
+            self.state.clone()
+        } else {
+            let rebuild = Rebuild {
+                chain: self.chain,
+                versions: self.versions,
+                log: &self.log,
+                state: &self.state,
+                cancelled: CancellationToken::new(),
+            };
+            rebuild.state_at(height, &certificate)?
         };
-        let made = StateStore::open(disk.map_err(io::Error::other)?, &self.chain.id);
-        let made = made.map_err(io::Error::other)?;
-        ensure_genesis(self.chain, &made)?;
-        let from = apply::tip(&made).map_err(io::Error::other)?;
-        let from = from.map_or(0, |tip| tip.header.height);
-        if from < height {
-            self.catch_up(&made, from, height, &expected)?;
-        }
-        let certificates = self.state.checkpoints_from(from, usize::MAX);
-        for (at, known) in certificates.map_err(io::Error::other)? {
-            if at < height {
-                made.put_checkpoint(at, &known).map_err(io::Error::other)?;
-            }
-        }
-        made.put_checkpoint(height, certificate)
+        compact_erased(&state)?;
+        self.versions
+            .stage_backup(&*state.disk())
             .map_err(io::Error::other)?;
-        Ok(made)
-    }
-
-    fn catch_up(
-        &self,
-        made: &StateStore,
-        from: u64,
-        height: u64,
-        expected: &Hash,
-    ) -> io::Result<()> {
-        let replay = Replay::new(self.chain, made);
-        let next = position_of(made)?
-            .last_applied
-            .map_or(0, |last| last.index + 1);
-        if self.log.first_index().is_some_and(|first| first <= next) {
-            return replay.log(&self.log, height, expected);
-        }
-        if replay.blocks(&self.state, from + 1..=height)? {
-            return Ok(());
-        }
-        Err(invalid_data(format!(
-            "the state right after block {height} cannot be rebuilt: a body that it needs was erased, and the \
-             Raft log begins later. Use another member's node, or an earlier backup"
-        )))
+        Ok(Some(certificate))
     }
 
     /// The entries that this node recorded after the block at `height`, or had in its Raft log, in

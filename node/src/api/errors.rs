@@ -81,6 +81,10 @@ pub mod reason {
     pub const NOT_TRANSFERRED: &str = "NOT_TRANSFERRED";
     /// The snapshot was not made, or the Raft log was not shortened.
     pub const NOT_COMPACTED: &str = "NOT_COMPACTED";
+    /// The operator's statement does not replace the rollback check.
+    pub const NOT_RESUMED: &str = "NOT_RESUMED";
+    /// The state of the newest certified block is being computed for a backup.
+    pub const REBUILD_PENDING: &str = "REBUILD_PENDING";
     /// The cluster is formed already, or cannot be.
     pub const INITIALIZE_REJECTED: &str = "INITIALIZE_REJECTED";
 }

@@ -100,6 +100,8 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.MaintenanceService/TransferLeadership", OPERATOR, Read,   Members, Messages::One,  Responses::One),
     row("/cairn.v1.MaintenanceService/Compact",            OPERATOR, Read,   Members, Messages::One,  Responses::One),
 
+    row("/cairn.v1.RecoveryService/Resume",                OPERATOR, Read,   Members, Messages::One,  Responses::One),
+
     row("/cairn.v1.ReplicaAdminService/GetReplicaStatus",  OPERATOR, Read,   Any,     Messages::One,  Responses::One),
 
     row("/grpc.health.v1.Health/Check",                    ALL,      Read,   Any,     Messages::One,  Responses::One),

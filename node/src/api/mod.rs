@@ -39,6 +39,7 @@ use cairn_proto::v1::inbox_service_server::InboxServiceServer;
 use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
 use cairn_proto::v1::lottery_service_server::LotteryServiceServer;
 use cairn_proto::v1::maintenance_service_server::MaintenanceServiceServer;
+use cairn_proto::v1::recovery_service_server::RecoveryServiceServer;
 use cairn_proto::v1::replica_admin_service_server::ReplicaAdminServiceServer;
 use cairn_proto::v1::replica_service_server::ReplicaServiceServer;
 use tokio_util::sync::CancellationToken;
@@ -231,8 +232,13 @@ impl ApiServer {
                     config: self.config.clone(),
                 };
                 routes = routes.add_service(AdminServiceServer::new(admin.clone()));
+                routes = routes.add_service(RecoveryServiceServer::new(admin.clone()));
                 routes = routes.add_service(MaintenanceServiceServer::new(admin));
-                services.extend(["cairn.v1.AdminService", "cairn.v1.MaintenanceService"]);
+                services.extend([
+                    "cairn.v1.AdminService",
+                    "cairn.v1.MaintenanceService",
+                    "cairn.v1.RecoveryService",
+                ]);
             }
             (Callers::Operator, Backend::Replica(replica), _) => {
                 let admin = replica_admin::ReplicaAdminApi {

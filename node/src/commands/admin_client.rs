@@ -8,6 +8,7 @@ use anyhow::{Context as _, bail};
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
 use cairn_proto::v1::maintenance_service_client::MaintenanceServiceClient;
+use cairn_proto::v1::recovery_service_client::RecoveryServiceClient;
 use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
@@ -19,8 +20,8 @@ use crate::log;
 /// Forming the cluster takes a round trip to a majority, and a snapshot waits for its certificate; all else is
 /// answered at once.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
-/// How long a backup waits for the removal of erased bodies.
-const ERASURE_TIMEOUT: Duration = Duration::from_secs(3_600);
+/// How long a backup waits for the node to prepare its state.
+const STAGE_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// The pause between attempts to reach a node that is still starting.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 
@@ -111,15 +112,22 @@ impl AdminClient {
         Ok(answer.map_err(|status| rejected(&status))?.into_inner())
     }
 
+    /// States that the node's disk was not restored.
+    pub async fn resume(&self) -> anyhow::Result<v1::ResumeResponse> {
+        let mut client = RecoveryServiceClient::new(self.1.clone());
+        let answer = client.resume(v1::ResumeRequest {}).await;
+        Ok(answer.map_err(|status| rejected(&status))?.into_inner())
+    }
+
     /// Asks the node to stage a certified snapshot for a backup, and returns its certificate. Waits
-    /// while the node removes erased bodies from its state.
+    /// while the node removes erased bodies from its state, or rebuilds the certified one.
     pub async fn set_snapshot_aside(&mut self) -> anyhow::Result<v1::Checkpoint> {
         let (began, mut is_noted) = (Instant::now(), false);
         let answer = loop {
             let request = v1::SetSnapshotAsideRequest {};
             match self.0.set_snapshot_aside(request).await {
                 Ok(answer) => break answer,
-                Err(status) if is_erasing(&status) && began.elapsed() < ERASURE_TIMEOUT => {
+                Err(status) if is_preparing(&status) && began.elapsed() < STAGE_TIMEOUT => {
                     if !std::mem::replace(&mut is_noted, true) {
                         log::print(format_args!("waiting    {}", status.message()));
                     }
@@ -141,10 +149,12 @@ impl AdminClient {
     }
 }
 
-fn is_erasing(status: &tonic::Status) -> bool {
+fn is_preparing(status: &tonic::Status) -> bool {
     let info = status.get_details_error_info();
     status.code() == Code::Unavailable
-        && info.is_some_and(|it| it.reason == reason::ERASURE_PENDING)
+        && info.is_some_and(|it| {
+            [reason::ERASURE_PENDING, reason::REBUILD_PENDING].contains(&&it.reason[..])
+        })
 }
 
 fn rejected(status: &tonic::Status) -> anyhow::Error {

@@ -1,7 +1,7 @@
 //! `cairn-node fsck`: reads all data of a stopped node and reports damage.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 use cairn_consensus::fsck::{self, RaftReport};
@@ -11,11 +11,10 @@ use cairn_storage::{
 };
 
 use crate::config::{Config, setup};
+use crate::disk::CLOSE_TIMEOUT;
 use crate::disk::data_folder::DataFolder;
 use crate::log;
 
-/// How long the last threads may take to close a database.
-const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A damaged state can be repaired; a damaged Raft log cannot.
 const REPAIR_ADVICE: &str = "the state is damaged, but the Raft log and the sign guard are intact: restore \
                     the state from another member's backup with cairn-node repair";
@@ -71,7 +70,8 @@ pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
     read.with_context(|| {
         format!(
             "the Raft log or the sign guard is damaged in {}: keep the folder, never start a node from it, \
-             and have the members replace this node (docs/operations.md, Members)",
+             and use cairn-node recover, or have the members replace this node (docs/emergencies.md, The disk is \
+             lost or damaged)",
             path.display()
         )
     })

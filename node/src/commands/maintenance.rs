@@ -1,4 +1,4 @@
-//! `cairn-node transfer-leadership` and `cairn-node compact`.
+//! `cairn-node transfer-leadership`, `compact` and `resume`.
 
 use std::time::Duration;
 
@@ -7,6 +7,7 @@ use indicatif::HumanBytes;
 use super::admin_client::AdminClient;
 use crate::config::Config;
 use crate::log;
+use crate::monitoring::faults;
 
 /// Returns when the member `to` leads or, without one, any other than this one.
 pub async fn transfer_leadership(config: &Config, to: Option<u64>) -> anyhow::Result<()> {
@@ -29,6 +30,21 @@ pub async fn compact(config: &Config) -> anyhow::Result<()> {
     if done.bytes_after > done.bytes_before {
         log::print(format_args!(
             "note       entries were recorded meanwhile, and RocksDB reserves space for the next ones"
+        ));
+    }
+    Ok(())
+}
+
+/// Returns when the node votes and cosigns.
+pub async fn resume(config: &Config) -> anyhow::Result<()> {
+    let node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+    let unanswered = node.resume().await?.unanswered;
+    if unanswered.is_empty() {
+        log::print("the rollback check has passed; there is nothing to do");
+    } else {
+        let members = faults::members(&unanswered);
+        log::print(format_args!(
+            "resumed    this node votes and cosigns, and keeps asking {members}"
         ));
     }
     Ok(())

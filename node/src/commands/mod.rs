@@ -9,7 +9,8 @@
 //! - `purge_erased`: finishes pending erasures at once.
 //! - `rehearse`: measures the node's capacity.
 //! - `backup`: makes, lists and restores backups; also the subcommands repair and uncertified.
-//! - `maintenance`: hands over leadership, and compacts.
+//! - `maintenance`: hands over leadership, compacts, and resumes.
+//! - `recover`: brings a member back after the loss of its disk.
 //! - `fsck`: checks the data of a stopped node.
 
 mod admin_client;
@@ -19,6 +20,7 @@ mod fsck;
 mod maintenance;
 mod output;
 mod purge_erased;
+mod recover;
 mod rehearse;
 mod replica_status;
 mod status;
@@ -194,6 +196,32 @@ enum Command {
         #[command(flatten)]
         source: backup::Source,
     },
+    /// Bring this member back under its own number and keys, after its disk was lost
+    #[command(
+        after_help = "For a stopped node with an empty data folder. It hears from all other members, copies the \
+                      ledger, and ends; then start the node. An interrupted recovery continues with the same \
+                      command. The policy must allow it: 3 of 3 and 4 of 5 do, 2 of 3 and 3 of 4 do not.\n\n  \
+                      cairn-node recover --old-node-is-off --config node.toml"
+    )]
+    Recover {
+        #[command(flatten)]
+        flags: Flags,
+        #[command(flatten)]
+        args: recover::RecoverArgs,
+    },
+    /// Let the running node take part although too few members have answered its rollback check
+    #[command(
+        after_help = "Only for a policy with detect_only, and with a majority of the members. It holds until the node \
+                      stops. The node keeps asking the others, and stops taking part if one of them shows that its \
+                      data are an old copy.\n\n  cairn-node resume --disk-not-restored --config node.toml"
+    )]
+    Resume {
+        #[command(flatten)]
+        flags: Flags,
+        /// Confirm that the data folder is as the node left it, and not from a copy or a snapshot of the machine
+        #[arg(long, required = true)]
+        disk_not_restored: bool,
+    },
     /// Save entries that this node recorded but no certificate covers, to submit them again
     #[command(
         after_help = "For a stopped node, if the ledger continues from an earlier block after a restart. The \
@@ -302,6 +330,11 @@ pub fn main() -> ExitCode {
         } => restore(flags, &source, &restart),
         Command::Fsck(flags) => load_member(flags).and_then(|config| fsck::run(&config)),
         Command::Repair { flags, source } => repair(flags, &source),
+        Command::Recover { flags, args } => {
+            load_member(flags).and_then(|config| recover::run(config, &args))
+        }
+        Command::Resume { flags, .. } => load_member(flags)
+            .and_then(|config| process::runtime()?.block_on(maintenance::resume(&config))),
         Command::Uncertified { flags, args } => uncertified(flags, &args),
         Command::Completion { shell } => {
             let mut script = Vec::new();

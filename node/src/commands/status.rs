@@ -8,6 +8,7 @@ use std::fmt;
 use std::time::Duration;
 
 use anyhow::bail;
+use cairn_consensus::Cosigners;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
@@ -78,8 +79,12 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
         pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
         newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms,
         pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step, wrong_setting,
-        listed_raft_id, prepared
+        listed_raft_id, prepared, recovery, unanswered, can_resume
     };
+    json["cosigners"] = status
+        .cosigners
+        .map(|it| fields!(it, answering, needed, answering_roles, needed_roles))
+        .into();
     let prepared = status.prepared_nodes.iter();
     json["prepared_nodes"] = prepared
         .map(|node| {
@@ -152,6 +157,11 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
         },
         format!("erasures   {}", erasures(status)),
     ];
+    lines.extend(
+        status
+            .cosigners
+            .map(|it| format!("cosigners  {}", Cosigners(it))),
+    );
     if status.prepared {
         let ends = "until cairn member activate activates it, or cairn member withdraw cancels it";
         lines.push(format!("prepared   a change of members, {ends}"));

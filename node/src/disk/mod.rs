@@ -22,6 +22,9 @@ use std::time::{Duration, Instant};
 
 use rustix::fs::statvfs;
 
+/// How long the last threads may take to close a database.
+pub const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// The number of syncs that are measured.
 const SYNCS: usize = 21;
 /// The bytes written before each sync, as in a small proposal.

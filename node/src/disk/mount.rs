@@ -59,9 +59,24 @@ pub fn is_unused(data: &Path) -> bool {
 pub fn advice(data: &Path) -> String {
     format!(
         "{} holds no data. If this node has run before, its data disk is not mounted, or data names another \
-         folder: mount it, and change nothing else",
+         folder: mount it, and change nothing else. If the disk is lost for good, see cairn-node recover --help",
         data.display()
     )
+}
+
+/// Fails if `data` is empty because its disk is not mounted.
+pub fn check(data: &Path) -> anyhow::Result<()> {
+    if is_unused(data)
+        && let Some(mount_point) = missing(data)
+    {
+        anyhow::bail!(
+            "the disk of {} is not mounted, and {} belongs on it: run mount {}, then start the node",
+            mount_point.display(),
+            data.display(),
+            mount_point.display()
+        );
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! The problems that a node's status shows, each with what to do, in English and Chinese.
 
+use cairn_consensus::Cosigners;
 use cairn_proto::v1::{self, Fault};
 use indicatif::HumanBytes;
 
@@ -180,8 +181,30 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             ),
             format!("{lost}: start the members that are down; reads still work"),
         );
-    } else if takes_part && status.leader == 0 && status.standing != standing::JOINING {
+    } else if takes_part
+        && status.leader == 0
+        && status.standing != standing::JOINING
+        && !status.can_resume
+        && status.recovery.is_empty()
+    {
         let Fault { text, text_zh } = no_leader(status);
+        add(text_zh, text);
+    } else if let Some(lost) = status.cosigners.map(Cosigners).filter(Cosigners::is_lost) {
+        let v1::Cosigners {
+            answering,
+            needed,
+            answering_roles,
+            needed_roles,
+        } = lost.0;
+        add(
+            format!(
+                "能签名的只有 {answering} 家成员、{answering_roles} 种角色，而认证需要 {needed} 家、{needed_roles} 种，\
+                 所以新内容得不到认证，但可以查询。请让没有参与的节点恢复运行。"
+            ),
+            format!("{lost}: bring back the members that take no part; reads still work"),
+        );
+    }
+    if let Some(Fault { text, text_zh }) = start_check(status).filter(|_| takes_part) {
         add(text_zh, text);
     }
     let missing = status.missing_blocks;
@@ -234,6 +257,43 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         );
     }
     faults
+}
+
+/// Names members by their numbers.
+pub fn members(ids: &[u64]) -> String {
+    let names: Vec<String> = ids.iter().map(|id| format!("member {id}")).collect();
+    names.join(", ")
+}
+
+/// What the node still has to learn from the others about its own votes and signatures.
+fn start_check(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+    let (recovery, silent) = (&status.recovery, members(&status.unanswered));
+    let (zh, en) = if !recovery.is_empty() {
+        (
+            "这个节点丢失了磁盘，正在恢复，暂时不投票、不签名。其他成员的节点必须全部运行。",
+            format!(
+                "this node is recovering from a lost disk, and does not vote or cosign yet: {recovery}"
+            ),
+        )
+    } else if status.can_resume {
+        (
+            "这个节点在等其他成员确认它的数据不是旧副本。如果确定不是，请运行 cairn-node resume --disk-not-restored。",
+            format!(
+                "this node does not vote or cosign, because its rollback check waits for {silent}: if its data were \
+                 not restored from a copy, run cairn-node resume --disk-not-restored"
+            ),
+        )
+    } else if !silent.is_empty() && status.standing == standing::MEMBER {
+        (
+            "其他成员还没有确认这个节点的数据不是旧副本。请启动没有运行的节点。",
+            format!(
+                "this node's rollback check still waits for {silent}: start the members that are down"
+            ),
+        )
+    } else {
+        return None;
+    };
+    Some(fault(zh.to_owned(), en))
 }
 
 fn fault(zh: String, en: String) -> Fault {

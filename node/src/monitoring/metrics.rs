@@ -106,6 +106,11 @@ pub struct Metrics {
     peers: Gauge,
     answering: Gauge,
     needed: Gauge,
+    answering_cosigners: Gauge,
+    needed_cosigners: Gauge,
+    answering_roles: Gauge,
+    needed_roles: Gauge,
+    log_reversions: Counter,
     voting: Gauge,
     equivocations: Gauge,
     log_fork: Gauge,
@@ -271,6 +276,26 @@ impl Metrics {
             &self.needed,
         );
         gauge(
+            "answering_cosigners",
+            "Members that can cosign, this one included; 0 if this node is no member",
+            &self.answering_cosigners,
+        );
+        gauge(
+            "needed_cosigners",
+            "Members that must cosign for a certificate",
+            &self.needed_cosigners,
+        );
+        gauge(
+            "answering_roles",
+            "Different roles of the members that can cosign",
+            &self.answering_roles,
+        );
+        gauge(
+            "needed_roles",
+            "Different roles that a certificate needs",
+            &self.needed_roles,
+        );
+        gauge(
             "equivocations",
             "Conflicting cosignatures seen; above 0, raise the alarm",
             &self.equivocations,
@@ -330,6 +355,8 @@ impl Metrics {
         registry.register("state_flushed_bytes", help, self.state_flushed.clone());
         let help = "Bytes that compactions wrote to the state's tables";
         registry.register("state_compacted_bytes", help, self.state_compacted.clone());
+        let help = "Times that a voter lacked log entries that it had acknowledged to this leader";
+        registry.register("log_reversions", help, self.log_reversions.clone());
         let help = "Syncs of the Raft log";
         registry.register("raft_sync_duration_seconds", help, self.syncs.0.clone());
     }
@@ -398,15 +425,15 @@ impl Metrics {
         self.set_size("state", usage.state);
         self.set_size("snapshots", usage.snapshots);
         self.set_size("inbox", usage.inbox);
-        let activity = core.state_activity();
+        let (activity, status) = (core.state_activity(), core.status());
         for (counter, count) in [
+            (&self.log_reversions, status.log_reversions),
             (&self.state_reads, activity.reads),
             (&self.state_flushed, activity.flushed_bytes),
             (&self.state_compacted, activity.compacted_bytes),
         ] {
             counter.inner().store(count, Ordering::Relaxed);
         }
-        let status = core.status();
         set(&self.applied, status.applied_height);
         set(&self.certified, status.certified_height.unwrap_or(0));
         set(&self.queued, status.queued_entries);
@@ -422,6 +449,11 @@ impl Metrics {
         );
         set(&self.voting, members(quorum.map(|quorum| quorum.members)));
         set(&self.needed, members(quorum.map(|quorum| quorum.needed)));
+        let cosigners = status.cosigners.map(|it| it.0).unwrap_or_default();
+        set(&self.answering_cosigners, cosigners.answering.into());
+        set(&self.needed_cosigners, cosigners.needed.into());
+        set(&self.answering_roles, cosigners.answering_roles.into());
+        set(&self.needed_roles, cosigners.needed_roles.into());
         set(&self.equivocations, status.equivocations);
         set(&self.log_fork, u64::from(status.log_fork.is_some()));
         set(&self.leader, u64::from(status.raft_state == "leader"));

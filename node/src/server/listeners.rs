@@ -25,14 +25,13 @@ use crate::api::{
 };
 use crate::backend::Backend;
 use crate::config::{Config, FollowConfig, Witness};
+use crate::disk::CLOSE_TIMEOUT;
 use crate::monitoring::metrics::{self, Metrics};
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Publisher;
 
 /// How long calls under way may take to end once the node stops.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long the last threads may take to close the databases.
-pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The sockets and their certificates: opened before anything starts, so that a port conflict is
 /// reported at once.

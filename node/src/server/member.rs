@@ -9,21 +9,27 @@ use anyhow::{Context as _, anyhow};
 use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::Standing;
-use cairn_storage::{DatabaseVersions, Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk};
+use cairn_ledger::members;
+use cairn_storage::{
+    DatabaseVersions, Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
+};
 use ed25519_dalek::SigningKey;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::oneshot;
 
 use super::panics;
+use crate::config::Config;
+use crate::config::setup::Setup;
 use crate::disk::data_folder::{self, DataFolder};
+use crate::disk::integrity;
 use crate::peers::{Peers, PeersConfig};
 
-/// For one thread, which is where it was asked for.
+/// A runtime that runs on the calling thread only.
 pub fn runtime() -> io::Result<Runtime> {
     Builder::new_current_thread().enable_all().build()
 }
 
-/// A runtime that runs on the calling thread only.
+/// The two databases.
 pub(super) struct Disks {
     pub(super) raft: Arc<dyn Disk>,
     pub(super) ledger: Arc<dyn DatabaseVersions>,
@@ -109,6 +115,34 @@ impl RaftThread {
 }
 
 impl Member {
+    /// Opens the databases, and checks them and the keys.
+    pub(super) fn open(
+        folder: &DataFolder,
+        setup: Setup,
+        config: &Config,
+    ) -> anyhow::Result<Member> {
+        let disks = Disks::open(folder, config.memory.databases())?;
+        let state = StateStore::open(disks.ledger.current()?, &setup.chain.id)?;
+        integrity::check(&state)?;
+        // Members that came after the genesis have keys, too.
+        if let Some(newest) = members::newest(&state)? {
+            setup.check_owner(&newest)?;
+        }
+        drop(state);
+        Ok(Member {
+            peers: setup.peers(),
+            raft_id: setup.settings.raft_id,
+            joining: setup.settings.joining,
+            chain: setup.chain,
+            cosign_key: setup.cosign_key,
+            disks,
+            map_cache_bytes: config.memory.map_cache(),
+            snapshots: setup.settings.snapshots,
+            timing: setup.settings.timing,
+            data: config.data.clone(),
+        })
+    }
+
     async fn start(self) -> anyhow::Result<(Arc<Peers>, Core)> {
         let peer_id = self.peers.keypair.public().to_peer_id().to_bytes();
         let peers = Peers::start(self.peers).await?;

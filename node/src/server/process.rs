@@ -12,17 +12,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
+use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::members;
-use cairn_storage::{StateStore, wait_until_closed};
+use cairn_storage::wait_until_closed;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{oneshot, watch};
 
 pub use super::listeners::bind;
-use super::listeners::{CLOSE_TIMEOUT, ListenerErrors, Listeners, join};
+use super::listeners::{ListenerErrors, Listeners, join};
 pub use super::member::runtime;
-use super::member::{Disks, Member, RaftThread};
+use super::member::{Member, RaftThread};
 use super::replica::FollowerThread;
 use super::{panics, systemd};
 use crate::api::MemberParts;
@@ -30,8 +30,9 @@ use crate::backend::Backend;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, FollowConfig, Role};
 use crate::disk::data_folder::{DataError, DataFolder};
-use crate::disk::{backup_lock, full_disk, integrity, mount};
+use crate::disk::{CLOSE_TIMEOUT, backup_lock, full_disk, mount};
 use crate::inbox::Inbox;
+use crate::peers::Peers;
 use crate::transparency::publisher::Publisher;
 
 /// How long the handover of leadership may take. After that, the others elect a leader.
@@ -75,16 +76,7 @@ pub fn run(config: Config) -> anyhow::Result<()> {
 }
 
 fn run_once(config: &Config) -> anyhow::Result<Exit> {
-    if mount::is_unused(&config.data)
-        && let Some(mount_point) = mount::missing(&config.data)
-    {
-        anyhow::bail!(
-            "the disk of {} is not mounted, and {} belongs on it: run mount {}, then start the node",
-            mount_point.display(),
-            config.data.display(),
-            mount_point.display()
-        );
-    }
+    mount::check(&config.data)?;
     let (ended, folder) = match &config.role {
         Role::Member(member) => {
             let setup = Setup::load(config)?;
@@ -118,27 +110,7 @@ fn run_once(config: &Config) -> anyhow::Result<Exit> {
 fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<Exit> {
     let chain = setup.chain.clone();
     let listeners = Listeners::bind(config)?;
-    let disks = Disks::open(folder, config.memory.databases())?;
-    let state = StateStore::open(disks.ledger.current()?, &chain.id)?;
-    integrity::check(&state)?;
-    // Members that came after the genesis have keys, too.
-    if let Some(newest) = members::newest(&state)? {
-        setup.check_owner(&newest)?;
-    }
-    drop(state);
-    let member = Member {
-        peers: setup.peers(),
-        raft_id: setup.settings.raft_id,
-        joining: setup.settings.joining,
-        chain: chain.clone(),
-        cosign_key: setup.cosign_key,
-        disks,
-        map_cache_bytes: config.memory.map_cache(),
-        snapshots: setup.settings.snapshots,
-        timing: setup.settings.timing,
-        data: config.data.clone(),
-    };
-    let raft = RaftThread::start(member)?;
+    let raft = RaftThread::start(Member::open(folder, setup, config)?)?;
     let peers_at = raft.peers.listening();
     let (witnesses, named) = watch::channel(config.witnesses.clone());
     let publisher = Publisher::new(raft.core.clone(), chain.clone(), named, &config.data);
@@ -174,6 +146,21 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
     join("Raft", raft.thread)?;
     drop(raft.core);
     ended
+}
+
+/// Runs a member without listeners for clients, until `watch` returns.
+pub fn run_without_clients<T>(
+    folder: &DataFolder,
+    setup: Setup,
+    config: &Config,
+    watch: impl FnOnce(&Core, &Peers) -> T,
+) -> anyhow::Result<T> {
+    panics::log();
+    let raft = RaftThread::start(Member::open(folder, setup, config)?)?;
+    let result = watch(&raft.core, &raft.peers);
+    let _ = raft.stop.send(());
+    join("Raft", raft.thread)?;
+    Ok(result)
 }
 
 fn run_replica(chain: Arc<Chain>, follow: &FollowConfig, config: &Config) -> anyhow::Result<Exit> {

@@ -8,12 +8,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::Bytes;
 
-use crate::database_versions::{
-    BACKUP_FOLDER, BACKUP_LOCK, BackupSource, DatabaseVersions, SnapshotFile,
-};
+use crate::database_versions::{BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, SnapshotFile};
 use crate::disk::{Disk, DiskError};
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
-use crate::rocks::open::OpenDb;
+use crate::rocks::open::{OpenDb, TemporaryFolder};
 use crate::rocks::{Memory, Purpose, RocksDisk};
 use crate::write_back::WriteBack;
 
@@ -276,31 +274,38 @@ impl DatabaseVersions for RocksDatabaseVersions {
         Ok(bytes.into())
     }
 
-    fn stage_backup(&self, source: BackupSource) -> Result<(), DiskError> {
+    fn stage_backup(&self, state: &dyn Disk) -> Result<(), DiskError> {
         let backup = self.folder.join(BACKUP_FOLDER);
         remove_folder(&backup)?;
-        let height = match source {
-            BackupSource::Current => {
-                let current = Arc::clone(&self.opened().current.1);
-                return current.checkpoint(&backup);
-            }
-            BackupSource::Begun => {
-                return match &self.opened().begun {
-                    Some((_, Begun::Disk(disk, _))) => disk.checkpoint(&backup),
-                    _ => Err(not_begun()),
+        state.checkpoint(&backup)
+    }
+
+    fn temporary(&self, from: Option<u64>) -> Result<Arc<dyn Disk>, DiskError> {
+        let mut open = self.opened();
+        open.last += 1;
+        let number = open.last;
+        let folder = TemporaryFolder(self.folder.join(number.to_string()));
+        make_folder(&folder.0)?;
+        if let Some(height) = from {
+            for SnapshotFile { name, .. } in self.files(height)? {
+                let (from, to) = (
+                    self.snapshot_folder(height).join(&name),
+                    folder.0.join(&name),
+                );
+                // Tables never change, and may be most of the disk.
+                let copied = if name.ends_with(".sst") {
+                    fs::hard_link(&from, &to)
+                } else {
+                    fs::copy(&from, &to).map(drop)
                 };
+                copied.map_err(io_error("copying a snapshot", &to))?;
             }
-            BackupSource::Kept(height) => height,
-        };
-        fs::create_dir(&backup).map_err(io_error("making a folder for a backup", &backup))?;
-        for file in self.files(height)? {
-            let (from, to) = (
-                self.snapshot_folder(height).join(&file.name),
-                backup.join(&file.name),
-            );
-            fs::hard_link(&from, &to).map_err(io_error("linking a snapshot", &to))?;
         }
-        Ok(())
+        let disk = open_version(&self.folder, number, &self.memory)?;
+        disk.below().db.remove_when_closed(folder);
+        // An erasure is not finished while this version exists.
+        open.dropped.push((number, disk.below().users()));
+        Ok(Arc::new(disk))
     }
 
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError> {

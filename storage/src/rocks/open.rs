@@ -6,10 +6,13 @@
 //! the process with an abort instead of its exit code.
 
 use std::ops::Deref;
-use std::sync::{Condvar, Mutex, PoisonError};
+use std::path::PathBuf;
+use std::sync::{Condvar, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use rocksdb::DB;
+
+use crate::rocks::files::remove_folder;
 
 static OPEN: Mutex<usize> = Mutex::new(0);
 static CLOSED: Condvar = Condvar::new();
@@ -18,6 +21,7 @@ static CLOSED: Condvar = Condvar::new();
 pub(crate) struct OpenDb {
     // Dropped in this order.
     db: DB,
+    folder: OnceLock<TemporaryFolder>,
     _counted: Counted,
 }
 
@@ -26,8 +30,23 @@ impl OpenDb {
         *OPEN.lock().unwrap_or_else(PoisonError::into_inner) += 1;
         Self {
             db,
+            folder: OnceLock::new(),
             _counted: Counted,
         }
+    }
+
+    pub(crate) fn remove_when_closed(&self, folder: TemporaryFolder) {
+        self.folder.get_or_init(|| folder);
+    }
+}
+
+/// The folder of a database version that is removed when this is dropped.
+pub(crate) struct TemporaryFolder(pub(crate) PathBuf);
+
+impl Drop for TemporaryFolder {
+    fn drop(&mut self) {
+        // The next start removes what is left.
+        let _ = remove_folder(&self.0);
     }
 }
 

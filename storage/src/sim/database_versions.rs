@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::{Buf, BufMut, Bytes};
 
 use crate::database_versions::{DatabaseVersions, SnapshotFile};
-use crate::disk::{Batch, Disk, DiskError, Durability};
+use crate::disk::{Batch, Disk, DiskError, Durability, Limit};
 use crate::sim::SimDisk;
 
 /// The one file of a simulated copy.
@@ -25,6 +25,7 @@ struct Disks {
     begun: Option<SimDisk>,
     incoming: Option<Vec<u8>>,
     kept: BTreeMap<u64, (Bytes, Option<Bytes>)>,
+    backup: Option<SimDisk>,
 }
 
 impl Default for Disks {
@@ -35,6 +36,7 @@ impl Default for Disks {
             begun: None,
             incoming: None,
             kept: BTreeMap::new(),
+            backup: None,
         }
     }
 }
@@ -74,6 +76,7 @@ impl SimDatabaseVersions {
                 begun: None,
                 incoming: None,
                 kept,
+                backup: None,
             })),
         }
     }
@@ -93,6 +96,11 @@ impl SimDatabaseVersions {
         let disks = self.disks();
         let there = disks.begun.is_some() || disks.incoming.is_some();
         (there, disks.begun.clone())
+    }
+
+    /// Takes the state that was staged for a backup.
+    pub fn take_backup(&self) -> Option<SimDisk> {
+        self.disks().backup.take()
     }
 
     fn disks(&self) -> MutexGuard<'_, Disks> {
@@ -217,6 +225,21 @@ impl DatabaseVersions for SimDatabaseVersions {
             .unwrap_or(usize::MAX)
             .min(pairs.len());
         Ok(pairs.slice(from..pairs.len().min(from.saturating_add(most))))
+    }
+
+    fn stage_backup(&self, state: &dyn Disk) -> Result<(), DiskError> {
+        let (copy, mut batch) = (SimDisk::new(), Batch::new());
+        for (key, value) in state.scan(&[], &[], Limit::pairs(usize::MAX))? {
+            batch.put(key.to_vec(), value.to_vec());
+        }
+        copy.write(&batch, Durability::Synced)?;
+        self.disks().backup = Some(copy);
+        Ok(())
+    }
+
+    fn temporary(&self, from: Option<u64>) -> Result<Arc<dyn Disk>, DiskError> {
+        let pairs = from.map(|height| self.read_file(height, PAIRS, 0, usize::MAX));
+        Ok(Arc::new(disk_of(pairs.transpose()?.unwrap_or_default())?))
     }
 
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError> {

@@ -52,6 +52,8 @@ STAGES = {
         SIM + "forged::a_member_that_keeps_raising_",
         SIM + "catch_up::an_install_that_is_interrupted_",
         SIM + "membership::",
+        SIM + "lost_disk::a_member_returns_",
+        SIM + "outage::every_likely_",
         CLI + "desk::model::",
         CLI + "desk::review::every_kind_",
         CLI + "desk::uploads::",
@@ -75,6 +77,8 @@ STAGES = {
     "faults": [
         TESTNET + "chaos::",
         TESTNET + "demo::",
+        TESTNET + "operators::outage::a_backup_",
+        TESTNET + "operators::outage::an_operator_",
         TESTNET + "scenarios::a_field_teams_journal_",
         TESTNET + "scenarios::a_ledger_of_one_disk_",
         TESTNET + "scenarios::nodes_are_replaced_",

@@ -32,6 +32,7 @@ impl World {
                 StopCause::Diverged => node.deceived,
                 StopCause::RolledBack
                 | StopCause::WrongRaftId
+                | StopCause::RecoveryRefused
                 | StopCause::ShutDown
                 | StopCause::Panic => false,
             }

@@ -37,6 +37,14 @@ impl SentMessages {
         new
     }
 
+    /// Forgets the votes of `node` for itself that did not make it the leader. Nobody else may know of them, and
+    /// they cannot count once that node is off for good.
+    pub fn forget_lost_elections(&mut self, node: u64) {
+        self.votes.retain(|(voter, term), candidate| {
+            (*voter, *candidate) != (node, node) || self.leaders.get(term) == Some(&node)
+        });
+    }
+
     pub fn leader_of(&self, term: u64) -> Option<u64> {
         self.leaders.get(&term).copied()
     }

@@ -7,11 +7,10 @@ use std::time::Duration;
 use cairn_consensus::backup;
 use cairn_consensus::stopped::Stopped;
 use cairn_proto::v1;
-use cairn_storage::database_versions::DatabaseVersions as _;
-use cairn_storage::disk::{Batch, Durability};
-use cairn_storage::{SimDatabaseVersions, SimDisk};
+use cairn_storage::SimDisk;
 use tokio::time::Instant;
 
+use crate::folders;
 use crate::invariants::{Violation, acknowledged_is_never_lost};
 use crate::network::NetworkFaults;
 use crate::oracle::Oracle;
@@ -42,8 +41,8 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
             continue;
         };
         if newest.as_ref().is_none_or(|(known, ..)| *known < height) {
-            stopped.begin_at(height, &certificate).map_err(failed)?;
-            newest = Some((height, certificate, ledger.begun().1.unwrap()));
+            stopped.stage_backup().map_err(failed)?;
+            newest = Some((height, certificate, ledger.take_backup().unwrap()));
         }
     }
     let Some((height, certificate, disk)) = newest else {
@@ -58,14 +57,7 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
     let chain = &world.ledger.chain;
     let (mut nodes, mut first_block) = (Vec::new(), None);
     for member in &next.members {
-        let versions = SimDatabaseVersions::new();
-        let copy = versions.begin().unwrap();
-        let mut batch = Batch::new();
-        for (key, value) in disk.dump() {
-            batch.put(key.to_vec(), value.to_vec());
-        }
-        copy.write(&batch, Durability::Synced).unwrap();
-        versions.adopt().unwrap();
+        let versions = folders::state_from(&disk);
         let taken = backup::restore_state(chain, &versions, &certificate, Some(&restart));
         let taken = taken.map_err(|error| Violation::of(NAME, error.to_string()))?;
         let restarted = taken.restart.unwrap();

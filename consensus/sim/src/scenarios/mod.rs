@@ -12,8 +12,10 @@ pub mod forged;
 pub mod liar;
 pub mod liars;
 pub mod lost;
+pub mod lost_disk;
 pub mod members;
 pub mod newcomer;
+pub mod outage;
 pub mod reconfigure;
 pub mod torn;
 pub mod unfit;
@@ -54,10 +56,12 @@ pub enum Scenario {
     TornLog,
     Reconfigure,
     FalseCommit,
+    Outage,
+    LostDisk,
 }
 
 /// The scenarios of a campaign, by seed.
-const TURNS: [Scenario; 31] = [
+const TURNS: [Scenario; 37] = [
     Scenario::Storm,
     Scenario::Members,
     Scenario::Storm,
@@ -89,6 +93,12 @@ const TURNS: [Scenario; 31] = [
     Scenario::Reconfigure,
     Scenario::Reconfigure,
     Scenario::FalseCommit,
+    Scenario::Outage,
+    Scenario::LostDisk,
+    Scenario::Outage,
+    Scenario::LostDisk,
+    Scenario::Outage,
+    Scenario::LostDisk,
 ];
 
 impl Scenario {
@@ -123,6 +133,8 @@ impl Scenario {
             Scenario::Clocks => clocks::any(world).await.map(|()| 0),
             Scenario::Reconfigure => reconfigure::scenario(world).await.map(|()| 0),
             Scenario::FalseCommit => forged::false_commit(world).await.map(|()| 0),
+            Scenario::Outage => outage::scenario(world).await,
+            Scenario::LostDisk => lost_disk::scenario(world).await,
             Scenario::TornLog => torn::torn_log(world).await,
         }
     }

@@ -82,7 +82,8 @@ fn under_a_policy_that_only_detects_two_conflicting_certificates_are_caught() {
 /// Some planted bugs of different kinds.
 #[test]
 fn planted_bugs_are_caught_within_their_budgets() {
-    const QUICK: [Planted; 8] = [
+    const QUICK: [Planted; 9] = [
+        Planted::ReturnsTooEarly,
         Planted::CommitTravelsTooEarly,
         Planted::InstallInPlace,
         Planted::EarlierTermsCounted,

@@ -23,19 +23,32 @@ use tokio::time::Instant;
 const OLDER: &str = "older than what it signed";
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Runs a scenario with four members. No invariant may be violated meanwhile.
+/// Runs a scenario with four members.
 fn run<F: Future<Output = ()>>(seed: u64, scenario: impl FnOnce(Arc<World>) -> F) {
+    run_with(seed, Setup::FOUR, scenario);
+}
+
+/// Runs a scenario. No invariant may be violated meanwhile.
+pub fn run_with<F: Future<Output = ()>>(
+    seed: u64,
+    setup: Setup,
+    scenario: impl FnOnce(Arc<World>) -> F,
+) {
     logs();
-    let ran = simulate_noted(seed, Setup::FOUR, scenario);
-    ran.notes.check().unwrap();
+    simulate_noted(seed, setup, scenario).notes.check().unwrap();
+}
+
+/// Long enough for everything that can happen.
+pub async fn pause() {
+    tokio::time::sleep(Duration::from_secs(15)).await;
 }
 
 /// Requests by sender and kind.
 #[derive(Clone, Default)]
-struct Sent(Arc<Mutex<BTreeMap<(u64, Kind), u64>>>);
+pub struct Sent(Arc<Mutex<BTreeMap<(u64, Kind), u64>>>);
 
 impl Sent {
-    fn of(&self, id: u64, kind: Kind) -> u64 {
+    pub fn of(&self, id: u64, kind: Kind) -> u64 {
         let sent = self.0.lock().unwrap();
         sent.get(&(id, kind)).copied().unwrap_or(0)
     }
@@ -43,7 +56,7 @@ impl Sent {
 
 /// Counts requests from now on. `delivery` gets the sender, receiver and kind of each, and decides what happens
 /// to it.
-fn watch(
+pub fn watch(
     world: &World,
     delivery: impl Fn(u64, u64, Kind) -> Delivery + Send + Sync + 'static,
 ) -> Sent {
@@ -63,7 +76,7 @@ fn watch(
 }
 
 /// Records this many certified blocks, and returns the height of the last.
-async fn record(world: &World, blocks: u64) -> u64 {
+pub async fn record(world: &World, blocks: u64) -> u64 {
     let mut height = 0;
     for _ in 0..blocks {
         height = certified(world).await;
@@ -94,12 +107,12 @@ async fn certified(world: &World) -> u64 {
     panic!("an entry is not certified within {TIMEOUT:?}");
 }
 
-async fn crash(world: &World, id: u64) {
+pub async fn crash(world: &World, id: u64) {
     world.crash(&[id], false).await;
 }
 
 /// Waits until the member has stopped because its data are old, and returns the reason in words.
-async fn stopped(world: &World, id: u64) -> String {
+pub async fn stopped(world: &World, id: u64) -> String {
     world.allow_stop(id, StopCause::RolledBack);
     let core = world.core(id).unwrap();
     let mut stopped = core.stopped();
@@ -110,7 +123,7 @@ async fn stopped(world: &World, id: u64) -> String {
 }
 
 /// Waits until the member takes part, and returns how long that took.
-async fn takes_part(world: &World, id: u64) -> Duration {
+pub async fn takes_part(world: &World, id: u64) -> Duration {
     let (core, begun) = (world.core(id).unwrap(), Instant::now());
     while core.status().raft_state == "asking" {
         assert!(begun.elapsed() < TIMEOUT);

@@ -5,7 +5,7 @@
 use axum::Router;
 use axum::http::StatusCode;
 use axum::routing::get;
-use cairn_consensus::Quorum;
+use cairn_consensus::{Core, Cosigners, Quorum};
 
 use crate::api::limits::pools::{SchedulingDelay, Work};
 use crate::api::readiness::not_ready_reason;
@@ -14,8 +14,7 @@ use crate::backend::Backend;
 /// `/healthz` and `/readyz`, for a listener with the load `delay`.
 pub fn routes(backend: Backend, delay: SchedulingDelay) -> Router {
     let ready = move || {
-        let quorum = backend.core().and_then(|core| *core.quorum().borrow());
-        let lost = quorum.filter(Quorum::is_lost);
+        let lost = backend.core().and_then(lost_quorum);
         std::future::ready(readiness(not_ready_reason(&backend), lost, &delay))
     };
     Router::new()
@@ -23,11 +22,18 @@ pub fn routes(backend: Backend, delay: SchedulingDelay) -> Router {
         .route("/readyz", get(ready))
 }
 
+/// Says that too few members answer to record entries, or to certify them.
+fn lost_quorum(core: &Core) -> Option<String> {
+    let voters = core.quorum().borrow().filter(Quorum::is_lost);
+    let cosigners = || Some(core.cosigners().filter(Cosigners::is_lost)?.to_string());
+    voters.map(|lost| lost.to_string()).or_else(cosigners)
+}
+
 /// A busy node still reports that it is ready: if all nodes are busy, sending everybody to the
 /// others would only move the load. The same holds for one without a quorum, which answers reads.
 fn readiness(
     not_ready_reason: Option<String>,
-    lost: Option<Quorum>,
+    lost: Option<String>,
     delay: &SchedulingDelay,
 ) -> (StatusCode, String) {
     if let Some(reason) = not_ready_reason {
@@ -64,7 +70,7 @@ mod tests {
             members: 4,
             needed: 3,
         };
-        let (code, text) = readiness(None, Some(lost), &delay);
+        let (code, text) = readiness(None, Some(lost.to_string()), &delay);
         assert!(
             code == StatusCode::OK && text.contains("2 of 4"),
             "reads go on"

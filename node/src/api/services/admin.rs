@@ -1,4 +1,4 @@
-//! `AdminService` and `MaintenanceService`: commands of the operator, on a separate listener.
+//! `AdminService`, `MaintenanceService` and `RecoveryService`: commands of the operator, on a separate listener.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,6 +10,7 @@ use cairn_ledger::epochs::Standing;
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
 use cairn_proto::v1::maintenance_service_server::MaintenanceService;
+use cairn_proto::v1::recovery_service_server::RecoveryService;
 use tonic::{Code, Request, Response, Status};
 
 use super::reader::Reader;
@@ -21,7 +22,7 @@ use crate::log;
 use crate::monitoring::{machine, standing};
 use crate::peers::Peers;
 
-/// Implements `AdminService` and `MaintenanceService`.
+/// Implements `AdminService`, `MaintenanceService` and `RecoveryService`.
 #[derive(Clone)]
 pub struct AdminApi {
     pub core: Core,
@@ -133,7 +134,10 @@ impl AdminService for AdminApi {
             listed_raft_id: listed_raft_id.unwrap_or(0),
             prepared: status.prepared.is_some(),
             prepared_nodes: status.prepared.unwrap_or_default(),
-            ..Default::default()
+            cosigners: status.cosigners.map(|cosigners| cosigners.0),
+            recovery: status.recovery.map(|it| it.to_string()).unwrap_or_default(),
+            unanswered: status.unanswered,
+            can_resume: status.can_resume,
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // This reads files, so it runs on a blocking thread. That fails only during shutdown.
@@ -174,13 +178,13 @@ impl AdminService for AdminApi {
         _: Request<v1::SetSnapshotAsideRequest>,
     ) -> Result<Response<v1::SetSnapshotAsideResponse>, Status> {
         let checkpoint = self.core.stage_backup().await.map_err(|error| {
-            let code = match &error {
+            let reason = match &error {
                 StageError::NothingCertified => return no_view(),
                 StageError::Io(error) => return unreadable(error),
-                StageError::Erasing => Code::Unavailable,
-                StageError::SnapshotHasErased => Code::FailedPrecondition,
+                StageError::Erasing => reason::ERASURE_PENDING,
+                StageError::Rebuilding => reason::REBUILD_PENDING,
             };
-            Failure::new(code, reason::ERASURE_PENDING, error.to_string()).into()
+            Failure::new(Code::Unavailable, reason, error.to_string()).into()
         })?;
         tracing::info!("snapshot staged for a backup");
         let checkpoint = Some(checkpoint);
@@ -250,6 +254,23 @@ impl MaintenanceService for AdminApi {
             bytes_before,
             bytes_after: bytes(),
         }))
+    }
+}
+
+#[tonic::async_trait]
+impl RecoveryService for AdminApi {
+    async fn resume(
+        &self,
+        _: Request<v1::ResumeRequest>,
+    ) -> Result<Response<v1::ResumeResponse>, Status> {
+        let unanswered = self.core.resume().await.map_err(|error| {
+            Failure::new(
+                Code::FailedPrecondition,
+                reason::NOT_RESUMED,
+                error.to_string(),
+            )
+        })?;
+        Ok(Response::new(v1::ResumeResponse { unanswered }))
     }
 }
 

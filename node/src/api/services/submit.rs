@@ -130,12 +130,21 @@ impl Submission {
         };
         let detail = match dry_run.rejection {
             Some(rejection) if rejected != SubmitRejected::ApprovalMissing => rejection.detail,
+            _ if rejected == SubmitRejected::Rule(v1::RejectReason::MembershipStaleEpoch) => {
+                "a change of members to this epoch is recorded already; see cairn member show"
+                    .to_owned()
+            }
             _ => {
                 let whose: Vec<String> = dry_run.awaited.into_iter().map(|a| a.whose).collect();
                 whose.join("; ")
             }
         };
-        let message = format!("{rejected}: {detail}");
+        // The dry run reads the certified state, which may not show the cause yet.
+        let message = if detail.is_empty() {
+            rejected.to_string()
+        } else {
+            format!("{rejected}: {detail}")
+        };
         let failure = Failure::new(Code::FailedPrecondition, rejected.reason(), message);
         Err(failure.with("entry_id", entry.id.to_string()).into())
     }

@@ -39,11 +39,12 @@ use indicatif::{HumanBytes, HumanDuration, ProgressBar, ProgressStyle};
 use prost::Message as _;
 
 use self::manifest::{Manifest, StoredFile};
-pub use self::restore::{Restart, Source, repair, restore, show};
+pub use self::restore::{Restart, Source, repair, restore, restore_if_empty, show};
 use self::store::Store;
 pub use self::uncertified::{UncertifiedArgs, uncertified};
 use super::admin_client::AdminClient;
 use crate::config::{Config, setup};
+use crate::disk::CLOSE_TIMEOUT;
 use crate::disk::data_folder::{DataError, DataFolder};
 use crate::disk::{backup_lock, integrity, last_runs, mount};
 use crate::log;
@@ -52,8 +53,6 @@ use crate::log;
 const START_TIMEOUT: Duration = Duration::from_secs(10);
 /// The number of files copied in parallel, so that disk and network are busy at the same time.
 const PARALLEL_COPIES: usize = 4;
-/// How long the last threads may take to close a database.
-const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The suffix of SST files, which are immutable.
 const TABLE: &str = ".sst";
 

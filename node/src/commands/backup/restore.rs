@@ -13,7 +13,7 @@ use cairn_consensus::backup::{self, RestoredState};
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::foreign::Checked;
-use cairn_ledger::{canonical, checkpoint, entry, epochs};
+use cairn_ledger::{apply, canonical, checkpoint, entry, epochs};
 use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::{
@@ -211,7 +211,6 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
 }
 
 /// Restores a backup into the data folder of a new node.
-#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> anyhow::Result<()> {
     // The genesis does not list this node.
     if let Role::Member(member) = &mut config.role {
@@ -229,8 +228,8 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         ensure!(
             !config.data.join(used).exists(),
             "{data} is the folder of a node that has run: it contains {used}/. If that is intact, start the \
-             node. If not, keep it, have the members replace this node under a new raft_id, and restore into \
-             a new folder (docs/operations.md, Members)"
+             node. If not, keep it, and use a new folder for cairn-node recover, or have the members replace \
+             this node under a new raft_id (docs/emergencies.md, The disk is lost or damaged)"
         );
     }
     let leave_newer = restart.leave_newer;
@@ -248,18 +247,15 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     ensure!(
         manifest.member != me && genesis.iter().all(|member| member.raft_id != me),
         "member {me} has taken part, and backups contain neither its votes nor its sign guard, so it could \
-         vote or sign twice. Have the members replace it, and set raft_id and the keys to those of the new \
-         member (docs/operations.md, Members)"
+         vote or sign twice. Use cairn-node recover, or have the members replace it, and set raft_id and the \
+         keys to those of the new member (docs/emergencies.md, The disk is lost or damaged)"
     );
     let folder = DataFolder::open(&config.data, &chain.id, me)?;
     let _lock = backup_lock::acquire(folder.path())?;
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
     let entry = restart.as_ref().map(|(entry, _)| entry);
     let restored = fetch(&store, chain, &manifest, entry, &part.0).await?;
-    let ledger = folder.path().join("ledger");
-    fs::rename(&part.0, &ledger)
-        .and_then(|()| own_file::open(folder.path())?.sync_all())
-        .with_context(|| format!("cannot make {}", ledger.display()))?;
+    adopt(&part, &folder)?;
     let (height, made) = (manifest.height, date(manifest.made_ms));
     log::print(format_args!(
         "member {me} has the ledger up to height {height}, as of {made}: {}",
@@ -286,6 +282,52 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     Ok(())
 }
 
+/// Makes a verified state the data folder's `ledger`.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
+fn adopt(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
+    let ledger = folder.path().join("ledger");
+    fs::rename(&part.0, &ledger)
+        .and_then(|()| own_file::open(folder.path())?.sync_all())
+        .with_context(|| format!("cannot make {}", ledger.display()))
+}
+
+/// Gives a recovering node the newest backup of any member, unless it has blocks already.
+pub async fn restore_if_empty(
+    folder: &DataFolder,
+    chain: &Chain,
+    from: &str,
+) -> anyhow::Result<()> {
+    let _lock = backup_lock::acquire(folder.path())?;
+    let ledger = folder.path().join("ledger");
+    let tip = {
+        let versions = RocksDatabaseVersions::open(&ledger, &Memory::new())?;
+        apply::tip(&StateStore::open(versions.current()?, &chain.id)?)?
+    };
+    if tip.is_some_and(|tip| tip.header.height > 0) {
+        log::print("backup     not used, because the data folder has blocks already");
+        return Ok(());
+    }
+    let store = Store::open(from, &chain.id, false).await?;
+    let source = Source {
+        from: from.to_owned(),
+        at: None,
+        member: None,
+    };
+    let mut found = store.backups(None).await?;
+    found.backups.sort_by_key(|backup| backup.height);
+    let manifest = source.choose(found, 0)?;
+    let part = TempFolder(folder.path().join(RESTORE_FOLDER));
+    let RestoredState { checked, .. } = fetch(&store, chain, &manifest, None, &part.0).await?;
+    fs::remove_dir_all(&ledger).with_context(|| format!("cannot remove {}", ledger.display()))?;
+    adopt(&part, folder)?;
+    log::print(format_args!(
+        "backup     of block {}: {}",
+        manifest.height,
+        describe_check(&checked)
+    ));
+    Ok(())
+}
+
 /// Replaces the damaged state of a node by that of a backup. Its votes and its sign guard stay.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
@@ -293,7 +335,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     let data = config.data.display();
     ensure!(
         config.data.join("raft").is_dir(),
-        "{data} contains no Raft log or sign guard, so there is nothing to repair: a new member begins with cairn-node restore"
+        "{data} contains no Raft log or sign guard, so there is nothing to repair: a new member begins with cairn-node restore, and one that lost its disk with cairn-node recover"
     );
     let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)?;
     let _lock = backup_lock::acquire(folder.path())?;
@@ -327,9 +369,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
             damaged_path.display()
         ));
     }
-    fs::rename(&part.0, &ledger)
-        .and_then(|()| own_file::open(folder.path())?.sync_all())
-        .with_context(|| format!("cannot make {}", ledger.display()))?;
+    adopt(&part, &folder)?;
     let (height, me) = (manifest.height, config.member()?.raft_id);
     log::print(format_args!(
         "member {me} has the ledger up to height {height}: {}",

@@ -4,4 +4,5 @@ mod addresses;
 mod conventions;
 mod keys;
 mod members;
+mod outage;
 mod site;

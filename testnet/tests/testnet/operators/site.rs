@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{Read as _, Write as _};
-use std::net::TcpStream;
+use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
@@ -60,6 +60,11 @@ impl Site {
     /// A ledger of `count` members, which runs. Their offices are its granters, by the plan that the
     /// command prints for a ledger without any.
     pub fn with_members(count: usize) -> Site {
+        Site::with_plan(count, "")
+    }
+
+    /// The same, with `more` at the end of the plan.
+    pub fn with_plan(count: usize, more: &str) -> Site {
         let mut site = Site::new();
         (1..=count).for_each(|n| site.init(n, ""));
         let cards: String = (1..=count)
@@ -68,7 +73,7 @@ impl Site {
         let first = site.ok(&format!("genesis new --name Trial --out first.bin{cards}"));
         let (warning, plan) = first.split_once("in the file:").unwrap();
         assert!(warning.contains("nobody can ever"), "{warning}");
-        fs::write(site.path("plan.toml"), plan).unwrap();
+        fs::write(site.path("plan.toml"), format!("{plan}\n{more}")).unwrap();
         let second = site.ok(&format!(
             "genesis new --plan plan.toml --out genesis.bin{cards}"
         ));
@@ -235,14 +240,19 @@ impl Site {
 
     /// The node's whole answer to `/readyz`; empty if there is none.
     pub fn readiness(&self, n: usize) -> String {
-        let mut answer = String::new();
-        if let Ok(mut socket) = TcpStream::connect(self.ports(n).grpc) {
-            let _ = socket
-                .write_all(b"GET /readyz HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n");
-            let _ = socket.read_to_string(&mut answer);
-        }
-        answer
+        get(self.ports(n).grpc, "/readyz")
     }
+}
+
+/// The whole answer to a request; empty if there is none.
+pub fn get(address: SocketAddr, path: &str) -> String {
+    let mut answer = String::new();
+    if let Ok(mut socket) = TcpStream::connect(address) {
+        let request = format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n");
+        let _ = socket.write_all(request.as_bytes());
+        let _ = socket.read_to_string(&mut answer);
+    }
+    answer
 }
 
 impl Drop for Site {

@@ -1,0 +1,140 @@
+//! Provides the state of the newest certified block on a running node that has applied later ones.
+//!
+//! Usually that state is a database snapshot, the view. But a view is lost in a restart, and has no
+//! files that a backup could copy. This task then rebuilds the state (`rebuild`), beside Raft, so that
+//! no start waits for it. The next certificate cancels the work, and drops its result.
+
+use std::io;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_storage::{LogStore, StateStore};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+
+use crate::cosign::Cosigner;
+use crate::ledger_state::LedgerState;
+use crate::locked;
+use crate::recovery::rebuild::{Rebuild, compact_erased};
+use crate::snapshot::Snapshots;
+use crate::threads::{Io, run_blocking};
+
+/// A certificate that has not come after this time is not waited for.
+pub(crate) const STALLED_AFTER: Duration = Duration::from_secs(1);
+/// The pause after a failure, such as a full disk.
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+
+/// A state whose files have no erased body, and its certificate.
+pub(crate) type Rebuilt = (StateStore, Arc<CertifiedCheckpoint>);
+
+/// The task, and its result.
+pub(crate) struct CertifiedState {
+    pub(crate) chain: Arc<Chain>,
+    pub(crate) log: Arc<LogStore>,
+    pub(crate) ledger: Arc<LedgerState>,
+    pub(crate) snapshots: Arc<Snapshots>,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) io: Io,
+    /// The height for which a backup has asked last.
+    pub(crate) wanted: watch::Sender<Option<u64>>,
+    /// The last attempt, with its height.
+    pub(crate) result: Mutex<Option<(u64, Result<Rebuilt, String>)>>,
+}
+
+impl CertifiedState {
+    /// Asks for the state of the newest certified block. `None`: it is not there yet.
+    pub(crate) fn request(&self) -> io::Result<Option<Rebuilt>> {
+        let newest = self.cosigner.certified_height();
+        self.wanted.send_replace(newest);
+        let result = locked(&self.result).clone();
+        let result = result.filter(|(height, _)| Some(*height) == newest);
+        result
+            .map(|(_, result)| result.map_err(io::Error::other))
+            .transpose()
+    }
+
+    /// Runs until the runtime ends.
+    pub(crate) async fn run(self: Arc<Self>) {
+        let height_of = |newest: &Option<Arc<CertifiedCheckpoint>>| {
+            newest.as_ref().map(|newest| newest.header().height)
+        };
+        let mut certified = self.cosigner.certified();
+        loop {
+            let newest = certified.borrow().clone();
+            let height = height_of(&newest);
+            let provide = async {
+                if let Some(newest) = newest {
+                    self.provide(newest).await;
+                }
+                std::future::pending::<()>().await;
+            };
+            tokio::select! {
+                biased;
+                _ = certified.wait_for(|newest| height_of(newest) != height) => {}
+                () = provide => {}
+            }
+            *locked(&self.result) = None;
+        }
+    }
+
+    async fn provide(self: &Arc<Self>, certified: Arc<CertifiedCheckpoint>) {
+        let height = certified.header().height;
+        match self.ledger.view().map(|view| view.height()) {
+            None => {}
+            // Only a few uncertified checkpoints keep their database snapshots.
+            Some(served) if served < height => sleep(STALLED_AFTER).await,
+            Some(_) => {
+                _ = self
+                    .wanted
+                    .subscribe()
+                    .wait_for(|at| *at == Some(height))
+                    .await
+            }
+        }
+        let cancelled = CancellationToken::new();
+        let _cancel_on_drop = cancelled.clone().drop_guard();
+        loop {
+            let (this, certified, cancelled) = (self.clone(), certified.clone(), cancelled.clone());
+            let result = run_blocking(self.io, move || this.rebuild(certified, cancelled)).await;
+            let result = result.map_err(|error| error.to_string());
+            *locked(&self.result) = Some((height, result.clone()));
+            let Err(error) = result else { return };
+            tracing::warn!(
+                height,
+                error,
+                "the state of the newest certified block could not be rebuilt; retrying"
+            );
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    fn rebuild(
+        &self,
+        certified: Arc<CertifiedCheckpoint>,
+        cancelled: CancellationToken,
+    ) -> io::Result<Rebuilt> {
+        let (height, began) = (certified.header().height, Instant::now());
+        tracing::info!(
+            height,
+            "later blocks have no certificate: rebuilding the state of the newest certified block"
+        );
+        // Held, so that it is not removed meanwhile.
+        let _base = self.snapshots.newest();
+        let rebuild = Rebuild {
+            chain: &self.chain,
+            versions: &**self.snapshots.versions(),
+            log: &self.log,
+            state: &self.ledger.store,
+            cancelled,
+        };
+        let state = rebuild.state_at(height, &certified.to_proto())?;
+        self.cosigner
+            .serve_rebuilt(height, state.snapshot().map_err(io::Error::other)?);
+        tracing::info!(height, took = ?began.elapsed(), "the certified state was rebuilt");
+        compact_erased(&state)?;
+        Ok((state, certified))
+    }
+}

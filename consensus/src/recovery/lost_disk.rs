@@ -1,0 +1,271 @@
+//! Brings a member back under its own number, after it has lost its log, its votes and its sign guard.
+//!
+//! 1. The operator confirms that the old node is off, and [`begin`] marks the empty Raft database.
+//! 2. Every other member reports its term, the end of its log, and the header that it signed last.
+//!    All of them must take part, so none is recovering itself.
+//! 3. The node follows a leader of at least the highest term. It does not vote or sign, and acknowledges
+//!    only what is committed without it, until its log reaches the most advanced of the reported ones.
+//! 4. Once it has applied that log, and has every reported header, it restores its sign guard, removes
+//!    the mark, and takes part.
+//!
+//! After an interruption, it begins again with step 2. `docs/decisions.md` says why this is safe.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_ledger::apply::Place;
+use cairn_ledger::{members, policy};
+use cairn_proto::v1;
+use cairn_storage::{Disk, LogError, LogStore, Slot};
+use openraft::async_runtime::watch::WatchReceiver as _;
+
+use super::rollback::{Failure, RollbackCheck, needed};
+use super::survey::Survey;
+use crate::cosign::{CosignError, GuardState};
+use crate::types::{LogId, log_id};
+
+/// The interval at which the progress is checked.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Marks the Raft database of a stopped node, so that the node recovers when it starts. Returns false,
+/// and changes nothing, if a node has taken part with this database.
+pub fn begin(raft: Arc<dyn Disk>) -> Result<bool, LogError> {
+    let log = LogStore::open(raft)?;
+    let is_used = log.get_meta(Slot::Vote)?.is_some() || log.get_meta(Slot::SignGuard)?.is_some();
+    if is_used {
+        return Ok(GuardState::read(&log)? == GuardState::Recovering);
+    }
+    GuardState::Recovering.write(&log).map(|()| true)
+}
+
+/// Why a member has not given the answer that a recovery needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Absence {
+    /// It has not answered.
+    Silent,
+    /// It has lost its disk, too.
+    Recovering,
+    /// It answers, but does not say how far it is.
+    NotReady,
+}
+
+/// What a recovering node waits for.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Recovery {
+    /// The answers of these members.
+    Asking(Vec<(u64, Absence)>),
+    /// The Raft log that the others reported.
+    CatchingUp {
+        /// The last entry of that log.
+        target: Place,
+        /// The index of the last entry that this node has applied.
+        applied: u64,
+    },
+}
+
+impl Recovery {
+    /// Whether this node may acknowledge the log up to `last`, while the leader has `committed` this much.
+    pub(crate) fn may_acknowledge(&self, last: Option<LogId>, committed: Option<LogId>) -> bool {
+        match self {
+            Recovery::Asking(_) => false,
+            Recovery::CatchingUp { target, .. } => {
+                last <= committed || last >= Some(log_id(*target))
+            }
+        }
+    }
+}
+
+impl fmt::Display for Recovery {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Recovery::Asking(absent) => {
+                f.write_str("it has to hear from all other members")?;
+                absent.iter().try_for_each(|(member, absence)| {
+                    let why = match absence {
+                        Absence::Silent => "has not answered",
+                        Absence::Recovering => {
+                            "is recovering too, and only one member at a time can do so"
+                        }
+                        Absence::NotReady => {
+                            "does not take part yet, is changing the voters, or needs an upgrade"
+                        }
+                    };
+                    write!(f, "; member {member} {why}")
+                })
+            }
+            Recovery::CatchingUp { target, applied } => {
+                write!(
+                    f,
+                    "it is copying the ledger, and has applied {applied} of {} log entries",
+                    target.index
+                )
+            }
+        }
+    }
+}
+
+/// Why a member cannot return in this way.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Refusal {
+    #[error(
+        "member {me} cannot return safely under the policy of epoch {epoch}, {threshold} of {members}: it has forgotten \
+         what it signed, so one dishonest institution could get a second history certified. Have the members replace \
+         it (docs/emergencies.md, A member is lost)"
+    )]
+    Policy {
+        me: u64,
+        epoch: u64,
+        threshold: u32,
+        members: usize,
+    },
+    #[error(
+        "the members do not list member {0} with this node's keys: point network_key and cosign_key at the keys that cairn member show lists"
+    )]
+    NotListed(u64),
+    #[error(
+        "member {member} reports a signed block {height} that the leader's history lacks, so one of them is faulty or \
+         dishonest (docs/emergencies.md, A member signed two histories)"
+    )]
+    OtherHistory { member: u64, height: u64 },
+}
+
+/// Returns when the node takes part.
+pub(super) async fn run(check: &RollbackCheck) -> Result<(), Failure> {
+    tracing::info!("recovering from a lost disk; this node does not vote or cosign yet");
+    let survey = ask_all(check).await?;
+    let term = survey.term();
+    check.skip_terms(term).await?;
+
+    let reported = survey
+        .answers
+        .values()
+        .filter_map(|answer| answer.progress.as_ref());
+    let (log_term, index) = reported
+        .map(|it| (it.log_term, it.log_index))
+        .max()
+        .unwrap_or_default();
+    let target = Place {
+        term: log_term,
+        index,
+    };
+    loop {
+        let applied = check.raft.metrics().borrow_watched().last_applied;
+        let index = applied.map_or(0, |applied| applied.index);
+        check.recovery.send_replace(Some(Recovery::CatchingUp {
+            target,
+            applied: index,
+        }));
+        if applied >= Some(log_id(target)) {
+            break;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+
+    for (&member, answer) in &survey.answers {
+        let own = answer
+            .cosigned
+            .iter()
+            .map(|it| (it.height, &it.header_hash));
+        let theirs = answer
+            .progress
+            .iter()
+            .map(|it| (it.signed_height, &it.signed_hash));
+        for (height, hash) in own.chain(theirs).filter(|(_, hash)| !hash.is_empty()) {
+            if check
+                .cosigner
+                .hash_at(height)?
+                .is_none_or(|ours| ours.to_bytes() != hash)
+            {
+                return Err(Refusal::OtherHistory { member, height }.into());
+            }
+        }
+    }
+    // A dishonest member may hide the certificate of a recorded change, and what the old node signed after it.
+    let recorded = members::newest(check.cosigner.store()).map_err(CosignError::from)?;
+    recorded.map_or(Ok(()), |set| check_policy(&set, check.checks.me))?;
+
+    check.cosigner.restore_guard()?;
+    check.take_part(term).await?;
+    check.recovery.send_replace(None);
+    tracing::info!(took = ?check.started.elapsed(), "recovered; this node votes and cosigns");
+    Ok(())
+}
+
+/// Waits until all other members have said how far they are.
+async fn ask_all(check: &RollbackCheck) -> Result<Survey<'_>, Failure> {
+    let (mut survey, mut heard) = (Survey::new(check), BTreeMap::new());
+    loop {
+        let unanswered = survey.unanswered();
+        // Before that, this node may not know the present members.
+        if heard.len() >= needed(survey.others().len()) {
+            let epochs = check.cosigner.epochs().borrow().clone();
+            if !check.node_keys.is_in(epochs.newest()) {
+                return Err(Refusal::NotListed(check.checks.me).into());
+            }
+            check_policy(epochs.newest(), check.checks.me)?;
+            if unanswered.is_empty() {
+                return Ok(survey);
+            }
+        }
+        let absence = |id| (id, heard.get(&id).copied().unwrap_or(Absence::Silent));
+        check.recovery.send_replace(Some(Recovery::Asking(
+            unanswered.into_iter().map(absence).collect(),
+        )));
+        let Some((member, answer)) = survey.next().await? else {
+            continue;
+        };
+        heard.insert(
+            member,
+            if answer.recovering {
+                Absence::Recovering
+            } else {
+                Absence::NotReady
+            },
+        );
+        if !answer.recovering && answer.progress.is_some() {
+            survey.answers.insert(member, answer);
+        }
+    }
+}
+
+fn check_policy(set: &v1::MemberSet, me: u64) -> Result<(), Refusal> {
+    let is_listed = set.members.iter().any(|member| member.raft_id == me);
+    if !is_listed || policy::is_safe_without(set, me) {
+        return Ok(());
+    }
+    Err(Refusal::Policy {
+        me,
+        epoch: set.epoch,
+        threshold: set.policy.unwrap_or_default().threshold,
+        members: set.members.len(),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_log_that_has_not_caught_up_is_acknowledged_only_as_far_as_it_is_committed() {
+        let at = |term, index| Some(log_id(Place { term, index }));
+        assert!(!Recovery::Asking(Vec::new()).may_acknowledge(at(1, 5), at(1, 5)));
+        let target = Place { term: 2, index: 20 };
+        let recovery = Recovery::CatchingUp { target, applied: 0 };
+        for (last, committed, allowed) in [
+            (at(1, 5), at(2, 10), true),
+            (at(1, 5), None, false),
+            (at(2, 19), at(2, 18), false),
+            (at(1, 25), at(1, 5), false),
+            (at(2, 20), at(2, 18), true),
+            (at(3, 19), None, true),
+        ] {
+            assert_eq!(
+                recovery.may_acknowledge(last, committed),
+                allowed,
+                "{last:?} {committed:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! Computes the state right after a certified block again, from a snapshot and the Raft log.
+//!
+//! The database holds only the state after the newest block, which has no certificate while members
+//! are missing. Storing how to undo each block would double the writes of a healthy ledger. This costs
+//! nothing until it is needed, and then at most the blocks between two snapshots.
+
+use std::io;
+
+use cairn_ledger::chain::Chain;
+use cairn_ledger::{apply, checkpoint};
+use cairn_proto::v1;
+use cairn_storage::{DatabaseVersions, LogStore, StateStore, erased};
+use tokio_util::sync::CancellationToken;
+
+use crate::apply::applier::ensure_genesis;
+use crate::recovery::replay::{Replay, position_of};
+use crate::snapshot::erasures;
+use crate::snapshot::verify::invalid_data;
+
+/// The disks from which a state is rebuilt. The node may be running.
+pub(crate) struct Rebuild<'a> {
+    pub(crate) chain: &'a Chain,
+    pub(crate) versions: &'a dyn DatabaseVersions,
+    pub(crate) log: &'a LogStore,
+    pub(crate) state: &'a StateStore,
+    pub(crate) cancelled: CancellationToken,
+}
+
+impl Rebuild<'_> {
+    /// The state right after the block of a certificate, in a temporary database version.
+    pub(crate) fn state_at(
+        &self,
+        height: u64,
+        certificate: &v1::Checkpoint,
+    ) -> io::Result<StateStore> {
+        let kept = self.versions.snapshots().map_err(io::Error::other)?;
+        let base = kept
+            .iter()
+            .map(|(kept, _)| *kept)
+            .rfind(|kept| *kept <= height);
+        let disk = self.versions.temporary(base).map_err(io::Error::other)?;
+        let made = StateStore::open(disk, &self.chain.id).map_err(io::Error::other)?;
+        ensure_genesis(self.chain, &made)?;
+        let from = apply::tip(&made).map_err(io::Error::other)?;
+        let from = from.map_or(0, |tip| tip.header.height);
+        if from < height {
+            self.replay(&made, from, height, certificate)?;
+        }
+        made.put_checkpoint(height, certificate)
+            .map_err(io::Error::other)?;
+        // These have the first cosignatures, also for `height`.
+        let certificates = self.state.checkpoints_from(from, usize::MAX);
+        for (at, known) in certificates.map_err(io::Error::other)? {
+            if at <= height {
+                made.put_checkpoint(at, &known).map_err(io::Error::other)?;
+            }
+        }
+        let evidence = self.state.list_equivocations().map_err(io::Error::other)?;
+        made.replace_equivocations(&evidence)
+            .map_err(io::Error::other)?;
+        // This frees the write-back buffer, which a view would keep in memory.
+        made.sync().map_err(io::Error::other)?;
+        Ok(made)
+    }
+
+    fn replay(
+        &self,
+        made: &StateStore,
+        from: u64,
+        height: u64,
+        certificate: &v1::Checkpoint,
+    ) -> io::Result<()> {
+        let mut replay = Replay::new(self.chain, made);
+        replay.cancelled = self.cancelled.clone();
+        let next = position_of(made)?
+            .last_applied
+            .map_or(0, |last| last.index + 1);
+        if self.log.first_index().is_some_and(|first| first <= next) {
+            return replay.log(
+                self.log,
+                height,
+                &checkpoint::header_hash(&certificate.header),
+            );
+        }
+        if replay.blocks(self.state, from + 1..=height)? {
+            return Ok(());
+        }
+        Err(invalid_data(format!(
+            "the state right after block {height} cannot be rebuilt: a body that it needs was erased, and the \
+             Raft log begins later. Use another member's node, or an earlier backup"
+        )))
+    }
+}
+
+/// Removes the bodies that `state` has erased from its files, so that a backup lacks them.
+pub(crate) fn compact_erased(state: &StateStore) -> io::Result<()> {
+    let mut keys = erasures::body_keys(&erasures::unfinished(state)?);
+    while !keys.is_empty() {
+        keys = erased::compact_next(&*state.disk(), keys).map_err(io::Error::other)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,153 @@
+//! Three institutions, of which one is down or has lost its disk.
+
+use std::fs;
+
+use super::site::{Site, get, until};
+use crate::printed;
+
+const RECOVER: &str = "recover --old-node-is-off";
+const RESUME: &str = "resume --disk-not-restored";
+
+fn height(site: &Site, n: usize, key: &str) -> u64 {
+    site.node_json(n, "status")[key].as_u64().unwrap_or(0)
+}
+
+/// Three members with certified blocks after their snapshot. Member 3 is down, and an entry waits for it.
+/// Returns the certified height.
+fn outage() -> (Site, u64) {
+    let mut site = Site::with_members(3);
+    for n in [1, 2] {
+        until("compacted", || site.node(n, "compact"));
+    }
+    site.record();
+    site.record();
+    site.kill(3);
+    let certified = height(&site, 1, "certified_height");
+    fs::write(site.path("waits"), "waits").unwrap();
+    until("true", || {
+        site.refused("evidence record --key 1/office.key --file waits --title Waits --timeout 2");
+        (height(&site, 1, "applied_height") > certified).to_string()
+    });
+    (site, certified)
+}
+
+fn wipe(site: &Site, n: usize) {
+    fs::remove_dir_all(site.path(&format!("{n}/node/data"))).unwrap();
+}
+
+#[test]
+fn a_node_that_starts_alone_serves_its_newest_certified_block() {
+    let (mut site, certified) = outage();
+    site.kill(2);
+    site.kill(1);
+    site.start(1);
+    until("200 OK", || site.readiness(1));
+    assert!(
+        site.ok("evidence show --file document")
+            .contains("Document")
+    );
+    let shown = site.cairn("checkpoint show -o json").stdout;
+    let shown: serde_json::Value = serde_json::from_slice(&shown).unwrap();
+    assert_eq!(shown["height"], certified, "{shown}");
+
+    site.start(2);
+    site.start(3);
+    site.record();
+    // The rebuilt state is gone.
+    until("[\"0\", \"current\", \"kept\"]", || {
+        let files = fs::read_dir(site.path("1/node/data/ledger")).unwrap();
+        let mut names: Vec<_> = files.map(|file| file.unwrap().file_name()).collect();
+        names.sort();
+        format!("{names:?}")
+    });
+}
+
+#[test]
+fn a_backup_has_the_newest_certified_block() {
+    let (site, certified) = outage();
+    assert!(site.node_succeeds(1, "backup --to backups"));
+    let verified = site.node(1, "backups --from backups --verify");
+    assert!(
+        verified.contains(&format!("height {certified} is intact")),
+        "{certified}: {verified}"
+    );
+}
+
+#[test]
+fn status_probe_and_metrics_say_that_nothing_is_certified() {
+    let mut site = Site::with_members(3);
+    let address = site.ports(1).metrics;
+    site.kill(1);
+    site.start_with(1, &format!("--metrics {address}"));
+    site.record();
+    site.kill(3);
+    let lost = "2 members with 2 roles can cosign, a certificate needs 3 with 2 roles, nothing is certified";
+    until(&format!("ready for reads: {lost}"), || site.readiness(1));
+    until(&format!("{lost}: bring back"), || site.node(1, "status"));
+    for metric in [
+        "answering_cosigners 2",
+        "needed_cosigners 3",
+        "answering_roles 2",
+        "needed_roles 2",
+    ] {
+        until(&format!("cairn_{metric}\n"), || get(address, "/metrics"));
+    }
+}
+
+#[test]
+fn an_operator_brings_a_member_back_alone_after_a_lost_disk() {
+    let (mut site, _) = outage();
+    let refused = site.node(3, RECOVER);
+    assert!(refused.contains("nothing was changed"), "{refused}");
+    wipe(&site, 3);
+    site.start(3);
+    until("older than what it signed", || site.node(3, "status"));
+    site.kill(3);
+    assert!(
+        !site.node_succeeds(3, "recover"),
+        "the confirmation is missing"
+    );
+
+    site.kill(2);
+    let waits = site.node(3, &format!("{RECOVER} --wait 2"));
+    assert!(waits.contains("member 2 has not answered"), "{waits}");
+    site.start(2);
+    for from in ["", "--from backups"] {
+        let recovered = site.node(3, &format!("{RECOVER} --wait 90 {from}"));
+        assert!(
+            recovered.contains("may vote and cosign again"),
+            "{recovered}"
+        );
+        assert_eq!(recovered.contains("backup     of block"), !from.is_empty());
+        site.start(3);
+        site.record();
+        let lookup = format!("evidence show --file waits --node {}", site.ports(3).grpc);
+        until("Waits", || printed(&site.cairn(&lookup)));
+        assert!(site.node_succeeds(3, "backup --to backups"));
+        site.kill(3);
+        wipe(&site, 3);
+    }
+}
+
+#[test]
+fn two_of_three_go_on_by_their_operators_word_but_do_not_recover() {
+    let mut site = Site::with_plan(3, "[policy]\nthreshold = 2\ndetect_only = true");
+    until("true", || {
+        (height(&site, 2, "certified_height") > 0).to_string()
+    });
+    site.kill(3);
+    site.kill(2);
+    site.start(2);
+    until(RESUME, || site.node(2, "status"));
+    assert!(!site.node_succeeds(2, "resume"), "the statement is missing");
+    let resumed = site.node(2, RESUME);
+    assert!(resumed.contains("keeps asking member 3"), "{resumed}");
+    site.record();
+    site.start(3);
+    until("nothing to do", || site.node(2, RESUME));
+
+    site.kill(3);
+    wipe(&site, 3);
+    let refused = site.node(3, &format!("{RECOVER} --wait 90"));
+    assert!(refused.contains("cannot return safely"), "{refused}");
+}
