@@ -22,13 +22,17 @@ use crate::world::World;
 const STORM: Duration = Duration::from_secs(25);
 const CLIENTS: u64 = 3;
 
-/// Forms the cluster, and waits until every node knows the leader and the genesis is certified.
+/// Forms the cluster, and waits until every node knows the leader and the voters, and the genesis is certified.
 pub async fn begin(world: &World) {
     world.start_all().await;
     let first = world.core(1).unwrap();
     first.initialize().await.unwrap();
     let formed = async {
-        let ready = |core: &Core| core.status().leader.is_some() && core.view().is_some();
+        let ready = |core: &Core| {
+            core.status().leader.is_some()
+                && !core.raft_members().1.is_empty()
+                && core.view().is_some()
+        };
         while !world.running().iter().all(|(_, core)| ready(core)) {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }

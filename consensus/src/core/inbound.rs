@@ -36,6 +36,7 @@ use crate::peers::message_checks::{Sent, check_sender, clocks};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::read_state;
 use crate::recovery::lost_disk::Recovery;
+use crate::stop::StopCause;
 use crate::types::{AppendAnswer, LogId, Membership, Types, Vote, VoteMessage, place_of, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
@@ -351,7 +352,9 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
             "{from} never was a member, as far as this node knows"
         ));
     }
-    if shared.stopped.cause().is_some() {
+    // A node that met another history has an intact disk, and may be the only one that can show who caused it.
+    let cause = shared.stopped.cause();
+    if cause.is_some_and(|cause| cause != StopCause::Diverged) {
         return Err(stopped_for(shared.stopped.reason()));
     }
     // Read before the log, so that the log has their blocks.
@@ -372,7 +375,14 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
             voters,
         )
     });
-    let (term, last, voters) = read.await.map_err(|error| error.to_string())?;
+    let (term, last, voters) = match cause {
+        None => read.await.map_err(|error| error.to_string())?,
+        Some(_) => (
+            shared.raft.metrics().borrow_watched().current_term,
+            None,
+            Vec::new(),
+        ),
+    };
     let epochs = shared.cosigner.epochs().borrow().clone();
     // A recovering node asks only members. A voter that is none may have entries that they lack.
     let last = last.filter(|_| is_ready && voters.iter().all(|id| epochs.has(*id)));

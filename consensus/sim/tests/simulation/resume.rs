@@ -101,6 +101,7 @@ fn a_later_cosignature_is_not_overridden_after_its_witness_has_gone() {
 
 #[test]
 fn a_false_statement_is_found_out_when_the_third_returns() {
+    cairn_sim::logs();
     // It forks the ledger, so the invariants do not hold.
     cairn_sim::run::simulate_noted(4, Setup::DETECT_ONLY, |world| async move {
         restore_an_old_copy(&world).await;

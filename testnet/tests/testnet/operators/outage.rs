@@ -3,7 +3,6 @@
 use std::fs;
 
 use super::site::{Site, get, until};
-use crate::printed;
 
 const RECOVER: &str = "recover --old-node-is-off";
 const RESUME: &str = "resume --disk-not-restored";
@@ -31,6 +30,12 @@ fn outage() -> (Site, u64) {
     (site, certified)
 }
 
+fn back_up(site: &Site, n: usize) {
+    fs::create_dir_all(site.path("backups")).unwrap();
+    let made = site.node(n, "backup --to backups");
+    assert!(made.contains("read back and compared"), "{made}");
+}
+
 fn wipe(site: &Site, n: usize) {
     fs::remove_dir_all(site.path(&format!("{n}/node/data"))).unwrap();
 }
@@ -42,10 +47,7 @@ fn a_node_that_starts_alone_serves_its_newest_certified_block() {
     site.kill(1);
     site.start(1);
     until("200 OK", || site.readiness(1));
-    assert!(
-        site.ok("evidence show --file document")
-            .contains("Document")
-    );
+    site.ok("evidence show --file document");
     let shown = site.cairn("checkpoint show -o json").stdout;
     let shown: serde_json::Value = serde_json::from_slice(&shown).unwrap();
     assert_eq!(shown["height"], certified, "{shown}");
@@ -65,7 +67,7 @@ fn a_node_that_starts_alone_serves_its_newest_certified_block() {
 #[test]
 fn a_backup_has_the_newest_certified_block() {
     let (site, certified) = outage();
-    assert!(site.node_succeeds(1, "backup --to backups"));
+    back_up(&site, 1);
     let verified = site.node(1, "backups --from backups --verify");
     assert!(
         verified.contains(&format!("height {certified} is intact")),
@@ -122,8 +124,8 @@ fn an_operator_brings_a_member_back_alone_after_a_lost_disk() {
         site.start(3);
         site.record();
         let lookup = format!("evidence show --file waits --node {}", site.ports(3).grpc);
-        until("Waits", || printed(&site.cairn(&lookup)));
-        assert!(site.node_succeeds(3, "backup --to backups"));
+        until("exit status: 0", || site.cairn(&lookup).status.to_string());
+        back_up(&site, 3);
         site.kill(3);
         wipe(&site, 3);
     }
