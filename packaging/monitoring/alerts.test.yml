@@ -388,9 +388,10 @@ tests:
               {severity: critical, job: cairn, ledger: housing, instance: one}
             exp_annotations:
               summary: 2 of 4 members answer, 3 are needed, nothing is recorded.
-              description: >-
-                This is what node one finds. Offices get NO_QUORUM, and may submit the same entries again
-                later. Reads go on. Call the operators of the members that are away: cairn-node status, on the node's machine,
+              description: &quorum_lost >-
+                This is what node one finds. Offices get no receipts, and may submit the same entries again
+                later. Reads go on, but after an hour, gates reject all passes.
+                Call the operators of the members that are away: cairn-node status, on the node's machine,
                 names them. If that node alone finds it, its own network is cut off.
               runbook: docs/emergencies.md#nothing-is-recorded-or-certified
     promql_expr_test:
@@ -398,6 +399,72 @@ tests:
         eval_time: 6m
         exp_samples:
           - labels: '{alertname="CairnQuorumLost", severity="critical", instance="one"}'
+            value: 1
+
+  - name: one of three members is away
+    interval: 15s
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_needed_members{job="cairn", ledger="housing", instance="one"}
+        values: 2x40
+      - series: cairn_answering_members{job="cairn", ledger="housing", instance="one"}
+        values: 3x19 2x20
+      - series: cairn_needed_cosigners{job="cairn", ledger="housing", instance="one"}
+        values: 3x40
+      - series: cairn_answering_cosigners{job="cairn", ledger="housing", instance="one"}
+        values: 3x19 2x20
+    alert_rule_test:
+      - alertname: CairnQuorumLost
+        eval_time: 4m
+      - alertname: CairnQuorumLost
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              {severity: critical, job: cairn, ledger: housing, instance: one}
+            exp_annotations:
+              summary: The 2 members that can cosign are too few or lack a role, nothing is certified.
+              description: *quorum_lost
+              runbook: docs/emergencies.md#nothing-is-recorded-or-certified
+
+  - name: one of three departments is away, and then the lone notary instead
+    interval: 15s
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_needed_cosigners{job="cairn", ledger="housing", instance="one"}
+        values: 3x40
+      - series: cairn_answering_cosigners{job="cairn", ledger="housing", instance="one"}
+        values: 3x40
+      - series: cairn_needed_roles{job="cairn", ledger="housing", instance="one"}
+        values: 2x40
+      - series: cairn_answering_roles{job="cairn", ledger="housing", instance="one"}
+        values: 2x19 1x20
+    alert_rule_test:
+      - alertname: CairnQuorumLost
+        eval_time: 4m
+      - alertname: CairnQuorumLost
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              {severity: critical, job: cairn, ledger: housing, instance: one}
+            exp_annotations:
+              summary: The 3 members that can cosign are too few or lack a role, nothing is certified.
+              description: *quorum_lost
+              runbook: docs/emergencies.md#nothing-is-recorded-or-certified
+
+  - name: the log of a voter has reverted
+    interval: 15s
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_log_reversions_total{job="cairn", ledger="housing", instance="one"}
+        values: 0x19 1x20
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="CairnLogReverted", severity="warning", instance="one"}'
             value: 1
 
   - name: entries wait in vain, one after the other for a minute, and before that a single one

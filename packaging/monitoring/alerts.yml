@@ -315,21 +315,39 @@ groups:
 
       # The node has counted for some seconds before it says so.
       - alert: CairnQuorumLost
-        expr: cairn_answering_members < cairn_needed_members
+        expr: >-
+          cairn_answering_members < cairn_needed_members
+          or cairn_answering_cosigners < cairn_needed_cosigners
+          or (cairn_answering_cosigners and cairn_answering_roles < cairn_needed_roles)
         for: 15s
         labels:
           severity: critical
         annotations:
           summary: >-
+            {{ if printf "cairn_answering_members{instance='%s'} < cairn_needed_members" $labels.instance | query -}}
             {{ $value }} of {{ with printf "cairn_voting_members{instance='%s'}" $labels.instance | query }}{{ . | first | value }}{{ end }}
             members answer,
             {{ with printf "cairn_needed_members{instance='%s'}" $labels.instance | query }}{{ . | first | value }}{{ end }}
             are needed, nothing is recorded.
+            {{- else }}The {{ $value }} members that can cosign are too few or lack a role, nothing is certified.{{ end }}
           description: >-
-            This is what node {{ $labels.instance }} finds. Offices get NO_QUORUM, and may submit the same entries again
-            later. Reads go on. Call the operators of the members that are away: cairn-node status, on the node's machine,
+            This is what node {{ $labels.instance }} finds. Offices get no receipts, and may submit the same entries again
+            later. Reads go on, but after an hour, gates reject all passes.
+            Call the operators of the members that are away: cairn-node status, on the node's machine,
             names them. If that node alone finds it, its own network is cut off.
           runbook: docs/emergencies.md#nothing-is-recorded-or-certified
+
+      - alert: CairnLogReverted
+        expr: increase(cairn_log_reversions_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A member has lost log entries that it had acknowledged to node {{ $labels.instance }}.
+          description: >-
+            This is expected while a member recovers from a lost disk. Otherwise its disk loses synced writes, or its
+            machine was reset to an earlier state, and acknowledged entries are at risk. The log of this node names
+            the member: look for `a voter has lost log entries`.
+          runbook: docs/emergencies.md#the-disk-is-lost-or-damaged
 
       # Only where Prometheus watches all members: one that watches a single node sees no leader most of the time,
       # and hears from CairnEntriesWait.

@@ -183,7 +183,9 @@ pub(super) async fn run(check: &RollbackCheck) -> Result<(), Failure> {
         }
     }
     // A dishonest member may hide the certificate of a recorded change, and what the old node signed after it.
+    // With `detect_only`, the offices have accepted that risk, and the change waits for this very node.
     let recorded = members::newest(check.cosigner.store()).map_err(CosignError::from)?;
+    let recorded = recorded.filter(|set| !set.policy.is_some_and(|policy| policy.detect_only));
     recorded.map_or(Ok(()), |set| check_policy(&set, check.checks.me))?;
 
     check.cosigner.restore_guard()?;

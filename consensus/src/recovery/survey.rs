@@ -92,7 +92,10 @@ impl<'a> Survey<'a> {
         let (me, known) = (self.check.checks.me, answer.raft_id);
         if ![0, me].contains(&known) {
             // One member alone cannot stop this node by a false answer.
-            self.disagreeing.insert(member);
+            if self.disagreeing.insert(member) {
+                // A change that was prepared again has given it another number, also at the others.
+                self.answers.clear();
+            }
             if self.disagreeing.len() >= needed(self.others().len()) {
                 return Err(Failure::OtherNumber { me, known });
             }

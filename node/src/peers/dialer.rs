@@ -22,7 +22,7 @@ pub(super) const DIAL_DEADLINE: Duration = Duration::from_secs(5);
 /// a second.
 pub(super) const MIN_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_millis(1_500);
-/// The backoff for an address at which retrying cannot help. Another node there treats each dial as
+/// The backoff for an address at which retrying cannot help. Another member there treats each dial as
 /// a new connection from this node, and may close the existing one.
 const LONG_BACKOFF: Duration = Duration::from_secs(30);
 /// The node with the higher peer id dials this much later, so that dials seldom cross. It is well
@@ -142,6 +142,7 @@ async fn dial(link: &Link, address: &PeerAddress) -> Option<LinkProblem> {
     let _ = tokio::time::timeout(DIAL_DEADLINE * 2, decided).await;
     let failed = state.borrow().failed.clone();
     match failed.filter(|_| !link.connected())? {
+        DialFailure::Stranger(key) => Some(LinkProblem::Stranger(key.to_string())),
         DialFailure::Another(node) => Some(LinkProblem::OtherNode(node)),
         DialFailure::Dismissed => Some(LinkProblem::Dismissed),
         DialFailure::Unanswered => Some(diagnose(&found).await),

@@ -59,8 +59,10 @@ pub(super) struct Connection {
 pub(super) enum DialFailure {
     /// No handshake.
     Unanswered,
-    /// The handshake was with another node, which is named.
+    /// The handshake was with another member's node, which is named.
     Another(String),
+    /// The handshake was with an unknown key, which may be corrected at any moment.
+    Stranger(PeerId),
     /// The peer said that this node is no longer a member.
     Dismissed,
 }

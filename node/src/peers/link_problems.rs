@@ -35,6 +35,11 @@ pub enum LinkProblem {
     /// The handshake succeeds, but with another key.
     #[error("{0} answers there: fix host and port, or the network key of that node")]
     OtherNode(String),
+    /// The same, with a key that no member has.
+    #[error(
+        "a node that is not a member ({0}) answers there: fix host and port, or the network key of that node"
+    )]
+    Stranger(String),
     /// It does not support the protocols of this chain id.
     #[error(
         "it belongs to another ledger: compare its genesis file with this node's (cairn genesis show)"
@@ -99,7 +104,9 @@ impl LinkProblems {
         }
         let lasts = |episode: &&mut Episode| {
             let grace = match cause {
-                LinkProblem::Ended | LinkProblem::OtherNode(_) => Duration::ZERO,
+                LinkProblem::Ended | LinkProblem::OtherNode(_) | LinkProblem::Stranger(_) => {
+                    Duration::ZERO
+                }
                 _ => GRACE_PERIOD,
             };
             episode.cause == kind && !episode.logged && now.duration_since(episode.at) >= grace

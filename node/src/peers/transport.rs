@@ -264,8 +264,7 @@ fn failed(peer: &PeerId, error: &DialError, links: &Links) {
         DialError::LocalPeerId { .. } => Some(DialFailure::Another("this node itself".to_owned())),
         DialError::WrongPeerId { obtained, .. } => {
             let member = link(links, obtained).map(|link| link.name());
-            let stranger = || format!("a node that is not a member ({obtained})");
-            Some(DialFailure::Another(member.unwrap_or_else(stranger)))
+            Some(member.map_or(DialFailure::Stranger(*obtained), DialFailure::Another))
         }
         // Nothing was dialled: there is a connection, or this node stops.
         _ => None,

@@ -2080,7 +2080,7 @@ pub struct GetNodeStatusResponse {
     /// The new nodes of that change. They receive all restricted bodies.
     #[prost(message, repeated, tag = "42")]
     pub prepared_nodes: ::prost::alloc::vec::Vec<PreparedNode>,
-    /// Who can cosign, by the quorum policy. Absent: unknown, because the node has just started or is no member.
+    /// Who can cosign, by the quorum policy. Absent: unknown, because the node is no member.
     #[prost(message, optional, tag = "43")]
     pub cosigners: ::core::option::Option<Cosigners>,
     /// What the node waits for while it recovers from a lost disk, in words. Empty: it is not recovering.
@@ -2449,7 +2449,7 @@ pub mod admin_service_client {
         }
         /// Puts a certified snapshot of the state into the folder ledger/aside of the data folder, from where a
         /// backup copies it. It replaces the previous one. It fails with ERASURE_PENDING while the node removes erased bodies
-        /// from its state; call it again.
+        /// from its state, and with REBUILD_PENDING while it computes that of its newest certified block; call it again.
         pub async fn set_snapshot_aside(
             &mut self,
             request: impl tonic::IntoRequest<super::SetSnapshotAsideRequest>,
@@ -2517,7 +2517,7 @@ pub mod admin_service_server {
         >;
         /// Puts a certified snapshot of the state into the folder ledger/aside of the data folder, from where a
         /// backup copies it. It replaces the previous one. It fails with ERASURE_PENDING while the node removes erased bodies
-        /// from its state; call it again.
+        /// from its state, and with REBUILD_PENDING while it computes that of its newest certified block; call it again.
         async fn set_snapshot_aside(
             &self,
             request: tonic::Request<super::SetSnapshotAsideRequest>,

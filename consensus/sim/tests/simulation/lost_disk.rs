@@ -130,3 +130,33 @@ fn it_signs_nothing_if_the_leader_has_another_history_than_a_member_signed() {
         assert_eq!(world.guarded(3), None);
     });
 }
+
+#[test]
+fn a_change_that_waits_for_it_must_keep_the_promise_or_have_given_it_up() {
+    for detect_only in [true, false] {
+        run_with(5, Setup::THREE, |world| async move {
+            begin(&world).await;
+            record(&world, 3).await;
+            world.network.observer.members_change();
+            let mut next = world.ledger.chain.members.clone();
+            next.epoch += 1;
+            next.members.push(world.ledger.newcomer(4));
+            next.policy.as_mut().unwrap().detect_only = detect_only;
+            let change = world.ledger.change(&next, &[1, 2, 3]);
+            let answers = world
+                .core(1)
+                .unwrap()
+                .submit(vec![change], v1::WaitFor::Certified)
+                .await;
+            assert_eq!(answers, [Ok(())]);
+            world.lose_disk(3).await;
+            pause().await;
+            world.start(3).await.unwrap();
+            world.allow_stop(3, StopCause::RecoveryRefused);
+            pause().await;
+            assert_eq!(world.stop_cause(3).is_none(), detect_only);
+            let epoch = world.core(1).unwrap().epochs().borrow().newest().epoch;
+            assert_eq!(epoch, u64::from(detect_only));
+        });
+    }
+}

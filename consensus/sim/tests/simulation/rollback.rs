@@ -371,3 +371,27 @@ fn no_crash_of_an_honest_node_makes_it_stop() {
         });
     }
 }
+
+#[test]
+fn members_that_have_answered_are_asked_again_if_another_one_names_a_new_number() {
+    run_with(1, Setup::THREE, |world| async move {
+        begin(&world).await;
+        crash(&world, 3).await;
+        let renumbered = Instant::now() + Duration::from_secs(2);
+        let answer = v1::RollbackCheckResponse {
+            raft_id: 9,
+            ..Default::default()
+        };
+        watch(&world, move |_, to, kind| match kind {
+            Kind::RollbackCheck if Instant::now() > renumbered => {
+                Delivery::Answered(answer.encode_to_vec().into())
+            }
+            Kind::RollbackCheck if to == 2 => Delivery::Lost,
+            _ => Delivery::Unchanged,
+        });
+        world.start(3).await.unwrap();
+        world.allow_stop(3, StopCause::WrongRaftId);
+        pause().await;
+        assert_eq!(world.stop_cause(3), Some(StopCause::WrongRaftId));
+    });
+}
