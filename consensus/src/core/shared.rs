@@ -29,7 +29,7 @@ use crate::raft::log::SyncTimes;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::recovery::certified_state::CertifiedState;
-use crate::recovery::rollback::RollbackCheck;
+use crate::recovery::participation::RollbackCheck;
 use crate::snapshot::Snapshots;
 use crate::stop::StopSignal;
 

@@ -47,7 +47,7 @@ use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::raft::state_machine::StateMachine;
 use crate::recovery::certified_state::CertifiedState;
 use crate::recovery::lost_disk::Recovery;
-use crate::recovery::rollback::RollbackCheck;
+use crate::recovery::participation::RollbackCheck;
 use crate::snapshot::Snapshots;
 use crate::stop::{StopCause, StopSignal};
 use crate::types::Runtime;

@@ -4,13 +4,16 @@
 //! Only the leader checks this, before it queues the entry. Apply never does: which nodes run is no
 //! part of the state, and a committed change must have the same result everywhere.
 
+use std::sync::Arc;
+
 use cairn_ledger::admission::Admitted;
 use cairn_ledger::{members, signers};
 use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
 use prost::Message as _;
 
-use super::submit::Submitter;
+use crate::cosign::Cosigner;
+use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::peers::liveness::Liveness;
 use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::PendingEntry;
@@ -42,20 +45,22 @@ pub(super) fn without_approval(entry: &Admitted, store: &StateStore) -> SubmitRe
 
 /// Checks an entry before the leader of `term` queues it. After `NoLeader`, it is sent again.
 pub(super) fn check(
-    leader: &Submitter,
     entry: &PendingEntry,
     term: u64,
+    cosigner: &Cosigner,
+    presence: &Presence,
+    transfer: &Arc<LeadershipTransfer>,
 ) -> Result<(), SubmitRejected> {
     let next = next_members(entry.kind, &entry.signed);
-    let Some(next) = next.filter(|_| !leader.queue.contains(&entry.id)) else {
+    let Some(next) = next.filter(|_| !presence.queue.contains(&entry.id)) else {
         return Ok(());
     };
-    let (store, presence) = (&*leader.store, &leader.presence);
+    let store = cosigner.store();
     if !presence.has_applied_earlier_terms() {
         // The log may already hold this change.
         return Err(SubmitRejected::NoLeader);
     }
-    let epochs = leader.cosigner.epochs().borrow().clone();
+    let epochs = cosigner.epochs().borrow().clone();
     // A recorded change may get its certificate before this one is applied.
     let recorded = members::newest(store).ok().flatten();
     let current = recorded.as_ref().unwrap_or(epochs.newest());
@@ -68,7 +73,7 @@ pub(super) fn check(
     let Some(to) = successor(&entry.signed, epochs.newest(), &next, store, presence) else {
         return Ok(());
     };
-    let transfer = leader.transfer.clone();
+    let transfer = transfer.clone();
     tokio::spawn(async move { transfer.step_down(term, Some(to)).await });
     Err(SubmitRejected::NoLeader)
 }

@@ -185,7 +185,7 @@ impl Submitter {
 
     /// Adds an entry to this node's queue. It leads in `term`.
     fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
-        member_check::check(self, entry, term)?;
+        member_check::check(entry, term, &self.cosigner, &self.presence, &self.transfer)?;
         self.queue.push(entry, term, progress)
     }
 

@@ -11,7 +11,6 @@
 //! After an interruption, it begins again with step 2. `docs/decisions.md` says why this is safe.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,10 +20,11 @@ use cairn_proto::v1;
 use cairn_storage::{Disk, LogError, LogStore, Slot};
 use openraft::async_runtime::watch::WatchReceiver as _;
 
-use super::rollback::{Failure, RollbackCheck, needed};
+use super::participation::{Failure, RollbackCheck, needed};
+pub use super::progress::{Absence, Recovery};
 use super::survey::Survey;
 use crate::cosign::{CosignError, GuardState};
-use crate::types::{LogId, log_id};
+use crate::types::log_id;
 
 /// The interval at which the progress is checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -40,75 +40,9 @@ pub fn begin(raft: Arc<dyn Disk>) -> Result<bool, LogError> {
     GuardState::Recovering.write(&log).map(|()| true)
 }
 
-/// Why a member has not given the answer that a recovery needs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Absence {
-    /// It has not answered.
-    Silent,
-    /// It has lost its disk, too.
-    Recovering,
-    /// It answers, but does not say how far it is.
-    NotReady,
-}
-
-/// What a recovering node waits for.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Recovery {
-    /// The answers of these members.
-    Asking(Vec<(u64, Absence)>),
-    /// The Raft log that the others reported.
-    CatchingUp {
-        /// The last entry of that log.
-        target: Place,
-        /// The index of the last entry that this node has applied.
-        applied: u64,
-    },
-}
-
-impl Recovery {
-    /// Whether this node may acknowledge the log up to `last`, while the leader has `committed` this much.
-    pub(crate) fn may_acknowledge(&self, last: Option<LogId>, committed: Option<LogId>) -> bool {
-        match self {
-            Recovery::Asking(_) => false,
-            Recovery::CatchingUp { target, .. } => {
-                last <= committed || last >= Some(log_id(*target))
-            }
-        }
-    }
-}
-
-impl fmt::Display for Recovery {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Recovery::Asking(absent) => {
-                f.write_str("it has to hear from all other members")?;
-                absent.iter().try_for_each(|(member, absence)| {
-                    let why = match absence {
-                        Absence::Silent => "has not answered",
-                        Absence::Recovering => {
-                            "is recovering too, and only one member at a time can do so"
-                        }
-                        Absence::NotReady => {
-                            "does not take part yet, is changing the voters, or needs an upgrade"
-                        }
-                    };
-                    write!(f, "; member {member} {why}")
-                })
-            }
-            Recovery::CatchingUp { target, applied } => {
-                write!(
-                    f,
-                    "it is copying the ledger, and has applied {applied} of {} log entries",
-                    target.index
-                )
-            }
-        }
-    }
-}
-
 /// Why a member cannot return in this way.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Refusal {
+enum Refusal {
     #[error(
         "member {me} cannot return safely under the policy of epoch {epoch}, {threshold} of {members}: it has forgotten \
          what it signed, so one dishonest institution could get a second history certified. Have the members replace \
@@ -129,6 +63,12 @@ pub(super) enum Refusal {
          dishonest (docs/emergencies.md, A member signed two histories)"
     )]
     OtherHistory { member: u64, height: u64 },
+}
+
+impl From<Refusal> for Failure {
+    fn from(refusal: Refusal) -> Failure {
+        Failure::Refused(refusal.to_string())
+    }
 }
 
 /// Returns when the node takes part.
@@ -243,31 +183,4 @@ fn check_policy(set: &v1::MemberSet, me: u64) -> Result<(), Refusal> {
         threshold: set.policy.unwrap_or_default().threshold,
         members: set.members.len(),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_log_that_has_not_caught_up_is_acknowledged_only_as_far_as_it_is_committed() {
-        let at = |term, index| Some(log_id(Place { term, index }));
-        assert!(!Recovery::Asking(Vec::new()).may_acknowledge(at(1, 5), at(1, 5)));
-        let target = Place { term: 2, index: 20 };
-        let recovery = Recovery::CatchingUp { target, applied: 0 };
-        for (last, committed, allowed) in [
-            (at(1, 5), at(2, 10), true),
-            (at(1, 5), None, false),
-            (at(2, 19), at(2, 18), false),
-            (at(1, 25), at(1, 5), false),
-            (at(2, 20), at(2, 18), true),
-            (at(3, 19), None, true),
-        ] {
-            assert_eq!(
-                recovery.may_acknowledge(last, committed),
-                allowed,
-                "{last:?} {committed:?}"
-            );
-        }
-    }
 }

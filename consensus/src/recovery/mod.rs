@@ -2,8 +2,8 @@
 //!
 //! - `rollback`: at every start, detects disks that are older than what this node voted for or
 //!   signed.
-//! - `lost_disk`: brings a member back that has forgotten its votes and signatures.
-//! - `survey`: asks the other members, for both.
+//! - `lost_disk`: brings a member back that has forgotten its votes and signatures. `progress` has its steps.
+//! - `survey`, `participation`: for both, ask the other members, and then let the node take part.
 //! - `certified_state`: the newest certified state of a running node, while later blocks wait.
 //! - `backup`: makes a backup of a running node, and restores one.
 //! - `stopped`: reads the newest certified state of a stopped node.
@@ -14,6 +14,8 @@ pub mod backup;
 pub(crate) mod certified_state;
 pub mod fsck;
 pub mod lost_disk;
+pub(crate) mod participation;
+mod progress;
 mod rebuild;
 pub(crate) mod replay;
 pub(crate) mod rollback;

@@ -14,7 +14,7 @@ use futures::stream::{FuturesUnordered, StreamExt as _};
 use prost::Message as _;
 use tokio::sync::watch;
 
-use super::rollback::{Failure, RollbackCheck, needed};
+use super::participation::{Failure, RollbackCheck, needed};
 use crate::cosign::others;
 use crate::network::Lane;
 use crate::peers::request_kind::RequestKind;
