@@ -4,6 +4,7 @@ use std::io::{self, Read as _};
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use tokio_rustls::rustls::crypto::ring;
 use ureq::http::{Request, request};
 pub use ureq::http::{StatusCode, Uri};
 use ureq::tls::{Certificate, RootCerts, TlsConfig};
@@ -28,10 +29,13 @@ static AGENT: LazyLock<Agent> = LazyLock::new(|| {
             .map(|der| Certificate::from_der(der).to_owned())
             .into(),
     };
+    #[allow(deprecated, reason = "see docs/decisions.md, TLS uses ring")]
+    let tls =
+        TlsConfig::builder().unversioned_rustls_crypto_provider(ring::default_provider().into());
     let config = Agent::config_builder()
         .max_idle_age(IDLE_TIMEOUT)
         .http_status_as_error(false)
-        .tls_config(TlsConfig::builder().root_certs(roots).build());
+        .tls_config(tls.root_certs(roots).build());
     config.build().into()
 });
 

@@ -40,7 +40,9 @@ fn choose(url: &Uri, variable: impl Fn(&str) -> Option<String>) -> io::Result<Op
         let has_variable = first_set(&["http_proxy", "https_proxy"]).is_some();
         return Ok((cfg!(windows) && !has_variable)
             .then(Proxy::try_from_env)
-            .flatten());
+            .flatten()
+            .filter(|proxy| !proxy.is_no_proxy(url))
+            .and_then(|proxy| with_tunnel(proxy).ok()));
     };
     // The value may contain a password, so the message does not quote it.
     let invalid = |_| {
@@ -48,7 +50,27 @@ fn choose(url: &Uri, variable: impl Fn(&str) -> Option<String>) -> io::Result<Op
             "{name} is no address of a proxy; write http://HOST:PORT or socks5h://HOST:PORT"
         ))
     };
-    Proxy::new(&value).map(Some).map_err(invalid)
+    Proxy::new(&value)
+        .and_then(with_tunnel)
+        .map(Some)
+        .map_err(invalid)
+}
+
+/// Uses `CONNECT` for plain HTTP, too. Otherwise a page of the proxy would pass for the server's answer.
+fn with_tunnel(proxy: Proxy) -> Result<Proxy, ureq::Error> {
+    let mut builder = Proxy::builder(proxy.protocol())
+        .host(proxy.host())
+        .port(proxy.port());
+    if let Some(username) = proxy.username() {
+        builder = builder.username(username);
+    }
+    if let Some(password) = proxy.password() {
+        builder = builder.password(password);
+    }
+    builder
+        .resolve_target(proxy.resolve_target())
+        .force_tunnel(true)
+        .build()
 }
 
 /// A host in lower case, without the brackets of IPv6 and without dots at its ends.

@@ -19,6 +19,17 @@ fn libraries(selection: &str) -> BTreeSet<String> {
     lines.map(str::to_owned).collect()
 }
 
+/// With two providers, rustls panics in every library that does not name one.
+#[test]
+fn tls_has_one_provider() {
+    let all = libraries("--workspace --edges=normal,build,dev");
+    let has = |name: &str| all.iter().any(|library| library.starts_with(name));
+    assert!(
+        has("ring ") && !has("aws-lc-rs "),
+        "see cargo tree --invert aws-lc-rs"
+    );
+}
+
 #[test]
 fn the_demo_and_the_tests_compile_libraries_with_the_same_features() {
     let tests = libraries("--workspace --edges=normal,build,dev");
