@@ -196,7 +196,7 @@ async fn fault(world: &World, rng: &Rng) -> Result<(), Violation> {
         }
         // A damaged node stays down, so the others must be able to start and to certify without it.
         13 if all.len() > 3
-            && !(world.setup.lone_notary && one == 1)
+            && (one != 1 || !world.setup.lone_notary)
             && !world.network.observer.is_recovering()
             && !all.iter().any(|id| world.is_damaged(*id))
             && rng.per_mille(300) =>

@@ -27,7 +27,7 @@ use prost::Message as _;
 use serde::Serialize;
 
 use crate::core::shared::Shared;
-use crate::cosign::gossip;
+use crate::cosign::{GuardState, gossip};
 use crate::leadership::lost_leader;
 use crate::network::Lane;
 use crate::ordering::sequencer::timestamp_of;
@@ -337,6 +337,9 @@ fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     if shared.rollback_check.recovery.borrow().is_some() {
         return Err(RECOVERING.to_owned());
     }
+    if shared.stopped.cause().is_some() {
+        return Err(stopped_for(shared.stopped.reason()));
+    }
     let request = v1::TreeHeadRequest::decode(body).map_err(|error| error.to_string())?;
     let signed = shared.cosigner.sign_tree_head(request.height);
     let signed = signed.map_err(|error| error.to_string())?;
@@ -353,8 +356,14 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
         ));
     }
     // A node that met another history has an intact disk, and may be the only one that can show who caused it.
+    // One that was resumed on a copy must not keep the third member waiting: only if that one takes part do the
+    // others see both histories.
     let cause = shared.stopped.cause();
-    if cause.is_some_and(|cause| cause != StopCause::Diverged) {
+    let is_copy = matches!(
+        shared.cosigner.guard_state(),
+        GuardState::ResumedOnCopy { .. }
+    );
+    if !is_copy && cause.is_some_and(|cause| cause != StopCause::Diverged) {
         return Err(stopped_for(shared.stopped.reason()));
     }
     // Read before the log, so that the log has their blocks.
@@ -392,7 +401,7 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
         term,
         epoch: epochs.newest().epoch,
         raft_id: from,
-        recovering: shared.rollback_check.recovery.borrow().is_some(),
+        recovering: is_copy || shared.rollback_check.recovery.borrow().is_some(),
         progress: last.map(|last| v1::MemberProgress {
             log_term: last.term,
             log_index: last.index,

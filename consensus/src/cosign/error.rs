@@ -47,6 +47,18 @@ pub enum CosignError {
         /// The height of the cosigned header.
         seen: u64,
     },
+    /// The same, found only after the node had been resumed.
+    #[error(
+        "this node was resumed on an old copy of its data: member {shown_by} has its earlier cosignature of block \
+         {seen}. The ledger may now have two histories. Delete nothing, and call the other institutions \
+         (docs/emergencies.md, A member signed two histories)"
+    )]
+    ResumedOnCopy {
+        /// The member that sent the cosignature.
+        shown_by: u64,
+        /// The height of the cosigned header.
+        seen: u64,
+    },
     /// A record beside the Raft log could not be read or written.
     #[error("the Raft log: {0}")]
     Log(#[from] LogError),
@@ -70,7 +82,7 @@ impl CosignError {
             Self::Contradiction { .. } | Self::Diverged { .. } | Self::Guard(_) => {
                 StopCause::Diverged
             }
-            Self::Older { .. } => StopCause::RolledBack,
+            Self::Older { .. } | Self::ResumedOnCopy { .. } => StopCause::RolledBack,
         }
     }
 }

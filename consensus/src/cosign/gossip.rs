@@ -80,10 +80,13 @@ pub(crate) async fn send_to(
     }
 }
 
-/// Renews this member's newest cosignature while there is no newer one.
+/// Renews this member's newest cosignature while there is no newer one, until the node stops taking part.
 pub(crate) async fn renew(cosigner: Arc<Cosigner>, every: Duration, failed: StopSignal) {
     loop {
         tokio::time::sleep(every).await;
+        if failed.cause().is_some() {
+            return;
+        }
         if let Err(error) = cosigner.renew(every).and_then(|()| cosigner.keep_renewed()) {
             stop(&failed, &error);
             return;

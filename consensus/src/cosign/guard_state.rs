@@ -33,6 +33,8 @@ pub(crate) enum GuardState {
         shown_by: u64,
         seen: u64,
     },
+    /// It lacked one when the operator vouched for it; see [`CosignError::ResumedOnCopy`].
+    ResumedOnCopy { shown_by: u64, seen: u64 },
 }
 
 fn malformed(_: std::io::Error) -> LogError {
@@ -43,6 +45,25 @@ fn malformed(_: std::io::Error) -> LogError {
 }
 
 impl GuardState {
+    /// Fails if the node must never sign again with this guard.
+    pub(crate) fn check(self) -> Result<(), CosignError> {
+        match self {
+            GuardState::Outdated {
+                held,
+                shown_by,
+                seen,
+            } => Err(CosignError::Older {
+                held,
+                shown_by,
+                seen,
+            }),
+            GuardState::ResumedOnCopy { shown_by, seen } => {
+                Err(CosignError::ResumedOnCopy { shown_by, seen })
+            }
+            GuardState::Complete | GuardState::Recovering | GuardState::Resumed { .. } => Ok(()),
+        }
+    }
+
     pub(crate) fn read(log: &LogStore) -> Result<GuardState, LogError> {
         let bytes = log.get_meta(Slot::GuardState)?;
         bytes.map_or(Ok(GuardState::Complete), |bytes| {
@@ -153,16 +174,17 @@ impl Cosigner {
         if held >= Some(seen) {
             return Ok(());
         }
-        self.update_guard_state(|_| GuardState::Outdated {
-            held,
-            shown_by,
-            seen,
+        self.update_guard_state(|state| match state {
+            GuardState::Resumed { since_ms, .. } if signed_ms < since_ms => {
+                GuardState::ResumedOnCopy { shown_by, seen }
+            }
+            _ => GuardState::Outdated {
+                held,
+                shown_by,
+                seen,
+            },
         })?;
-        Err(CosignError::Older {
-            held,
-            shown_by,
-            seen,
-        })
+        self.guard_state().check()
     }
 
     /// The hash of the header that this node has at `height`.

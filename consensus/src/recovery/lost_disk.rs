@@ -46,7 +46,7 @@ enum Refusal {
     #[error(
         "member {me} cannot return safely under the policy of epoch {epoch}, {threshold} of {members}: it has forgotten \
          what it signed, so one dishonest institution could get a second history certified. Have the members replace \
-         it (docs/emergencies.md, A member is lost)"
+         it or, if they cannot certify without it, restart from a backup (docs/emergencies.md, A member is lost)"
     )]
     Policy {
         me: u64,

@@ -55,7 +55,7 @@ impl fmt::Display for Recovery {
                             "is recovering too, and only one member at a time can do so"
                         }
                         Absence::NotReady => {
-                            "does not take part yet, is changing the voters, or needs an upgrade"
+                            "has no data or does not take part yet, is changing the voters, or needs an upgrade"
                         }
                     };
                     write!(f, "; member {member} {why}")

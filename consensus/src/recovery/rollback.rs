@@ -21,7 +21,7 @@ use std::time::Duration;
 use super::lost_disk;
 use super::participation::{Failure, RollbackCheck, needed};
 use super::survey::Survey;
-use crate::cosign::{CosignError, GuardState, gossip};
+use crate::cosign::{GuardState, gossip};
 use crate::stop::StopCause;
 
 /// After this time, the log says that this node waits, and for which members.
@@ -58,19 +58,10 @@ pub enum ResumeError {
 impl RollbackCheck {
     /// Asks the others, and then lets the node take part, or stops it.
     pub(crate) async fn run(self: Arc<Self>) {
-        let result = match self.cosigner.guard_state() {
-            GuardState::Complete | GuardState::Resumed { .. } => self.check().await,
-            GuardState::Recovering => lost_disk::run(&self).await,
-            GuardState::Outdated {
-                held,
-                shown_by,
-                seen,
-            } => Err(CosignError::Older {
-                held,
-                shown_by,
-                seen,
-            }
-            .into()),
+        let result = if self.cosigner.guard_state() == GuardState::Recovering {
+            lost_disk::run(&self).await
+        } else {
+            self.check().await
         };
         let Err(failure) = result else { return };
         let cause = match &failure {
@@ -85,6 +76,7 @@ impl RollbackCheck {
     }
 
     async fn check(&self) -> Result<(), Failure> {
+        self.cosigner.guard_state().check()?;
         let mut survey = Survey::new(self);
         let (mut vouched, mut warned) = (self.vouched.subscribe(), false);
         loop {

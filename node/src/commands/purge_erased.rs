@@ -35,8 +35,13 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
             log::print(format_args!(
                 "finished   {most} pending erasures, in {took:.1?}"
             ));
+            let except = if has_damaged_state(config)? {
+                ", except in ledger.damaged-*, which you have to delete"
+            } else {
+                ""
+            };
             log::print(format_args!(
-                "the data folder no longer contains any body that was erased up to block {height}; other nodes remove their own"
+                "the data folder no longer contains any body that was erased up to block {height}{except}; other nodes remove their own"
             ));
             return Ok(());
         }
@@ -62,4 +67,14 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+/// Whether a repair has left the state that it replaced. The node does not touch it.
+fn has_damaged_state(config: &Config) -> std::io::Result<bool> {
+    let mut files = std::fs::read_dir(&config.data)?.flatten();
+    Ok(files.any(|file| {
+        file.file_name()
+            .to_string_lossy()
+            .starts_with("ledger.damaged-")
+    }))
 }

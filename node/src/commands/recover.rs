@@ -48,7 +48,11 @@ pub fn run(mut config: Config, args: &RecoverArgs) -> anyhow::Result<()> {
         member.joining = true;
     }
     log::start(&config)?;
-    log::set_levels("warn,openraft=error").map_err(anyhow::Error::msg)?;
+    // The reason for a stop is printed as this command's error.
+    log::set_levels(
+        "warn,openraft=off,cairn_consensus::raft::handle=off,cairn_consensus::recovery=off",
+    )
+    .map_err(anyhow::Error::msg)?;
     process::set_limits();
     mount::check(&config.data)?;
     let setup = Setup::load(&config)?;

@@ -26,7 +26,7 @@ pub(super) fn find(data: &Path, genesis: &Path, cosign_key: &Path) -> Result<u64
     own.map(|member| member.raft_id).ok_or_else(|| {
         invalid(format!(
             "{} has no data, and the genesis lists no member with the key {}. If this node has run before, \
-             mount its disk; if it is to join, set raft_id and joining = true",
+             mount its disk; for cairn-node recover, set raft_id; if it is to join, set raft_id and joining = true",
             data.display(),
             cosign_key.display()
         ))

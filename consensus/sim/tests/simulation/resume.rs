@@ -113,8 +113,17 @@ fn a_false_statement_is_found_out_when_the_third_returns() {
                 record(&world, 10).await;
             }
         }
-        world.set_deceived(3);
+        [1, 3].into_iter().for_each(|id| world.set_deceived(id));
         world.start(3).await.unwrap();
-        stopped(&world, 2).await;
+        assert!(stopped(&world, 2).await.contains("two histories"));
+        let stopped_ms = world.now_ms();
+        pause().await;
+        let honest = world.core(1).unwrap();
+        assert!(
+            honest.view().unwrap().checkpoint().latest_as_of_ms() <= stopped_ms,
+            "it still signs"
+        );
+        let status = [1, 3].map(|id| world.core(id).unwrap().status());
+        assert!(status.iter().any(|it| it.equivocations > 0), "{status:?}");
     });
 }

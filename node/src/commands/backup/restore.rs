@@ -304,7 +304,9 @@ pub async fn restore_if_empty(
         apply::tip(&StateStore::open(versions.current()?, &chain.id)?)?
     };
     if tip.is_some_and(|tip| tip.header.height > 0) {
-        log::print("backup     not used, because the data folder has blocks already");
+        log::print(
+            "backup     not used, because the data folder has blocks already; to use it, empty that folder",
+        );
         return Ok(());
     }
     let store = Store::open(from, &chain.id, false).await?;
