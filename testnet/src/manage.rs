@@ -52,15 +52,17 @@ pub async fn up(
             if nodes.is_some_and(|nodes| nodes != plan.nodes.len()) {
                 bail!(
                     "the cluster \"{name}\" has {} nodes and keeps them; make another one: \
-                     testnet/up NAME --nodes N, or delete it: testnet/down {name} --delete",
+                     testnet/up NAME --nodes N, or delete it: {} --delete",
                     plan.nodes.len(),
+                    layout.stop_command(),
                     name = layout.name(),
                 );
             }
             if granters.is_some() || rules_version.is_some() || chinese {
                 bail!(
                     "the cluster \"{name}\" keeps its genesis; make another one, or delete it: \
-                     testnet/down {name} --delete",
+                     {} --delete",
+                    layout.stop_command(),
                     name = layout.name(),
                 );
             }

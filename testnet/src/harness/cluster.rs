@@ -88,8 +88,8 @@ pub fn clear(layout: &Layout) -> anyhow::Result<()> {
             .chain(replicas_in(layout))
             .any(|id| pid(layout, id).is_some())
     {
-        let name = layout.name();
-        bail!("the last run's nodes still run; stop them first: testnet/down {name}");
+        let stop = layout.stop_command();
+        bail!("the last run's nodes still run; stop them first: {stop}");
     }
     layout.delete()?;
     layout.create_root()

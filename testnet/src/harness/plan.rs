@@ -44,9 +44,9 @@ impl ClusterPlan {
         match fs::read(&path) {
             Ok(bytes) => Ok(Some(serde_json::from_slice(&bytes).with_context(|| {
                 format!(
-                    "{} is damaged; testnet/down {} --delete",
+                    "{} is damaged; {} --delete",
                     path.display(),
-                    layout.name()
+                    layout.stop_command()
                 )
             })?)),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
