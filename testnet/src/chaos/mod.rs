@@ -104,7 +104,7 @@ pub struct Options {
     /// How many institutions run a node: 3, 4, 5 or 7
     #[arg(long, default_value = "4", value_name = "N", value_parser = institutions::parse_count)]
     nodes: usize,
-    /// Take so many steps of operators' procedures instead, on a ledger that begins with four members
+    /// Take so many steps of operators' procedures instead, on ledgers of three to five members, by the seed
     #[arg(long, value_name = "STEPS", num_args = 0..=1, default_missing_value = "100", conflicts_with = "nodes")]
     admin: Option<u32>,
     /// With --admin: the seconds within which the ledger has to certify after a step
@@ -185,10 +185,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     if let Some(steps) = options.admin {
         let ran = admin::run(&layout, &programs, &options, steps, seed).await;
         let root = layout.root().display();
-        ran.with_context(|| {
+        return ran.with_context(|| {
             format!("chaos failed with seed {seed}; databases and logs are in {root}")
-        })?;
-        return layout.delete();
+        });
     }
     let ports = match &net {
         Some(net) => PortBlock::private(net.ports()),

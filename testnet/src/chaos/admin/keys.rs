@@ -24,12 +24,10 @@ pub(super) async fn rotate_node(site: &mut Site) -> anyhow::Result<()> {
     let keys = *site.rng.pick(&all).context("no keys")?;
     let folder = site.rekey(&card, keys).await?;
     let rotation = args!["--rotate", folder.join("member.card")];
-    if !site.is_fragile() && site.one_in(4) {
+    if site.can_spare(&old) && site.one_in(4) {
         site.cluster.stop(old.machine).await?;
     }
-    if site.change(rotation).await?.is_none() {
-        return Ok(());
-    }
+    site.change(rotation).await?;
     site.members[at].keys.take_from(&folder);
     site.members[at].cards.push(folder.join("member.card"));
     site.check(&format!("{} gets new keys: {keys}", old.name))
@@ -54,7 +52,7 @@ pub(super) async fn rotate_office(site: &mut Site) -> anyhow::Result<()> {
     let (old, card) = (site.members[at].clone(), card(site, at)?);
     let folder = site.rekey(&card, "office").await?;
     let rotation = args!["--rotate", folder.join("member.card")];
-    site.change(rotation).await?.context("it needs no node")?;
+    site.change(rotation).await?;
     let office = folder.join("office.key");
     site.members[at].office.clone_from(&office);
     site.members[at].cards.push(folder.join("member.card"));

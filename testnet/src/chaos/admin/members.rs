@@ -2,12 +2,13 @@
 
 use std::ffi::OsString;
 use std::fs;
+use std::path::PathBuf;
 use std::time::Instant;
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_ledger::policy::default_threshold;
 
-use super::site::{Member, NodeKeys, Site};
+use super::institution::{Member, NodeKeys};
+use super::site::Site;
 use crate::harness::cairn::{Field, args};
 
 const MIN_MEMBERS: usize = 3;
@@ -15,13 +16,25 @@ const MAX_MEMBERS: usize = 5;
 /// The first edition with prepared changes.
 const PREPARES_FROM: u32 = 5;
 
-pub(super) async fn add(site: &mut Site) -> anyhow::Result<()> {
-    if site.members.len() == MAX_MEMBERS {
-        return remove(site).await;
+/// Adds or removes a member. The ledger stays within one member of its shape.
+pub(super) async fn resize(site: &mut Site) -> anyhow::Result<()> {
+    let (size, usual) = (site.members.len(), site.shape.roles.len());
+    let grows = if size == usual {
+        size == MIN_MEMBERS || (size < MAX_MEMBERS && site.one_in(2))
+    } else {
+        size < usual
+    };
+    if grows {
+        add(site).await
+    } else {
+        remove(site).await
     }
+}
+
+async fn add(site: &mut Site) -> anyhow::Result<()> {
     let machine = site.spare_machine()?;
     let new = site.new_institution(machine).await?;
-    let threshold = default_threshold(site.members.len() + 1).to_string();
+    let threshold = site.shape.threshold(site.members.len() + 1).to_string();
     admit(site, new, None, args!["--threshold", threshold]).await
 }
 
@@ -42,7 +55,7 @@ pub(super) async fn replace(site: &mut Site) -> anyhow::Result<()> {
     };
     new.keys.take_from(&folder);
     new.cards.push(card);
-    if !site.is_fragile() && site.one_in(2) {
+    if site.can_spare(&old) && site.one_in(2) {
         site.wipe(old.machine)?;
         site.check(&format!("{} loses its disk", old.name)).await?;
     }
@@ -51,21 +64,33 @@ pub(super) async fn replace(site: &mut Site) -> anyhow::Result<()> {
 }
 
 /// Removes a member, and revokes its office. Its node is left running.
-pub(super) async fn remove(site: &mut Site) -> anyhow::Result<()> {
-    if site.members.len() == MIN_MEMBERS {
-        return Ok(());
-    }
-    let at = site.any_member();
-    let (old, threshold) = (
-        site.members[at].clone(),
-        default_threshold(site.members.len() - 1),
-    );
+async fn remove(site: &mut Site) -> anyhow::Result<()> {
+    let mut next = site.members.clone();
+    let old = next.remove(site.any_member());
+    let threshold = site.shape.threshold(next.len());
     let mut flags = args!["--remove", old.keys.raft_id.to_string()];
     flags.extend(args!["--threshold", threshold.to_string()]);
-    let Some(draft) = site.change(flags).await? else {
+    if !site.shape.certifies(&next, |_| true) {
+        let decided = site
+            .decide([args!["member", "propose"], flags].concat())
+            .await?;
+        ensure!(
+            decided
+                .as_ref()
+                .is_err_and(|it| it.message.contains("policy")),
+            "a change that leaves one role was not refused for that: {decided:?}"
+        );
+        return site
+            .check(&format!(
+                "{} is not removed, because its role is needed",
+                old.name
+            ))
+            .await;
+    }
+    let Some(draft) = change_to(site, &next, flags).await? else {
         return Ok(());
     };
-    site.members.remove(at);
+    site.members = next;
     site.check(&format!("{} is removed", old.name)).await?;
     if site.one_in(3) {
         let _ = site.attempt(args!["entry", "submit", draft]).await?;
@@ -93,6 +118,24 @@ pub(super) async fn remove(site: &mut Site) -> anyhow::Result<()> {
     site.check("its office is revoked").await
 }
 
+/// Changes to the `next` members at once. If too few of them run, that may be refused: then there is no draft.
+async fn change_to(
+    site: &mut Site,
+    next: &[Member],
+    flags: Vec<OsString>,
+) -> anyhow::Result<Option<PathBuf>> {
+    let propose = [args!["member", "propose"], flags].concat();
+    match site.decide(propose.clone()).await? {
+        Ok(draft) => Ok(Some(draft)),
+        Err(refusal) if refusal.cause == "TOO_FEW_MEMBERS_RUN" && !site.could_certify(next) => {
+            site.check("a change is refused, because too few members would run")
+                .await?;
+            Ok(None)
+        }
+        Err(refusal) => bail!("{propose:?} was refused: {refusal:?}"),
+    }
+}
+
 /// Lets `new` in, in place of the member at `replaced`, by a change with these further `flags`.
 async fn admit(
     site: &mut Site,
@@ -101,23 +144,25 @@ async fn admit(
     mut flags: Vec<OsString>,
 ) -> anyhow::Result<()> {
     flags.extend(args!["--card", new.cards.last().context("no card")?]);
+    let mut staying = site.members.clone();
+    if let Some(at) = replaced {
+        staying.remove(at);
+    }
+    let next = |new: &Member| [staying.clone(), vec![new.clone()]].concat();
     let prepares = site.edition >= PREPARES_FROM && !site.one_in(3);
     if prepares {
         flags.extend(args!["--prepare"]);
         prepare(site, &mut new, flags).await?;
-        if !activate(site).await? {
+        if !activate(site, &next(&new)).await? {
             return withdraw(site).await;
         }
     } else {
-        if site.change(flags).await?.is_none() {
+        if change_to(site, &next(&new), flags).await?.is_none() {
             return Ok(());
         }
         new.keys.raft_id = newest_number(site, None).await?;
     }
-    if let Some(at) = replaced {
-        site.members.remove(at);
-    }
-    site.members.push(new.clone());
+    site.members = next(&new);
     site.check(&format!("{} comes in as {}", new.name, new.keys.raft_id))
         .await?;
     if prepares && site.one_in(3) {
@@ -138,9 +183,7 @@ async fn admit(
 
 /// Prepares a change, and starts its node, after mistakes that the activation has to find.
 async fn prepare(site: &mut Site, new: &mut Member, flags: Vec<OsString>) -> anyhow::Result<()> {
-    site.change(flags.clone())
-        .await?
-        .context("a preparation is never refused")?;
+    site.change(flags.clone()).await?;
     new.keys.raft_id = newest_number(site, Some("prepared")).await?;
     site.check(&format!("a change for {} is prepared", new.name))
         .await?;
@@ -160,9 +203,7 @@ async fn prepare(site: &mut Site, new: &mut Member, flags: Vec<OsString>) -> any
         site.status_says(new.machine, "that it is prepared", |it| it.prepared)
             .await?;
         withdraw(site).await?;
-        site.change(flags)
-            .await?
-            .context("a preparation is never refused")?;
+        site.change(flags).await?;
         new.keys.raft_id = newest_number(site, Some("prepared")).await?;
         let names_number = |it: &cairn_proto::v1::GetNodeStatusResponse| {
             it.listed_raft_id == new.keys.raft_id || !it.stopped.is_empty()
@@ -226,8 +267,8 @@ async fn is_not_activated(site: &mut Site, what: &str) -> anyhow::Result<()> {
     site.check(&format!("{what} is not activated")).await
 }
 
-/// Returns false if too few members would run.
-async fn activate(site: &mut Site) -> anyhow::Result<bool> {
+/// Returns false if too few of the `next` members run.
+async fn activate(site: &mut Site, next: &[Member]) -> anyhow::Result<bool> {
     let (office, deadline) = (
         site.members[0].office.clone(),
         Instant::now() + site.within * 3,
@@ -238,7 +279,7 @@ async fn activate(site: &mut Site) -> anyhow::Result<bool> {
             return Ok(true);
         };
         match &refusal.cause[..] {
-            "TOO_FEW_MEMBERS_RUN" if site.is_fragile() => return Ok(false),
+            "TOO_FEW_MEMBERS_RUN" if !site.could_certify(next) => return Ok(false),
             "TOO_FEW_MEMBERS_RUN" | "NEW_MEMBER_NOT_READY" if Instant::now() < deadline => {}
             _ => bail!("the activation failed: {}", refusal.message),
         }

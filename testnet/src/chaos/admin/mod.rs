@@ -3,13 +3,18 @@
 //! An exit code proves nothing here. After each step, the campaign looks at the outcome: whether the
 //! ledger certifies, what it still has, which keys it takes, and which nodes call themselves ready.
 //!
-//! - `site`: the institutions, their machines, and the commands that they type.
-//! - `members`, `keys`, `upkeep`: the procedures.
+//! - `shape`: the kinds of ledgers, and what their policies allow.
+//! - `site`: each `institution`, their machines, and the commands that they type.
+//! - `members`, `keys`, `upkeep`, `outage`, `lost_disk`: the procedures.
 //! - `outcome`: the checks after each step.
 
+mod institution;
 mod keys;
+mod lost_disk;
 mod members;
+mod outage;
 mod outcome;
+mod shape;
 mod site;
 mod upkeep;
 
@@ -30,8 +35,11 @@ use crate::workload::rng::Rng;
 const FIRST_EDITION: u32 = 4;
 /// More would only take the processor from the commands.
 const WRITERS: u32 = 2;
+/// After so many steps, a ledger of the next shape begins.
+const STEPS_PER_LEDGER: u32 = 125;
 
-/// Runs procedures until they have had so many `steps`.
+/// Runs procedures until they have had so many `steps`. Each further ledger has the next seed, with which
+/// it can be repeated alone.
 pub(super) async fn run(
     layout: &Layout,
     programs: &Programs,
@@ -41,14 +49,21 @@ pub(super) async fn run(
 ) -> anyhow::Result<()> {
     let edition = options.rules_version.unwrap_or(FIRST_EDITION);
     let within = Duration::from_secs(options.within);
-    let mut site = Site::new(layout, programs, edition, within, seed).await?;
-    let done = tokio::select! {
-        done = campaign(&mut site, steps, seed) => done,
-        () = interrupted() => Err(anyhow!("interrupted")),
-    };
-    let exits = site.cluster.describe_exits().unwrap_or_default();
-    site.cluster.stop_all().await?;
-    done.map_err(|error| anyhow!("{error:#}{exits}"))
+    for ledger in 0..steps.div_ceil(STEPS_PER_LEDGER).max(1) {
+        let seed = seed.wrapping_add(ledger.into());
+        let steps = STEPS_PER_LEDGER.min(steps - ledger * STEPS_PER_LEDGER);
+        let mut site = Site::new(layout, programs, edition, within, seed).await?;
+        println!("a ledger of {}, from seed {seed}", site.shape.name);
+        let done = tokio::select! {
+            done = campaign(&mut site, steps, seed) => done,
+            () = interrupted() => Err(anyhow!("interrupted")),
+        };
+        let exits = site.cluster.describe_exits().unwrap_or_default();
+        site.cluster.stop_all().await?;
+        done.map_err(|error| anyhow!("{error:#}{exits}"))?;
+        layout.delete()?;
+    }
+    Ok(())
 }
 
 async fn campaign(site: &mut Site, steps: u32, seed: u64) -> anyhow::Result<()> {
@@ -56,6 +71,10 @@ async fn campaign(site: &mut Site, steps: u32, seed: u64) -> anyhow::Result<()> 
     site.begin().await?;
     let (client, oracle) = (site.client.clone(), site.oracle.clone());
     let procedures = async {
+        // These differ most between the shapes, so even a short run has them.
+        outage::stop_too_many(site).await?;
+        lost_disk::lose(site).await?;
+        outage::resume(site).await?;
         while site.steps < steps {
             procedure(site).await?;
         }
@@ -72,10 +91,11 @@ async fn campaign(site: &mut Site, steps: u32, seed: u64) -> anyhow::Result<()> 
     }
     oracle::same_headers(&headers)?;
     println!(
-        "{} without a violation in {:.0} s, with {} refused; {} in their places on {} nodes; the ledger \
-         certified at most {:.1} s after a step",
+        "{} without a violation in {:.0} s, {} of them in an outage, with {} refused; {} in their \
+         places on {} nodes; the ledger certified at most {:.1} s after a step",
         count(site.steps.into(), "step", "steps"),
         began.elapsed().as_secs_f64(),
+        site.outage_steps,
         count(site.refusals.into(), "command", "commands"),
         count(
             acks.len() as u64,
@@ -90,20 +110,25 @@ async fn campaign(site: &mut Site, steps: u32, seed: u64) -> anyhow::Result<()> 
 
 async fn procedure(site: &mut Site) -> anyhow::Result<()> {
     let was_absent = site.running().len() < site.members.len();
-    match site.rng.below(12) {
+    match site.rng.below(18) {
         // Early, because prepared changes need it.
-        0..6 if site.edition == FIRST_EDITION && site.steps > 5 => {
+        0..9 if site.edition == FIRST_EDITION && site.steps > 15 => {
             upkeep::switch_edition(site).await?
         }
-        0 | 1 => members::add(site).await?,
-        2 | 3 => members::replace(site).await?,
-        4 => members::remove(site).await?,
+        0 | 1 => members::resize(site).await?,
+        2..5 => members::replace(site).await?,
         5 | 6 => keys::rotate_node(site).await?,
         7 => keys::rotate_office(site).await?,
         8 => upkeep::move_node(site).await?,
         9 => upkeep::repair(site).await?,
         10 => upkeep::switch_edition(site).await?,
-        _ => upkeep::stop_node(site).await?,
+        11 | 12 => upkeep::stop_node(site).await?,
+        13 => outage::stop_too_many(site).await?,
+        14 | 15 => lost_disk::lose(site).await?,
+        // Most steps should meet the shape itself.
+        _ if site.members.len() != site.shape.roles.len() => members::resize(site).await?,
+        16 => outage::stop_too_many(site).await?,
+        _ => outage::resume(site).await?,
     }
     // A node stays away for one procedure.
     if was_absent {

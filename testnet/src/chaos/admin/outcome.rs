@@ -21,14 +21,14 @@ const REPLICA_AGE: Duration = Duration::from_secs(30);
 const NEWEST_ACKS: usize = 20;
 
 /// Repeats `look` until it returns `Ok`, at most for `limit`.
-pub(super) async fn eventually(
+pub(super) async fn eventually<T>(
     limit: Duration,
-    mut look: impl AsyncFnMut() -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
+    mut look: impl AsyncFnMut() -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
     let began = Instant::now();
     loop {
         match look().await {
-            Ok(()) => return Ok(()),
+            Ok(found) => return Ok(found),
             Err(error) if began.elapsed() > limit => bail!("after {limit:?}: {error:#}"),
             Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
         }
@@ -36,10 +36,14 @@ pub(super) async fn eventually(
 }
 
 impl Site {
-    /// Counts a step, and checks its outcome. If too few members run, it starts them.
-    pub(super) async fn check(&mut self, step: &str) -> anyhow::Result<()> {
+    pub(super) fn count_step(&mut self, step: &str) {
         self.steps += 1;
         eprintln!("{:>4}  {step}", self.steps);
+    }
+
+    /// Counts a step, and checks its outcome. If too few members run, it starts them.
+    pub(super) async fn check(&mut self, step: &str) -> anyhow::Result<()> {
+        self.count_step(step);
         let checked = async {
             if !self.can_certify() {
                 self.absent_members_are_named().await?;

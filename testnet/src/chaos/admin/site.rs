@@ -7,10 +7,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context as _, bail, ensure};
-use cairn_ledger::policy::default_threshold;
+use anyhow::{Context as _, anyhow, bail, ensure};
 use serde_json::Value;
 
+use super::institution::{Member, NodeKeys, init};
+use super::shape::{MIN_ROLES, Shape};
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
@@ -23,44 +24,8 @@ use crate::workload::rng::Rng;
 
 /// Enough for five members, a new node, and a spare one.
 const MACHINES: u64 = 7;
-const FIRST_MEMBERS: u64 = 4;
-const ROLES: [&str; 3] = ["notary", "government", "institute"];
 /// With these causes, a command does not know whether it has done its work.
 const UNKNOWN: [&str; 4] = ["NO_ANSWER", "UNDECIDED", "NOT_CERTIFIED", "NODE_BEHIND"];
-
-/// What a node is started with.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct NodeKeys {
-    pub raft_id: u64,
-    pub network: PathBuf,
-    pub cosign: PathBuf,
-}
-
-impl NodeKeys {
-    /// Takes the keys that a folder of `cairn member init` or `cairn member rekey` has.
-    pub fn take_from(&mut self, folder: &Path) {
-        for (name, key) in [("network", &mut self.network), ("cosign", &mut self.cosign)] {
-            let path = folder.join(format!("node/keys/{name}.key"));
-            if path.exists() {
-                *key = path;
-            }
-        }
-    }
-}
-
-/// An institution, as the ledger knows it.
-#[derive(Debug, Clone)]
-pub(super) struct Member {
-    pub name: String,
-    pub role: &'static str,
-    pub machine: u64,
-    pub keys: NodeKeys,
-    pub office: PathBuf,
-    /// The id of its office as an author, in hex.
-    pub office_id: String,
-    /// All its cards, the newest last.
-    pub cards: Vec<PathBuf>,
-}
 
 /// Why a command has refused a step.
 #[derive(Debug)]
@@ -80,12 +45,17 @@ pub(super) struct Site {
     pub rng: Rng,
     /// Makes entries, whose number depends on timing.
     pub entries: Rng,
+    pub shape: Shape,
     pub members: Vec<Member>,
     /// Office keys that must be refused.
     pub ended_offices: Vec<PathBuf>,
+    /// The id of the first entry, in hex.
+    pub first_entry: String,
     pub edition: u32,
     pub within: Duration,
     pub steps: u32,
+    /// The steps after which no certificate could be made.
+    pub outage_steps: u32,
     pub refusals: u32,
     pub slowest: Duration,
     pub layout: Layout,
@@ -96,7 +66,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// Makes keys, cards and the genesis of four members, whose offices are the granters.
+    /// Makes keys, cards and the genesis in the shape of the `seed`. The members' offices are the granters.
     pub async fn new(
         layout: &Layout,
         programs: &Programs,
@@ -110,10 +80,10 @@ impl Site {
             Vec::from_iter(1..=MACHINES),
         );
         layout.create(&machines)?;
-        let mut members = Vec::new();
-        for (machine, at) in (1..=FIRST_MEMBERS).zip(&ports.nodes) {
+        let (shape, mut members) = (Shape::of(seed), Vec::new());
+        for ((machine, at), role) in (1..).zip(&ports.nodes).zip(shape.roles) {
             let folder = layout.root().join(format!("member-{machine}"));
-            let mut member = init(&cairn, &folder, &members, machine, at).await?;
+            let mut member = init(&cairn, &folder, *role, machine, at).await?;
             member.keys.raft_id = machine;
             members.push(member);
         }
@@ -121,9 +91,11 @@ impl Site {
         let made = cairn.run(args!["key", "new", "--purpose", "author", "--out", writer]);
         let writer_key = Field(&made.await?, "public_key").text()?;
         let granters: Vec<_> = members.iter().map(|member| &member.office_id).collect();
+        let (threshold, detect_only) = (shape.threshold(members.len()), shape.detect_only);
         let plan = format!(
             "name = \"Procedures\"\nrules_version = {edition}\n\
              author = [{{ name = \"Writer\", role = \"organiser\", public_key = \"{writer_key}\" }}]\n\
+             policy = {{ threshold = {threshold}, min_roles = {MIN_ROLES}, detect_only = {detect_only} }}\n\
              mandate_policy = {{ required = 1, granters = {granters:?} }}\n"
         );
         fs::write(layout.plan(), plan)?;
@@ -156,11 +128,14 @@ impl Site {
             oracle: Oracle::new(),
             entries: rng.fork(),
             rng,
+            shape,
             members,
             ended_offices: Vec::new(),
+            first_entry: String::new(),
             edition,
             within,
             steps: 0,
+            outage_steps: 0,
             refusals: 0,
             slowest: Duration::ZERO,
             layout: layout.clone(),
@@ -182,7 +157,7 @@ impl Site {
         let (office, document) = (&self.members[0].office, self.layout.plan());
         let mut record = args!["evidence", "record", "--key", office, "--file", document];
         record.extend(args!["--title", "Plan", "--receipt", self.first_receipt()]);
-        self.cairn().run(record).await?;
+        self.first_entry = Field(&self.cairn().run(record).await?, "entry_id").text()?;
         self.check("the ledger is set up").await
     }
 
@@ -221,9 +196,10 @@ impl Site {
         running.map(|member| member.machine).collect()
     }
 
-    /// Whether enough members run for a certificate. No role has three members, so those have two roles.
-    pub fn can_certify(&self) -> bool {
-        self.running().len() >= default_threshold(self.members.len()) as usize
+    /// The machine of a random member that runs.
+    pub fn any_running(&self) -> anyhow::Result<u64> {
+        let machine = self.rng.pick(&self.running()).copied();
+        machine.context("no member runs")
     }
 
     /// An empty machine. A node that was left running there is killed.
@@ -303,14 +279,8 @@ impl Site {
     /// A new institution, whose node will be on `machine`.
     pub async fn new_institution(&mut self, machine: u64) -> anyhow::Result<Member> {
         let folder = self.new_path("institution");
-        init(
-            &self.cairn,
-            &folder,
-            &self.members,
-            machine,
-            &self.ports(machine),
-        )
-        .await
+        let role = self.shape.next_role(&self.members);
+        init(&self.cairn, &folder, role, machine, &self.ports(machine)).await
     }
 
     /// Makes new keys from a card, and returns their folder.
@@ -323,8 +293,13 @@ impl Site {
 
     /// The command, which asks the members that run.
     pub fn cairn(&self) -> Cairn {
+        self.cairn_at(&self.running())
+    }
+
+    /// The command, which asks only these machines.
+    pub fn cairn_at(&self, machines: &[u64]) -> Cairn {
         let address = |machine| self.ports(machine).grpc.to_string();
-        let nodes: Vec<_> = self.running().into_iter().map(address).collect();
+        let nodes: Vec<_> = machines.iter().copied().map(address).collect();
         self.cairn.online(&nodes, &self.cluster.plan.chain_id)
     }
 
@@ -343,6 +318,23 @@ impl Site {
         }
         self.refusals += 1;
         Ok(Err(Refusal { cause, message }))
+    }
+
+    /// Runs a command of `cairn-node` that must be refused, and returns its error.
+    pub async fn node_refuses(
+        &mut self,
+        machine: u64,
+        command: &str,
+        flags: &[OsString],
+    ) -> anyhow::Result<String> {
+        let output = self.cluster.run(machine, command, flags).await?;
+        let (status, error) = (output.status, String::from_utf8_lossy(&output.stderr));
+        ensure!(
+            status.code() == Some(1),
+            "node {machine} did not refuse {command} {flags:?} ({status}): {error}"
+        );
+        self.refusals += 1;
+        Ok(error.into_owned())
     }
 
     /// Drafts an entry with the command `propose`, has all members' offices sign it, and submits it.
@@ -364,24 +356,11 @@ impl Site {
         Ok(submitted.map(|_| draft))
     }
 
-    /// Like [`Site::decide`], for `cairn member propose`. While a node is absent, the change may be refused
-    /// because the ledger would stop: then there is no draft.
-    pub async fn change(&mut self, flags: Vec<OsString>) -> anyhow::Result<Option<PathBuf>> {
+    /// Like [`Site::decide`], for a `cairn member propose` that needs no further node, and so must pass.
+    pub async fn change(&mut self, flags: Vec<OsString>) -> anyhow::Result<PathBuf> {
         let propose = [args!["member", "propose"], flags].concat();
-        match self.decide(propose.clone()).await? {
-            Ok(draft) => Ok(Some(draft)),
-            Err(refusal) if refusal.cause == "TOO_FEW_MEMBERS_RUN" && self.is_fragile() => {
-                self.check("a change is refused, because too few members would run")
-                    .await?;
-                Ok(None)
-            }
-            Err(refusal) => bail!("{propose:?} was refused: {refusal:?}"),
-        }
-    }
-
-    /// Whether a change can leave too few members: one is absent, or all are needed.
-    pub fn is_fragile(&self) -> bool {
-        self.running().len() <= default_threshold(self.members.len()) as usize
+        let decided = self.decide(propose.clone()).await?;
+        decided.map_err(|refusal| anyhow!("{propose:?} was refused: {refusal:?}"))
     }
 
     /// Whether no member that runs has its network key of the genesis, which is all that a new node knows.
@@ -394,18 +373,22 @@ impl Site {
         let mut of_genesis = self
             .members
             .iter()
-            .filter(|it| it.keys.raft_id <= FIRST_MEMBERS);
+            .filter(|it| it.keys.raft_id <= self.shape.roles.len() as u64);
         !of_genesis.any(|it| is_first(it) && self.runs(it))
     }
 
     /// Makes a backup on a member that runs, and returns its folder.
-    pub async fn backup(&mut self) -> anyhow::Result<PathBuf> {
+    pub async fn backup(&self) -> anyhow::Result<PathBuf> {
+        self.backup_of(self.any_running()?).await
+    }
+
+    /// The same on this machine. It replaces the previous backup.
+    pub async fn backup_of(&self, machine: u64) -> anyhow::Result<PathBuf> {
         let folder = self.layout.root().join("backups");
         if folder.exists() {
             fs::remove_dir_all(&folder)?;
         }
         fs::create_dir(&folder)?;
-        let machine = *self.rng.pick(&self.running()).context("no member runs")?;
         self.cluster
             .run_ok(machine, "backup", &[Path::new("--to"), &folder])
             .await?;
@@ -415,31 +398,4 @@ impl Site {
 
 fn index(machine: u64) -> usize {
     usize::try_from(machine - 1).unwrap_or(0)
-}
-
-/// Makes the keys and the card of an institution in `folder`. It gets the role that is rarest among `others`.
-async fn init(
-    cairn: &Cairn,
-    folder: &Path,
-    others: &[Member],
-    machine: u64,
-    ports: &Ports,
-) -> anyhow::Result<Member> {
-    let name = folder.file_name().unwrap_or_default().to_string_lossy();
-    let taken = |role: &&str| others.iter().filter(|it| it.role == *role).count();
-    let role = ROLES.into_iter().min_by_key(taken).unwrap_or(ROLES[0]);
-    let mut init = args!["member", "init", "--institution", *name, "--role", role];
-    init.extend(args!["--address", ports.peers.to_string(), "--out", folder]);
-    let office_id = Field(&cairn.run(init).await?, "office_key").text()?;
-    let mut keys = NodeKeys::default();
-    keys.take_from(folder);
-    Ok(Member {
-        name: name.into_owned(),
-        role,
-        machine,
-        keys,
-        office: folder.join("office.key"),
-        office_id,
-        cards: vec![folder.join("member.card")],
-    })
 }

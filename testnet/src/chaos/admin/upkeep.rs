@@ -34,11 +34,7 @@ pub(super) async fn move_node(site: &mut Site) -> anyhow::Result<()> {
     site.check(&format!("{} moves to machine {to}", member.name))
         .await?;
     let moved = format!("{}={}", member.keys.raft_id, site.ports(to).peers);
-    let recorded = site.change(args!["--move", moved]).await?;
-    ensure!(
-        recorded.is_some(),
-        "all members run, but the move was refused"
-    );
+    site.change(args!["--move", moved]).await?;
     site.check("its address is recorded").await
 }
 
