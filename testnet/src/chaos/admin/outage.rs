@@ -60,7 +60,10 @@ pub(super) async fn resume(site: &mut Site) -> anyhow::Result<()> {
         return Ok(());
     }
     if site.running().len() == 3 {
-        site.cluster.stop(site.any_running()?).await?;
+        let spare = site.members.iter().filter(|it| site.can_spare(it));
+        let spare: Vec<_> = spare.map(|it| it.machine).collect();
+        let machine = site.rng.pick(&spare).context("all members are needed")?;
+        site.cluster.stop(*machine).await?;
         site.check("one of three nodes stops").await?;
     }
     let third = site.members.iter().find(|it| !site.runs(it));
@@ -86,10 +89,11 @@ pub(super) async fn resume(site: &mut Site) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Tries to resume a node that has started, if too few others run for its rollback check. It lacks
-/// either `detect_only` or a majority.
+/// Tries to resume a node that has started, if too few others run for its rollback check, and it lacks
+/// `detect_only` or a majority. A majority can be in an outage, too, if it has only one role.
 async fn is_not_resumed(site: &mut Site, machine: u64) -> anyhow::Result<()> {
-    if site.running().len() > site.members.len().div_ceil(2) {
+    let (running, all) = (site.running().len(), site.members.len());
+    if running > all.div_ceil(2) || (site.shape.detect_only && running > all / 2) {
         return Ok(());
     }
     site.node_refuses(machine, "resume", &args!["--disk-not-restored"])
