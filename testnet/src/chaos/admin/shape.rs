@@ -4,7 +4,6 @@ use cairn_ledger::policy;
 use cairn_proto::v1;
 
 use super::institution::Member;
-use super::site::Site;
 use crate::harness::institutions::Role::{self, Government, Institute, Notary};
 
 /// A certificate needs so many roles in every shape.
@@ -73,6 +72,11 @@ impl Shape {
         policy::satisfies(&set, &Vec::from_iter(signers.map(|(_, listed)| listed)))
     }
 
+    /// Whether `member` may return under its own number after a lost disk.
+    pub fn may_recover(self, members: &[Member], member: &Member) -> bool {
+        policy::is_safe_without(&self.member_set(members), member.keys.raft_id)
+    }
+
     /// Has only the fields that the policy reads.
     fn member_set(self, members: &[Member]) -> v1::MemberSet {
         let listed = |member: &Member| v1::Member {
@@ -94,28 +98,5 @@ impl Shape {
                 detect_only: self.detect_only,
             }),
         }
-    }
-}
-
-impl Site {
-    /// Whether the members that run satisfy the policy.
-    pub(super) fn can_certify(&self) -> bool {
-        self.could_certify(&self.members)
-    }
-
-    /// The same, after a change to the `next` members.
-    pub(super) fn could_certify(&self, next: &[Member]) -> bool {
-        self.shape.certifies(next, |it| self.runs(it))
-    }
-
-    /// Whether the ledger still certifies if this member stops.
-    pub(super) fn can_spare(&self, member: &Member) -> bool {
-        let stays = |it: &Member| it.machine != member.machine && self.runs(it);
-        self.shape.certifies(&self.members, stays)
-    }
-
-    /// Whether this member may return under its own number after a lost disk.
-    pub(super) fn may_recover(&self, member: &Member) -> bool {
-        policy::is_safe_without(&self.shape.member_set(&self.members), member.keys.raft_id)
     }
 }

@@ -399,3 +399,26 @@ impl Site {
 fn index(machine: u64) -> usize {
     usize::try_from(machine - 1).unwrap_or(0)
 }
+
+impl Site {
+    /// Whether the members that run satisfy the policy.
+    pub fn can_certify(&self) -> bool {
+        self.could_certify(&self.members)
+    }
+
+    /// The same, after a change to the `next` members.
+    pub fn could_certify(&self, next: &[Member]) -> bool {
+        self.shape.certifies(next, |it| self.runs(it))
+    }
+
+    /// Whether the ledger still certifies if this member stops.
+    pub fn can_spare(&self, member: &Member) -> bool {
+        let stays = |it: &Member| it.machine != member.machine && self.runs(it);
+        self.shape.certifies(&self.members, stays)
+    }
+
+    /// Whether this member may return under its own number after a lost disk.
+    pub fn may_recover(&self, member: &Member) -> bool {
+        self.shape.may_recover(&self.members, member)
+    }
+}

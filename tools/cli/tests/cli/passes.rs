@@ -120,6 +120,23 @@ fn a_rejected_pass_is_exit_4_with_the_reason_and_what_was_proven() {
 }
 
 #[test]
+fn the_manuals_policy_for_an_outage_keeps_a_gate_open_for_six_hours() {
+    let manual = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/emergencies.md");
+    let manual = fs::read_to_string(manual).unwrap();
+    let line = manual.lines().find(|line| line.contains("> outage.toml"));
+    let city = Scene::city();
+    let policy = city.path("outage.toml");
+    fs::write(&policy, line.unwrap().split('\'').nth(1).unwrap()).unwrap();
+    let (green, red) = (city.pass(0).to_text(), city.pass(1).to_text());
+    let after =
+        |hours: u64, args: &[&str]| verdict(&city, city.start() + (1 + hours) * HOUR, args).0;
+    assert_eq!(after(2, &[&green]), 4);
+    assert_eq!(after(6, &[&green, "--policy", &policy]), 0);
+    assert_eq!(after(6, &[&red, "--policy", &policy]), 4);
+    assert_eq!(after(7, &[&green, "--policy", &policy]), 4);
+}
+
+#[test]
 fn passes_come_one_a_line_and_each_gets_its_verdict() {
     let city = Scene::city();
     let greens: Vec<String> = (2..50).map(|n| city.pass(n).to_text()).collect();
