@@ -104,6 +104,16 @@ pub async fn aimed(world: Arc<World>) -> Result<(), Violation> {
     for _ in 0..world.rng.between(1, 2) {
         world.try_start(id).await?;
         trouble(&world, id).await;
+        // Checked at once, because the next install would repair a mixture of two states.
+        let newest = world
+            .readable_store(id)
+            .and_then(|store| store.latest_checkpoint().ok()?);
+        if newest.is_some_and(|(height, _)| height > world.store_height(id)) {
+            return Err(Violation::of(
+                NAME,
+                "the state has a certificate without its block",
+            ));
+        }
     }
     world.settle().await?;
     if !world.has_installed(id) {

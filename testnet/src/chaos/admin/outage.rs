@@ -96,7 +96,7 @@ async fn is_not_resumed(site: &mut Site, machine: u64) -> anyhow::Result<()> {
     if running > all.div_ceil(2) || (site.shape.detect_only && running > all / 2) {
         return Ok(());
     }
-    site.node_refuses(machine, "resume", &args!["--disk-not-restored"])
+    site.node_refuses(machine, "resume", &["--disk-not-restored".into()])
         .await?;
     site.status_says(machine, "that it still waits", |it| {
         it.raft_state == "asking" && !it.can_resume
