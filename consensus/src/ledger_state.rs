@@ -48,6 +48,7 @@ impl LedgerState {
     /// Replaces the state by the one on `disk`, which came from another member.
     pub(crate) fn replace(&self, disk: Arc<dyn Disk>) {
         *locked(&self.tiles) = Arc::default();
+        self.cache.clear();
         self.map_changes.clear();
         self.store.replace(disk);
     }

@@ -316,6 +316,24 @@ tests:
           - labels: '{alertname="CairnDiskSlow", severity="warning", instance="one"}'
             value: 1
 
+  - name: the map outgrows the memory budget
+    interval: 1m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x30
+      - series: cairn_memory_budget_bytes{job="cairn", ledger="housing", instance="one"}
+        values: 1000x30
+      - series: cairn_memory_needed_bytes{job="cairn", ledger="housing", instance="one"}
+        values: 1000x14 1001x15
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 27m
+        exp_samples:
+          - labels: '{alertname="CairnMemoryTooSmall", severity="warning", instance="one"}'
+            value: 1
+
   - name: members that certify are missing
     interval: 1m
     input_series:

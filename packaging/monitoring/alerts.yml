@@ -223,6 +223,18 @@ groups:
 
       # A quiet ledger syncs rarely, and then one slow sync is the slowest in a hundred: it has to happen again
       # and again for longer than the ten minutes that one stays in the rate.
+      - alert: CairnMemoryTooSmall
+        expr: cairn_memory_needed_bytes > cairn_memory_budget_bytes
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The ledger has outgrown the memory of node {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
+          description: >-
+            The node reads parts of the map from disk, so writes and proofs are slower. Raise memory_mib, with room
+            to grow, and restart the node.
+          runbook: docs/operations.md#memory
+
       - alert: CairnDiskSlow
         expr: histogram_quantile(0.99, rate(cairn_raft_sync_duration_seconds_bucket[10m])) > 0.1
         for: 20m

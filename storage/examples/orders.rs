@@ -1,26 +1,14 @@
-//! Measures the costs of health codes on RocksDB by their number: an order of 100,000 changes, a
-//! proof, disk space.
+//! Measures health codes on one node's storage, without Raft, signatures or a network. This is the short
+//! run for tuning; `testnet/bench --city` measures whole nodes.
 //!
 //! ```sh
-//! cargo run --profile dist -p cairn-storage --example orders         # 10^4, 10^5 and 10^6 codes
-//! cargo run --profile dist -p cairn-storage --example orders 10000000  # so many; takes minutes
+//! cargo run --profile dist -p cairn-storage --example orders                 # one million codes
+//! cargo run --profile dist -p cairn-storage --example orders 13 846 423      # millions, and MiB for map and database
 //! ```
-//!
-//! Codes are issued in blocks. Each round then applies and commits one order with all of its
-//! chunks, as every node does. The update of the map alone is also measured on that state: reading
-//! the codes and writing the new values, once with every page read from disk and once with the
-//! node's cache.
-//!
-//! Times are CPU seconds of the applying thread; for the whole block also those of the process with
-//! RocksDB's threads. The median of the rounds counts. Signatures are not included, because a node
-//! verifies them at admission. Finally, proofs of codes from all parts of the map are measured
-//! after one warm-up pass. The values for 13 million codes are extrapolated from the depth of the
-//! map.
 #![allow(clippy::print_stdout, missing_docs, clippy::unwrap_used)]
 
-use std::collections::BTreeMap;
 use std::hint::black_box;
-use std::sync::Arc;
+use std::path::Path;
 use std::time::Instant;
 use std::{env, fs};
 
@@ -32,131 +20,89 @@ use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::lottery::RosterTagCache;
 use cairn_ledger::map::MapCache;
-use cairn_ledger::state::Overlay;
 use cairn_ledger::{apply, canonical, map};
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role, Visibility};
-use cairn_storage::{Disk as _, Memory, Purpose, RocksDisk, StateStore};
+use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
 use ed25519_dalek::SigningKey;
 
 /// The node's settings.
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
-/// Numbers of codes, unless arguments give others.
-const CODES: [u32; 3] = [10_000, 100_000, 1_000_000];
-/// Changes in one order, at most.
-const CHANGES: usize = 100_000;
-/// Orders that are timed.
-const ROUNDS: u32 = 5;
-/// Proofs per pass.
-const PROOFS: usize = 5_000;
-/// Passes over the proofs; the median counts.
-const PASSES: usize = 99;
-/// Size of the node's cache of the map.
-const WARM_BYTES: usize = 320 << 20;
-/// Target for the update of the map: CPU seconds for 100,000 changes on a million codes.
-const GOAL: f64 = 0.5;
-/// Target for a proof: microseconds and bytes.
-const PROOF_GOAL: (f64, f64) = (5.0, 1_000.0);
-/// The largest city for which the values are extrapolated: 13 million codes.
-const LARGEST: f64 = 13e6;
-/// Bytes of a sibling in a proof, with its field's tag and length.
-const SIBLING: f64 = 34.0;
+const MILLION: usize = 1_000_000;
+/// The codes of an order, and the number of proofs.
+const DISTRICT: usize = 100_000;
 const REGION: &str = "suzhou";
 const START_MS: u64 = 1_700_000_000_000;
-/// Entries in a block of issues, below the limit for its bytes.
-const ISSUES: usize = 24;
+/// Entries in a block of issues, as one stream fills it.
+const ISSUES: usize = 4;
 
 fn main() {
-    let sizes: Vec<u32> = env::args().skip(1).map(|n| n.parse().unwrap()).collect();
-    println!(
-        "{:>9} {:>7} {:>8} {:>8} {:>6} {:>6} {:>7} {:>6} {:>7} {:>8} {:>9} {:>9} {:>8}",
-        "codes",
-        "issue",
-        "bytes/c",
-        "changes",
-        "read",
-        "cold",
-        "update",
-        "apply",
-        "commit",
-        "process",
-        "proof us",
-        "siblings",
-        "bytes"
-    );
-    for codes in if sizes.is_empty() {
-        CODES.to_vec()
-    } else {
-        sizes
-    } {
-        measure(codes);
-    }
-    let (us, bytes) = PROOF_GOAL;
-    println!(
-        "issue: seconds for all; read to process: CPU seconds, medians of {ROUNDS} orders\n\
-         cold: the update with every page read from the disk\n\
-         goals at 1000000 codes: update {GOAL}; proof {us} us, and {bytes} bytes at {LARGEST}"
-    );
-}
-
-fn measure(codes: u32) {
+    let argument = |at, default| {
+        env::args()
+            .nth(at)
+            .map_or(default, |it| it.parse().unwrap())
+    };
+    let (millions, memory) = (argument(1, 1), Memory::within(argument(3, 195) << 20));
     let folder = tempfile::tempdir().unwrap();
-    let disk = RocksDisk::open(folder.path(), Purpose::Ledger, &Memory::new()).unwrap();
-    let disk = Arc::new(disk);
-    let mut node = Node::new(disk.clone());
-    let mut all: Vec<[u8; 32]> = (0..codes)
-        .map(|n| hash::plain(&n.to_be_bytes()).0)
-        .collect();
-    all.sort_unstable();
-    let began = Instant::now();
-    node.issue(&all);
-    let issuing = began.elapsed().as_secs_f64();
-    let stored = disk.approximate_bytes().unwrap() as f64 / f64::from(codes);
-    let mut sequences: BTreeMap<[u8; 32], u64> = all.iter().map(|code| (*code, 1)).collect();
-    let mut rounds = Vec::new();
-    let count = CHANGES.min(all.len());
-    for round in 0..ROUNDS {
-        // Another subset in each round, spread over all codes.
-        let step = all.len() / count;
-        let picked = all.iter().skip(round as usize % step).step_by(step);
-        let changes: Vec<_> = picked
-            .take(count)
-            .map(|code| (*code, sequences[code]))
+    let versions = RocksDatabaseVersions::open(folder.path(), &memory).unwrap();
+    let mut node = Node::new(&versions, argument(2, 390) << 20);
+    println!(
+        "{:<22}      s  CPU s  apply    MiB   peak  MB out flushed compacted   reads",
+        ""
+    );
+    for million in 0..millions {
+        let codes = codes(million * MILLION..(million + 1) * MILLION);
+        node.step(&format!("million {}", million + 1), |node| {
+            node.issue(&codes);
+            // A node makes a snapshot about this often.
+            if million % 2 == 1 {
+                versions.create_snapshot(0).unwrap();
+            }
+        });
+    }
+    let spread =
+        |first, count| codes((first..millions * MILLION).step_by(millions * MILLION / count));
+    let asked = spread(0, DISTRICT);
+    node.step("100,000 proofs", |node| node.prove(&asked));
+    for (first, count) in [(1, DISTRICT), (2, MILLION)].into_iter().take(millions) {
+        let changes: Vec<_> = spread(first, count)
+            .into_iter()
+            .map(|code| (code, 1))
             .collect();
         let entries = node.order(&changes);
-        let [read, cold, update] = node.update(&changes);
-        let before = process_seconds();
-        let (apply, commit) = node.block(entries);
-        let process = process_seconds() - before;
-        for (code, _) in &changes {
-            *sequences.get_mut(code).unwrap() += 1;
-        }
-        rounds.push([read, cold, update, apply, commit, process]);
+        drop(changes);
+        node.step(&format!("order of {count}"), |node| {
+            for part in entries.chunks(ISSUES) {
+                node.block(part.to_vec());
+            }
+        });
     }
-    let median = |of: usize| {
-        let mut all: Vec<f64> = rounds.iter().map(|round| round[of]).collect();
-        all.sort_by(f64::total_cmp);
-        all[all.len() / 2]
-    };
-    let (us, siblings, bytes) = node.prove(&all);
-    println!(
-        "{codes:>9} {issuing:>7.1} {stored:>8.0} {count:>8} {:>6.2} {:>6.2} {:>7.2} {:>6.2} {:>7.2} {:>8.2} {us:>9.1} \
-         {siblings:>9.1} {bytes:>8.0}",
-        median(0),
-        median(1),
-        median(2),
-        median(3),
-        median(4),
-        median(5),
-    );
-    let deeper = (LARGEST / f64::from(codes)).log2();
-    if deeper > 0.0 && deeper < 4.0 {
-        println!(
-            "{LARGEST:>9} by one sibling for each doubling: {:.0} bytes",
-            bytes + SIBLING * deeper
-        );
+    let crashed = tempfile::tempdir().unwrap();
+    while copy_files(&folder.path().join("0"), crashed.path()).is_err() {}
+    node.step("start after a crash", |_| {
+        RocksDatabaseVersions::open(crashed.path(), &memory).unwrap()
+    });
+}
+
+fn codes(numbers: impl Iterator<Item = usize>) -> Vec<[u8; 32]> {
+    let mut codes: Vec<_> = numbers.map(|n| hash::plain(&n.to_be_bytes()).0).collect();
+    codes.sort_unstable();
+    codes
+}
+
+/// Copies the files of an open database. Fails if a compaction has changed them meanwhile.
+fn copy_files(from: &Path, to: &Path) -> std::io::Result<()> {
+    let changed_at = from.metadata()?.modified()?;
+    let to = RocksDatabaseVersions::begin_with_files(to).unwrap();
+    for file in fs::read_dir(from)? {
+        let name = file?.file_name();
+        fs::copy(from.join(&name), to.join(&name))?;
     }
+    let is_same = from.metadata()?.modified()? == changed_at;
+    is_same
+        .then_some(())
+        .ok_or(std::io::ErrorKind::Interrupted.into())
 }
 
 struct Node {
@@ -169,20 +115,49 @@ struct Node {
 }
 
 impl Node {
-    fn new(disk: Arc<RocksDisk>) -> Self {
+    fn new(versions: &RocksDatabaseVersions, cache_bytes: usize) -> Self {
         let key = SigningKey::from_bytes(&[5; 32]);
         let chain = chain(&key);
-        let store = StateStore::open(disk, &chain.id).unwrap();
+        let store = StateStore::open(versions.current().unwrap(), &chain.id).unwrap();
         let genesis = apply::genesis_block(&chain).unwrap();
         store.commit_block(&genesis.writes, &[]).unwrap();
         Self {
             chain,
             store,
-            cache: MapCache::new(WARM_BYTES),
+            cache: MapCache::new(cache_bytes),
             key,
             now_ms: START_MS,
             nonce: 0,
         }
+    }
+
+    /// Does some work, and prints its row.
+    fn step<T>(&mut self, name: &str, work: impl FnOnce(&mut Node) -> T) {
+        let disk = self.store.disk();
+        let sample = || {
+            let counts = disk.activity();
+            let megabytes =
+                [counts.flushed_bytes, counts.compacted_bytes].map(|it| it as f64 / 1e6);
+            let written = of_process("io", "write_bytes:") / 1e6;
+            [
+                process_seconds(),
+                thread_seconds(),
+                written,
+                megabytes[0],
+                megabytes[1],
+                counts.reads as f64,
+            ]
+        };
+        let (began, before) = (Instant::now(), sample());
+        let _result = work(self);
+        let (seconds, after) = (began.elapsed().as_secs_f64(), sample());
+        let [cpu, apply, written, flushed, compacted, reads] =
+            std::array::from_fn(|at| after[at] - before[at]);
+        let [memory, peak] = ["VmRSS:", "VmHWM:"].map(|name| of_process("status", name) / 1024.0);
+        println!(
+            "{name:<22}{seconds:>7.1}{cpu:>7.1}{apply:>7.1}{memory:>7.0}{peak:>7.0}{written:>8.0}{flushed:>8.0}\
+             {compacted:>10.0}{reads:>8}"
+        );
     }
 
     fn entry(&mut self, kind: EntryKind, subject: Bytes, body: Bytes) -> v1::SignedEntry {
@@ -198,8 +173,8 @@ impl Node {
         entry::compose(&self.chain.id, draft, &self.key, &[])
     }
 
-    /// Applies and commits a block, and returns the CPU seconds of both.
-    fn block(&mut self, entries: Vec<v1::SignedEntry>) -> (f64, f64) {
+    /// Applies and commits a block.
+    fn block(&mut self, entries: Vec<v1::SignedEntry>) {
         self.now_ms += 10;
         let proposal = v1::Proposal {
             timestamp_ms: self.now_ms,
@@ -209,7 +184,6 @@ impl Node {
             ..v1::Proposal::default()
         };
         let payload = canonical::encode(&proposal);
-        let began = thread_seconds();
         let caches = Caches {
             map: &self.cache,
             rosters: &RosterTagCache::new(&[0; 32]),
@@ -223,11 +197,8 @@ impl Node {
             Place::default(),
         )
         .unwrap();
-        let done = thread_seconds();
         self.store.commit_block(&applied.writes, &[]).unwrap();
-        let committed = thread_seconds();
         assert!(applied.outcomes.iter().all(|outcome| outcome.rejected == 0));
-        (done - began, committed - done)
     }
 
     fn issue(&mut self, codes: &[[u8; 32]]) {
@@ -281,67 +252,14 @@ impl Node {
         entries
     }
 
-    /// Average microseconds, siblings and bytes of a proof.
-    fn prove(&self, codes: &[[u8; 32]]) -> (f64, f64, f64) {
+    fn prove(&self, codes: &[[u8; 32]]) {
         let snapshot = self.store.snapshot().unwrap();
         let header = apply::tip(&snapshot).unwrap().unwrap().header;
         let root = Hash::from_slice(&header.map_root).unwrap();
-        let step = (codes.len() / PROOFS).max(1);
-        let keys = codes.iter().step_by(step);
-        let keys: Vec<Hash> = keys
-            .map(|code| map::map_key(code::NAMESPACE, code))
-            .collect();
-        let prove = |key: &Hash| self.cache.prove(&snapshot, &root, key).unwrap();
-        let proofs: Vec<v1::MapProof> = keys.iter().map(prove).collect();
-        let mut passes: Vec<f64> = (0..PASSES)
-            .map(|_| {
-                let began = Instant::now();
-                for key in &keys {
-                    black_box(prove(key));
-                }
-                began.elapsed().as_secs_f64() * 1e6 / keys.len() as f64
-            })
-            .collect();
-        passes.sort_by(f64::total_cmp);
-        let us = passes[PASSES / 2];
-        let mean = |of: fn(&v1::MapProof) -> usize| {
-            proofs.iter().map(of).sum::<usize>() as f64 / proofs.len() as f64
-        };
-        let bytes = mean(|proof| canonical::encode(proof).len());
-        (us, mean(|proof| proof.siblings.len()), bytes)
-    }
-
-    /// CPU seconds for reading the codes and writing as many new values into the map: with every
-    /// page read from disk, and with the node's cache. The changes are not kept.
-    fn update(&self, changes: &[([u8; 32], u64)]) -> [f64; 3] {
-        let header = apply::tip(&self.store).unwrap().unwrap().header;
-        let root = Hash::from_slice(&header.map_root).unwrap();
-        let began = thread_seconds();
-        let keys: Vec<Hash> = changes
-            .iter()
-            .map(|(code, _)| map::map_key(code::NAMESPACE, code))
-            .collect();
-        let values = self.cache.get_many(&self.store, &root, &keys).unwrap();
-        let read = thread_seconds() - began;
-        let before: BTreeMap<Hash, Bytes> =
-            keys.into_iter().zip(values.into_iter().flatten()).collect();
-        let longer = |value: &Bytes| Bytes::from([&value[..], &[0]].concat());
-        let after = before.iter().map(|(key, value)| (*key, longer(value)));
-        let after: BTreeMap<Hash, Bytes> = after.collect();
-        let timed = |cache: &MapCache| {
-            let after = after.clone();
-            let began = thread_seconds();
-            let updated = map::update(&self.store, cache, &root, after).unwrap();
-            (thread_seconds() - began, updated)
-        };
-        let (cold, _) = timed(&MapCache::new(0));
-        let (update, (changed, writes)) = timed(&self.cache);
-        // Restores the cache to its earlier state.
-        let mut overlay = Overlay::new(&self.store);
-        overlay.extend(writes);
-        let (restored, _) = map::update(&overlay, &self.cache, &changed, before).unwrap();
-        assert_eq!(restored, root);
-        [read, cold, update]
+        for code in codes {
+            let key = map::map_key(code::NAMESPACE, code);
+            black_box(self.cache.prove(&snapshot, &root, &key).unwrap());
+        }
     }
 }
 
@@ -413,4 +331,14 @@ fn process_seconds() -> f64 {
         .filter_map(|f| f.parse::<u64>().ok())
         .sum();
     ticks as f64 / 100.0
+}
+
+/// The number after `name` in a file of this process, from proc(5).
+fn of_process(file: &str, name: &str) -> f64 {
+    let text = fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();
+    let number = text
+        .split_whitespace()
+        .skip_while(|word| *word != name)
+        .nth(1);
+    number.map_or(0.0, |number| number.parse().unwrap())
 }

@@ -17,6 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use cairn_ledger::state::Writes;
 
 /// The prefix of the message of [`DiskError::Full`]. It also appears in the errors that this one causes.
 pub const DISK_FULL: &str = "the disk is full";
@@ -208,6 +209,19 @@ pub struct Activity {
 pub trait Disk: DiskRead {
     /// Applies `batch`.
     fn write(&self, batch: &Batch<'_>, durability: Durability) -> Result<(), DiskError>;
+
+    /// Applies `batch` together with the writes of a block, whose pages of the map follow from its values.
+    fn write_block<'a>(
+        &self,
+        mut batch: Batch<'a>,
+        writes: &'a Writes,
+        durability: Durability,
+    ) -> Result<(), DiskError> {
+        for (key, value) in writes {
+            batch.put(&key[..], &value[..]);
+        }
+        self.write(&batch, durability)
+    }
 
     /// Syncs all earlier writes, so that they survive a crash.
     fn sync(&self) -> Result<(), DiskError>;

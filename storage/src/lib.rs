@@ -14,8 +14,8 @@
 //!   `database_versions`: replacing a whole database atomically, and snapshots on disk.
 //!   `seal`: checksums of records.
 //! - **Implementations** of both interfaces. `rocks`: RocksDB, and what it loses in a power
-//!   failure. `sim`: in memory, with injected faults. `write_back`: collects the writes of many
-//!   blocks before another disk gets them.
+//!   failure. `sim`: in memory, with injected faults. `held_pages`: keeps the upper pages of the
+//!   map in memory, in front of another disk.
 //! - **The database `raft/` of a data folder.** `raft_log`: the Raft log and the vote. `guard`: the sign guard,
 //!   which permits one cosigned header per height.
 //! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
@@ -33,21 +33,21 @@ pub mod disk;
 pub mod erased;
 pub mod evidence;
 pub mod guard;
+pub mod held_pages;
 pub mod raft_log;
 pub mod rocks;
 pub mod seal;
 pub mod sim;
 pub mod state_store;
 pub mod view;
-pub mod write_back;
 
 pub use database_versions::{DatabaseVersions, SnapshotFile};
 pub use disk::{Activity, Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
 pub use evidence::EquivocationKey;
 pub use guard::{GuardError, LastSigned, SignGuard};
+pub use held_pages::HeldPages;
 pub use raft_log::{LogError, LogStore, Slot};
 pub use rocks::{Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_closed};
 pub use sim::{SimDatabaseVersions, SimDisk};
 pub use state_store::{StateSnapshot, StateStore, StoreError};
 pub use view::View;
-pub use write_back::WriteBack;

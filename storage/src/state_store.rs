@@ -147,20 +147,19 @@ impl StateStore {
 
     /// Writes a block's changes and the Raft position after it (opaque bytes) in one batch.
     pub fn commit_block(&self, writes: &Writes, applied: &[u8]) -> Result<(), StoreError> {
-        let mut batch = Batch::with_capacity(writes.len() + 1);
-        for (key, value) in writes {
-            if key.first().is_none_or(|prefix| *prefix == OWN) {
-                return Err(StoreError::ForeignKey { key: key.clone() });
-            }
-            batch.put(key.as_slice(), &value[..]);
+        let is_foreign = |key: &[u8]| key.first().is_none_or(|prefix| *prefix == OWN);
+        if let Some((key, _)) = writes.iter().find(|(key, _)| is_foreign(key)) {
+            return Err(StoreError::ForeignKey { key: key.clone() });
         }
+        let mut batch = Batch::with_capacity(writes.len() + 1);
         batch.put(&APPLIED[..], applied);
         if !erased::any_in(writes) {
-            return Ok(self.disk().write(&batch, Durability::Buffered)?);
+            return Ok(self
+                .disk()
+                .write_block(batch, writes, Durability::Buffered)?);
         }
-        // A synced write flushes the write-back buffer. Otherwise the snapshots of later blocks could be
-        // older on disk than the erasure, and would keep its bodies.
-        self.disk().write(&batch, Durability::Synced)?;
+        // Synced, so that no crash makes the bodies readable again.
+        self.disk().write_block(batch, writes, Durability::Synced)?;
         self.readers.note_erasure();
         Ok(())
     }

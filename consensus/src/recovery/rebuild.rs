@@ -58,8 +58,6 @@ impl Rebuild<'_> {
         let evidence = self.state.list_equivocations().map_err(io::Error::other)?;
         made.replace_equivocations(&evidence)
             .map_err(io::Error::other)?;
-        // This frees the write-back buffer, which a view would keep in memory.
-        made.sync().map_err(io::Error::other)?;
         Ok(made)
     }
 

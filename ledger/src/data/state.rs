@@ -115,12 +115,15 @@ impl StateRead for Overlay<'_> {
     ) -> Result<Vec<(Bytes, Bytes)>, StateError> {
         let base = self.base.scan(prefix, from, limit)?;
         let start = from.max(prefix).to_vec();
+        let written = self.writes.range(start..);
+        let mut written = written
+            .take_while(|(key, _)| key.starts_with(prefix))
+            .peekable();
+        if written.peek().is_none() {
+            return Ok(base);
+        }
         let mut merged: BTreeMap<Bytes, Bytes> = base.into_iter().collect();
-        for (key, value) in self
-            .writes
-            .range(start..)
-            .take_while(|(k, _)| k.starts_with(prefix))
-        {
+        for (key, value) in written {
             merged.insert(Bytes::copy_from_slice(key), value.clone());
         }
         Ok(merged.into_iter().take(limit).collect())

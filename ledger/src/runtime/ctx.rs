@@ -301,6 +301,11 @@ impl<'a, 's> Ctx<'a, 's> {
         self.map_changes.insert(map::map_key(namespace, raw), value);
     }
 
+    /// Frees memory for a rule that is about to change so many values.
+    pub(crate) fn make_room(&self, changes: usize) {
+        self.cache.make_room(changes);
+    }
+
     /// Sets the map's values of many keys, each made with [`map::map_key`].
     pub fn map_put_many(&mut self, changes: Vec<(Hash, Bytes)>) {
         let valid = changes.iter().all(|(_, value)| !value.is_empty());

@@ -6,17 +6,21 @@
 
 use std::path::Path;
 
+use cairn_ledger::map::MapCache;
+
 use super::ConfigError;
 
 const MIB: u64 = 1 << 20;
 /// Below this, the caches would be too small to help.
 const MIN_MIB: u64 = 256;
-/// The default is at most this, which holds the map of about 13 million health codes.
+/// The default is at most this, which holds the map of 13 million health codes with all its values.
 const MAX_DEFAULT_MIB: u64 = 8_192;
 /// The default if the system does not say how much memory there is.
 const FALLBACK_MIB: u64 = 512;
-/// The memory reserved for everything but caches: this much, plus an eighth of the budget.
+/// The memory reserved for everything but caches: this much, plus a third of the rest, for large orders.
 const RESERVED_MIB: u64 = 144;
+/// The keys of two of the largest orders.
+const MAX_CHANGES_BYTES: usize = 64 << 20;
 
 /// How much memory a node may use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,6 +47,15 @@ impl MemoryBudget {
         }
     }
 
+    /// The smallest budget whose cache holds all leaves of a map with so many keys.
+    pub fn needed_for(keys: u64) -> MemoryBudget {
+        let caches = (MapCache::bytes_needed(keys).div_ceil(MIB) * 3).div_ceil(2) + 1;
+        let mib = RESERVED_MIB + (caches * 3).div_ceil(2);
+        MemoryBudget {
+            mib: mib.max(MIN_MIB),
+        }
+    }
+
     /// The whole budget.
     pub fn mib(self) -> u64 {
         self.mib
@@ -50,23 +63,23 @@ impl MemoryBudget {
 
     /// The bytes for the cache of the map.
     pub fn map_cache(self) -> usize {
-        self.caches() / 2
+        self.caches() / 3 * 2
     }
 
-    /// The bytes for RocksDB's block cache and memtables.
+    /// The bytes for RocksDB's block cache and memtables, and for pages that are not stored yet.
     pub fn databases(self) -> usize {
         self.caches() - self.map_cache()
     }
 
     /// The bytes for the keys that changed lately, on a node that serves replicas. They are within the
-    /// part that is left out of the caches: 2 million keys at the largest default.
+    /// part that is left out of the caches: from 1 GiB on, those of the largest order fit.
     pub fn map_changes(self) -> usize {
-        self.fraction(128)
+        self.fraction(24).min(MAX_CHANGES_BYTES)
     }
 
-    /// The bytes for the changes that a replica takes in one step. It needs three times as many to apply them.
+    /// The bytes for the changes that a replica takes in one step. From 1 GiB on, the largest order fits.
     pub fn replica_step(self) -> usize {
-        self.fraction(16)
+        self.fraction(4)
     }
 
     fn fraction(self, divisor: u64) -> usize {
@@ -74,7 +87,7 @@ impl MemoryBudget {
     }
 
     fn caches(self) -> usize {
-        let mib = self.mib - self.mib / 8 - RESERVED_MIB;
+        let mib = (self.mib - RESERVED_MIB) * 2 / 3;
         usize::try_from(mib.saturating_mul(MIB)).unwrap_or(usize::MAX)
     }
 }
@@ -152,6 +165,24 @@ mod tests {
             after_writing("sys/fs/cgroup/memory/memory.limit_in_bytes", "4000\n"),
             Some(4_000)
         );
+    }
+
+    #[test]
+    fn the_needed_budget_holds_the_map_and_is_that_of_the_manual() {
+        for (keys, mib) in [
+            (0, 256),
+            (1_000_000, 512),
+            (4_000_000, 1_024),
+            (13_000_000, 2_048),
+            (30_000_000, 4_096),
+        ] {
+            let needed = MemoryBudget::needed_for(keys);
+            assert!(needed.map_cache() as u64 >= MapCache::bytes_needed(keys));
+            assert!(
+                (mib / 2..=mib).contains(&needed.mib()),
+                "{keys}: {needed:?}"
+            );
+        }
     }
 
     #[test]

@@ -7,7 +7,7 @@ use anyhow::{Context as _, anyhow, bail};
 use cairn_platform::own_file;
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
-use super::faults;
+use super::{faults, memory};
 use crate::config::{Config, TlsFiles};
 use crate::disk::{self, last_runs};
 use crate::tls::{ClientCertificates, Tls};
@@ -39,6 +39,7 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
         }),
         Some(_) => {}
     }
+    faults.extend(memory::fault(config.memory));
     faults.extend(certificate_faults(config));
     faults
 }

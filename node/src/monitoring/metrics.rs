@@ -126,6 +126,7 @@ pub struct Metrics {
     state_compacted: Counter,
     resident_memory: Gauge,
     memory_budget: Gauge,
+    memory_needed: Gauge,
     certificate_expiry: Gauge,
     listener_certificate_expiry: Family<Listener, Gauge>,
     prepared_change: Gauge,
@@ -202,6 +203,11 @@ impl Metrics {
             "memory_budget_bytes",
             "The setting memory_mib",
             &self.memory_budget,
+        );
+        gauge(
+            "memory_needed_bytes",
+            "The memory_mib that the size of the map needs",
+            &self.memory_needed,
         );
         gauge(
             "certificate_expiry_timestamp_seconds",
@@ -383,6 +389,7 @@ impl Metrics {
             machine::resident_memory().unwrap_or(0),
         );
         set(&self.memory_budget, config.memory.mib() << 20);
+        set(&self.memory_needed, super::memory::needed().mib() << 20);
         set(
             &self.rehearsed,
             last_runs::rehearsed_rate(data).unwrap_or(0),

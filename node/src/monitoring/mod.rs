@@ -4,10 +4,12 @@
 //! - `faults`: the problems that a node's status shows, each with advice, in English and Chinese.
 //! - `standing`: what to do if the node is no member.
 //! - `machine`: adds the problems of disk, backup and certificate.
+//! - `memory`: whether the map has outgrown the memory budget.
 //! - `replica_faults`: the problems of a replica.
 
 pub mod faults;
 pub mod machine;
+pub mod memory;
 pub mod metrics;
 pub mod replica_faults;
 pub mod standing;

@@ -26,6 +26,7 @@ use crate::api::{
 use crate::backend::Backend;
 use crate::config::{Config, FollowConfig, Witness};
 use crate::disk::CLOSE_TIMEOUT;
+use crate::monitoring::memory;
 use crate::monitoring::metrics::{self, Metrics};
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Publisher;
@@ -181,6 +182,7 @@ impl Listeners {
             if let Some(publisher) = publisher {
                 tokio::spawn(publisher.run());
             }
+            tokio::spawn(memory::watch(services.backend.clone(), config.memory));
             tokio::spawn(reloader.follow(config));
             for (_, tls) in certificates {
                 tokio::spawn(tls.follow());

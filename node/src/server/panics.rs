@@ -18,14 +18,7 @@ use tracing::Level;
 use crate::peers;
 
 /// The threads without which a member cannot take part.
-const CONSENSUS_THREADS: [&str; 6] = [
-    "raft",
-    "raft-sync",
-    "tail-marker",
-    "verify",
-    "apply",
-    "write-back",
-];
+const CONSENSUS_THREADS: [&str; 5] = ["raft", "raft-sync", "tail-marker", "verify", "apply"];
 
 /// The most bytes of a reason in the status. The log has all of the message.
 const MAX_REASON_BYTES: usize = 800;

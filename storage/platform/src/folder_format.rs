@@ -8,8 +8,8 @@ use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 /// The format that this program writes. Raise it with any change that the release before cannot read. Folders
-/// of the formats 1 to 3 have no such file.
-const FORMAT: u32 = 4;
+/// of the formats 1 to 3 have no such file. In format 5, a crashed node's database lacks pages of the map.
+const FORMAT: u32 = 5;
 
 /// Why a folder must not be used.
 #[derive(Debug, thiserror::Error)]

@@ -10,13 +10,13 @@ use bytes::Bytes;
 
 use crate::database_versions::{BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, SnapshotFile};
 use crate::disk::{Disk, DiskError};
+use crate::held_pages::HeldPages;
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
 use crate::rocks::open::{OpenDb, TemporaryFolder};
 use crate::rocks::{Memory, Purpose, RocksDisk};
-use crate::write_back::WriteBack;
 
 /// The database of one version.
-type Database = WriteBack<RocksDisk>;
+type Database = HeldPages<RocksDisk>;
 
 fn not_begun() -> DiskError {
     DiskError::Unsupported {
@@ -373,7 +373,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
 
 fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<Database, DiskError> {
     let disk = RocksDisk::open(&folder.join(number.to_string()), Purpose::Ledger, memory)?;
-    WriteBack::new(disk, memory.write_back_bytes())
+    HeldPages::open(disk, memory.page_bytes)
 }
 
 fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {

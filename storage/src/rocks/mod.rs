@@ -20,7 +20,8 @@
 //!
 //! Modules: `memory` (sizes of caches and memtables), `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
-//! a failed one), `compaction` (removing old values from files), `files` (durable small files), `open` (closing before the process exits).
+//! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
+//! `files` (durable small files), `open` (closing before the process exits).
 
 #![expect(
     clippy::disallowed_methods,
@@ -30,6 +31,7 @@
 mod compaction;
 mod database_versions;
 mod files;
+mod ingest;
 mod latch;
 mod manifest;
 mod memory;
@@ -87,9 +89,10 @@ const REWRITE_AFTER: &str = "bottommost_file_compaction_delay=86400";
 /// blocks are only appended, so their tables overlap no others and move down without being rewritten.
 const TABLE_FOR_EACH_KIND: &str =
     "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1}";
-/// The size of the first level below the flushed tables, which each of their compactions rewrites.
-/// With RocksDB's default of 256 MiB, appended records would stay there for several rounds.
-const BASE_LEVEL_BYTES: u64 = 64 << 20;
+/// The size of the tables that compactions write. With RocksDB's default of 64 MiB, one table of the map's
+/// values overlaps most of the next level, and moving it down rewrites all of that. Each deeper level
+/// doubles the size, which keeps the number of files low.
+const TABLE_BYTES: u64 = 16 << 20;
 /// The largest number of values in one read, which holds all their blocks in memory. Larger
 /// requests are split, and their blocks are not cached.
 const READ_AT_ONCE: usize = 1_024;
@@ -138,7 +141,8 @@ fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error>
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
             options.set_level_zero_file_num_compaction_trigger(TABLES_BEFORE_COMPACTION);
-            options.set_max_bytes_for_level_base(BASE_LEVEL_BYTES);
+            options.set_target_file_size_base(TABLE_BYTES);
+            options.set_target_file_size_multiplier(2);
             options.enable_statistics();
             options.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
             // Partitioned, so that a miss loads only 4 KiB when the filters and indexes of a large
@@ -227,6 +231,7 @@ impl RocksDisk {
             }
             disk_error("opening the database", path, &error)
         })?;
+        ingest::clean(path)?;
         Ok(Self {
             db: Arc::new(OpenDb::new(db)),
             options,
@@ -280,7 +285,14 @@ impl DiskRead for RocksDisk {
 
 impl Disk for RocksDisk {
     fn write(&self, batch: &Batch<'_>, durability: Durability) -> Result<(), DiskError> {
-        let mut rocks = WriteBatch::with_capacity_bytes(batch.ops().iter().map(encoded_len).sum());
+        let bytes = batch.ops().iter().map(encoded_len).sum();
+        // A tail marker needs the write-ahead log.
+        if bytes >= ingest::MIN_BYTES && self.marker.is_none() && ingest::is_possible(batch) {
+            return self
+                .latch
+                .guard(|| ingest::write(&self.db, &self.options, &self.path, batch));
+        }
+        let mut rocks = WriteBatch::with_capacity_bytes(bytes);
         for op in batch.ops() {
             match op {
                 Op::Put { key, value } => rocks.put(key, value),

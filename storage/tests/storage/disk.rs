@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_storage::{
-    Batch, Disk, DiskError, DiskRead, Durability, Limit, Memory, Purpose, RocksDisk, SimDisk,
-    WriteBack,
+    Batch, Disk, DiskError, DiskRead, Durability, HeldPages, Limit, Memory, Purpose, RocksDisk,
+    SimDisk,
 };
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -52,34 +52,6 @@ fn step() -> impl Strategy<Value = Step> {
         2 => Just(Step::Snapshot),
         1 => Just(Step::Reopen),
     ]
-}
-
-/// A write that is long enough to be buffered. A few keys are longer than a buffer takes.
-fn block() -> impl Strategy<Value = Step> {
-    let long_key = (45..50_usize, key()).prop_map(|(zeros, end)| [vec![0; zeros], end].concat());
-    let put = (
-        prop_oneof![30 => key(), 1 => long_key],
-        vec(any::<u8>(), 0..6),
-    );
-    vec(put.prop_map(|(k, v)| Change::Put(k, v)), 1..6).prop_map(|puts| {
-        let repeated = puts.into_iter().cycle().take(60);
-        Step::Write(repeated.collect(), Durability::Buffered)
-    })
-}
-
-#[test]
-fn a_buffer_that_cannot_be_written_stays_readable_and_stops_all_writes() {
-    let below = SimDisk::new();
-    let disk = WriteBack::new(below.clone(), 1 << 20).unwrap();
-    let block: Vec<_> = (0..100).map(|n| Change::Put(vec![n], vec![n])).collect();
-    below.set_full(true);
-    disk.write(&batch(&block), Durability::Buffered).unwrap();
-    assert!(matches!(disk.sync(), Err(DiskError::Full { .. })));
-    below.set_full(false);
-    let again = disk.write(&batch(&block), Durability::Buffered);
-    assert!(matches!(again, Err(DiskError::Full { .. })));
-    assert_eq!(disk.get(&[7]).unwrap().unwrap()[..], [7]);
-    assert!(below.dump().is_empty());
 }
 
 fn batch(changes: &[Change]) -> Batch<'_> {
@@ -219,39 +191,13 @@ proptest! {
     }
 
     #[test]
-    fn buffered_blocks_read_like_written_ones_and_snapshots_stay(
-        steps in vec(prop_oneof![3 => block(), 2 => step(), 1 => Just(Step::Snapshot)], 1..30),
-        memory in 6_000..60_000_usize,
-    ) {
+    fn holding_pages_changes_nothing_for_other_keys(steps in vec(step(), 1..30)) {
         let disk = SimDisk::new();
-        let open = || Arc::new(WriteBack::new(disk.clone(), memory).unwrap()) as Arc<dyn Disk>;
+        let open = || Arc::new(HeldPages::open(disk.clone(), 1 << 20).unwrap()) as Arc<dyn Disk>;
         conforms(open(), &steps, &|old| {
             drop(old);
             open()
         });
-    }
-
-    #[test]
-    fn below_the_buffers_is_always_the_state_after_some_block(
-        steps in vec(prop_oneof![4 => block(), 1 => step()], 1..30),
-        memory in 6_000..60_000_usize,
-    ) {
-        let below = SimDisk::new();
-        let disk = WriteBack::new(below.clone(), memory).unwrap();
-        let mut since_sync = vec![Model::new()];
-        for step in &steps {
-            let Step::Write(changes, durability) = step else { continue };
-            disk.write(&batch(changes), *durability).unwrap();
-            let mut model = since_sync.last().unwrap().clone();
-            apply(&mut model, changes);
-            if *durability == Durability::Synced {
-                prop_assert_eq!(below.unsynced(), 0);
-                since_sync.clear();
-            }
-            since_sync.push(model);
-            let left: Model = below.dump().iter().map(|(k, v)| (k.to_vec(), v.to_vec())).collect();
-            prop_assert!(since_sync.contains(&left));
-        }
     }
 
     #[test]

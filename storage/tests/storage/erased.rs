@@ -30,7 +30,6 @@ fn is_in(folder: &Path, body: &[u8]) -> bool {
     })
 }
 
-/// Enough writes for the write-back buffer.
 fn block(bodies: impl IntoIterator<Item = (Vec<u8>, Bytes)>) -> Writes {
     let others = (0..100).map(|n| (vec![b'v', n], Bytes::from(vec![n])));
     bodies.into_iter().chain(others).collect()

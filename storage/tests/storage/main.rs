@@ -5,6 +5,8 @@
 mod database_versions;
 mod disk;
 mod erased;
+mod held_pages;
+mod large_batch;
 mod lost_flush;
 mod raft_log;
 mod state_store;

@@ -58,11 +58,16 @@ impl<'a> IsolatedLeader<'a> {
 
     /// Lets everything run on both processors again, also what this thread starts later.
     pub fn end(self) -> anyhow::Result<()> {
-        for &pid in self.nodes {
-            pin_process(pid, &self.cpus)?;
-        }
-        pin(None, &self.cpus)
+        share(self.cpus, self.nodes)
     }
+}
+
+/// Runs these processes and this thread on both processors.
+pub fn share(cpus: [Cpu; 2], pids: &[u32]) -> anyhow::Result<()> {
+    for &pid in pids {
+        pin_process(pid, &cpus)?;
+    }
+    pin(None, &cpus)
 }
 
 /// Runs all threads of a process on these processors from now on.
@@ -100,6 +105,15 @@ pub fn peak_memory_mib(pid: u32) -> anyhow::Result<u64> {
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
     let kib = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
     Ok(kib.context("the system reports no peak of memory")? >> 10)
+}
+
+/// The bytes that a process has written to disks; 0 if the system does not count them.
+pub fn written_bytes(pid: u32) -> u64 {
+    let io = fs::read_to_string(format!("/proc/{pid}/io")).unwrap_or_default();
+    let bytes = io
+        .lines()
+        .find_map(|line| line.strip_prefix("write_bytes: ")?.parse().ok());
+    bytes.unwrap_or(0)
 }
 
 /// The processor time of this thread.

@@ -148,7 +148,9 @@ impl Load {
         let cpus = Cpu::two()?;
         let mut others = Vec::new();
         for other in &cluster.plan.nodes {
-            let pid = cluster.pid(other.raft_id).context("a node ended")?;
+            let Some(pid) = cluster.pid(other.raft_id) else {
+                continue;
+            };
             cpus[0].pin_process(pid)?;
             if other.raft_id != leader {
                 others.push(pid);
@@ -172,6 +174,11 @@ impl Load {
             node,
         };
         Ok(load)
+    }
+
+    /// Lets the nodes and this thread use both processors again.
+    pub fn unpin(self) -> anyhow::Result<()> {
+        cpu::share(self.cpus, &[&[self.pids.0], &self.pids.1[..]].concat())
     }
 
     /// From now on citizens call a replica, which counts as "the node" in processor times.

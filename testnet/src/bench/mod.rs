@@ -6,6 +6,7 @@
 
 mod attacks;
 mod auditors;
+mod city;
 mod cpu;
 mod follow;
 pub mod load;
@@ -46,6 +47,7 @@ Examples:
   testnet/bench --auditors              proofs and receipts, as many as there can be
   testnet/bench --replica --nodes 3     a read replica: its first copy, answers and age
   testnet/bench --follow 1000000,2000000   an auditor's monitor at these numbers of entries
+  CAIRN_MEMORY_MIB=2048 testnet/bench --city 13000000   a city's health codes: orders, proofs, restarts
 
 Offered, accepted, rejected and in time are calls a second; in time means answered before the run ended.
 Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
@@ -90,6 +92,9 @@ pub struct Options {
     /// Measure an auditor's monitor instead, when the ledger has each of these numbers of entries
     #[arg(long, value_name = "LIST", value_delimiter = ',', conflicts_with_all = ["strangers", "tls", "auditors", "replica"])]
     follow: Vec<u64>,
+    /// Measure a ledger with this many health codes instead; it needs 1 GB of disk for each million
+    #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow"], value_parser = clap::value_parser!(u32).range(100..=30_000_000))]
+    city: Option<u32>,
     /// How many health codes the replica copies
     #[arg(long, default_value_t = 1_000_000, value_name = "N", requires = "replica", value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
     codes: u32,
@@ -130,6 +135,10 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 }
 
 async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> anyhow::Result<()> {
+    if let Some(codes) = options.city {
+        let time = Duration::from_secs(options.seconds);
+        return city::run(scene, cluster, codes as usize, time).await;
+    }
     if options.replica {
         cluster.serve_replicas()?;
     }

@@ -16,7 +16,7 @@ use crate::scene::Scene;
 use crate::steps::thousands;
 
 /// The longest wait for the replica, also for its first copy of ten million codes.
-const CATCH_UP: Duration = Duration::from_secs(1_800);
+pub(super) const CATCH_UP: Duration = Duration::from_secs(1_800);
 /// How many times the replica's peak is offered in the surge.
 const SURGE: f64 = 10.0;
 
@@ -62,7 +62,7 @@ async fn first_copy(cluster: &mut Cluster, codes: usize) -> anyhow::Result<u64> 
     Ok(replica)
 }
 
-async fn certified_height(cluster: &Cluster) -> anyhow::Result<u64> {
+pub(super) async fn certified_height(cluster: &Cluster) -> anyhow::Result<u64> {
     let first = *cluster.ids().first().context("there is no member")?;
     let status = cluster.admin(first)?.status().await?;
     Ok(status.certified_height)

@@ -6,6 +6,13 @@ use anyhow::Context as _;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
+/// The work of the state's database, which does not depend on the machine's speed.
+pub const ROCKSDB: [&str; 3] = [
+    "cairn_state_reads_total",
+    "cairn_state_flushed_bytes_total",
+    "cairn_state_compacted_bytes_total",
+];
+
 /// The values of these metrics, which must be whole numbers, from one scrape of `at`.
 pub async fn read<const N: usize>(at: SocketAddr, names: [&str; N]) -> anyhow::Result<[u64; N]> {
     let mut connection = TcpStream::connect(at).await?;

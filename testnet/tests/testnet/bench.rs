@@ -50,3 +50,20 @@ fn a_replica_is_measured_from_its_first_copy_to_the_surge() {
         );
     }
 }
+
+#[test]
+fn a_city_is_measured_from_its_first_codes_to_a_new_member() {
+    let data = TestFolder::new().unwrap();
+    let output = testnet(data.path(), &["bench", "--city=2000", "--seconds=1"]);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for part in [
+        "issue up to 2,000",
+        "a document waited",
+        "status proofs of a replica",
+        " 0 further copies",
+        "empty member",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}

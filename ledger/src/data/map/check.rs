@@ -6,8 +6,8 @@
 
 use bytes::Bytes;
 
-use super::page::{Branch, Leaf, Place, WIDTH, root_of_leaves};
-use super::value_hash;
+use super::leaf::{Leaf, root_of_leaves};
+use super::page::{Branch, Place, WIDTH};
 use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
@@ -40,7 +40,7 @@ fn check_page(
         let leaves = values.below(place)?;
         return place.expect(expected, &root_of_leaves(&leaves, place.depth));
     };
-    let branch = Branch::read(place, &stored, expected)?;
+    let branch = Branch::read(place, stored, expected)?;
     for slot in 0..WIDTH {
         let hash = branch.slot(slot);
         if hash != Hash::ZERO {
@@ -80,7 +80,7 @@ impl<'a> Values<'a> {
         let mut leaves = Vec::new();
         while let Some(leaf) = self.next_if(|key| place.holds(key))? {
             leaves.push(leaf);
-            place.fits_bucket(&leaves)?;
+            place.fits_bucket(leaves.len())?;
         }
         Ok(leaves)
     }
@@ -108,13 +108,9 @@ impl<'a> Values<'a> {
         if !wanted(&key) {
             return Ok(None);
         }
-        let value_hash = value_hash(value);
+        let leaf = Leaf::new(key, value).with(key, &[]);
         self.batch.next();
         self.taken += 1;
-        Ok(Some(Leaf {
-            key,
-            value_hash,
-            value: &[],
-        }))
+        Ok(Some(leaf))
     }
 }

@@ -13,10 +13,14 @@
 mod bucket;
 mod cache;
 mod check;
+mod leaf;
 mod page;
 mod proof;
 mod read;
+mod shard;
+mod siblings;
 mod trie;
+mod upper;
 
 pub use cache::MapCache;
 pub use check::check;
@@ -25,8 +29,11 @@ pub(crate) use read::decode;
 pub(crate) use read::in_order;
 pub use read::{get, get_many, message};
 pub use trie::update;
+#[doc(hidden)]
+pub use {read::approximate_len, upper::UpperPage};
 
 use crate::crypto::hash::{Domain, Hash};
+use crate::data::keyspace;
 
 static KEY: Domain = Domain::new("cairn v1 map key");
 static VALUE: Domain = Domain::new("cairn v1 map value");
@@ -46,6 +53,11 @@ pub fn map_key(namespace: &str, raw: &[u8]) -> Hash {
 /// The hash of a value, as contained in its leaf.
 pub fn value_hash(value: &[u8]) -> Hash {
     VALUE.hash(value)
+}
+
+/// The key in the state of a value.
+fn value_key(key: &Hash) -> Vec<u8> {
+    keyspace::key(keyspace::MAP_VALUE, &[key.as_bytes()])
 }
 
 /// The hash of a leaf.

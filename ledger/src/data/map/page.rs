@@ -17,7 +17,8 @@
 
 use bytes::Bytes;
 
-use super::{Hash, KEY_BITS, bit, join, leaf_hash, node_hash, shared_bits, value_hash};
+use super::leaf::{Leaf, PREFIX};
+use super::{Hash, KEY_BITS, join, shared_bits};
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
 
@@ -33,28 +34,9 @@ pub(super) const WIDTH: usize = 1 << SPAN;
 /// Bytes before the hashes of a branch.
 const BRANCH_HEAD: usize = 4;
 
-/// A leaf: a key, and the hash of its value.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Leaf<'v> {
-    pub(super) key: Hash,
-    pub(super) value_hash: Hash,
-    /// The value, or empty if it was not read. Values are never empty.
-    pub(super) value: &'v [u8],
-}
-
-impl<'v> Leaf<'v> {
-    pub(super) fn new(key: Hash, value: &'v [u8]) -> Leaf<'v> {
-        Leaf {
-            key,
-            value_hash: value_hash(value),
-            value,
-        }
-    }
-
-    pub(super) fn hash(&self) -> Hash {
-        leaf_hash(&self.key, &self.value_hash)
-    }
-}
+/// The values that the first scan for a bucket reads. A scan cannot end in the middle of a byte, and
+/// most buckets have fewer.
+const USUAL_LEAVES: usize = 20;
 
 /// The position of a page in the trie.
 #[derive(Debug, Clone, Copy)]
@@ -99,35 +81,63 @@ impl Place {
         keyspace::key(keyspace::MAP_PAGE, &[&[self.depth as u8], prefix])
     }
 
+    /// A one, and then the bits of the prefix: deeper pages have higher numbers. `None` if the prefix is
+    /// longer than that of a lean leaf.
+    pub(super) fn number(&self) -> Option<u64> {
+        let prefix = u64::from_be_bytes(*self.prefix.0.first_chunk()?);
+        (self.depth <= 8 * PREFIX).then(|| (1 << 63 | prefix >> 1) >> (63 - self.depth))
+    }
+
+    pub(super) fn first_byte(&self) -> u8 {
+        self.prefix.0[0]
+    }
+
+    /// Groups sorted leaves by the subtree of this branch that they belong to.
+    pub(super) fn groups<'a, 'v>(
+        &self,
+        leaves: &'a [Leaf<'v>],
+    ) -> impl Iterator<Item = (usize, &'a [Leaf<'v>])> {
+        leaves
+            .chunk_by(|a, b| self.slot(&a.key) == self.slot(&b.key))
+            .filter_map(|group| Some((self.slot(&group.first()?.key), group)))
+    }
+
     /// Whether `key` belongs to this page.
     pub(super) fn holds(&self, key: &Hash) -> bool {
         shared_bits(key, &self.prefix) >= self.depth
     }
 
-    /// The values of this bucket with their keys, as stored.
-    pub(super) fn values(&self, state: &dyn StateRead) -> Result<Vec<(Bytes, Bytes)>, StateError> {
-        let room = |depth: usize| keyspace::key(keyspace::MAP_VALUE, &[&self.prefix.0[..depth]]);
-        let (prefix, from) = (room(self.depth / 8), room(self.depth.div_ceil(8)));
-        state.scan(&prefix, &from, MAX_LEAVES + 1)
+    /// The pairs of this bucket.
+    pub(super) fn bucket(&self, state: &dyn StateRead) -> Result<Vec<(Hash, Bytes)>, StateError> {
+        if !self.depth.is_multiple_of(8) {
+            let pairs = self.pairs(state, USUAL_LEAVES)?;
+            if pairs.len() < USUAL_LEAVES {
+                return Ok(pairs);
+            }
+        }
+        let pairs = self.pairs(state, MAX_LEAVES + 1)?;
+        self.fits_bucket(pairs.len()).map(|()| pairs)
     }
 
-    /// The leaves of this bucket, made from `values`.
-    pub(super) fn leaves<'v>(
+    /// The first pairs below this page.
+    pub(super) fn pairs(
         &self,
-        values: &'v [(Bytes, Bytes)],
-    ) -> Result<Vec<Leaf<'v>>, StateError> {
-        let leaf = |(key, value): &'v (Bytes, Bytes)| {
+        state: &dyn StateRead,
+        limit: usize,
+    ) -> Result<Vec<(Hash, Bytes)>, StateError> {
+        let from = [&self.prefix.0[..self.depth.div_ceil(8)]];
+        let from = keyspace::key(keyspace::MAP_VALUE, &from);
+        let found = state.scan(&from[..=self.depth / 8], &from, limit)?;
+        let pairs = found.into_iter().map_while(|(key, value)| {
             let key = Hash::from_slice(&key[1..]).filter(|key| self.holds(key))?;
-            Some(Leaf::new(key, value))
-        };
-        let leaves: Vec<Leaf<'_>> = values.iter().map_while(leaf).collect();
-        self.fits_bucket(&leaves)?;
-        Ok(leaves)
+            Some((key, value))
+        });
+        Ok(pairs.collect())
     }
 
     /// Checks that this many leaves need no branch.
-    pub(super) fn fits_bucket(&self, leaves: &[Leaf<'_>]) -> Result<(), StateError> {
-        match leaves.len() <= MAX_LEAVES {
+    pub(super) fn fits_bucket(&self, leaves: usize) -> Result<(), StateError> {
+        match leaves <= MAX_LEAVES {
             true => Ok(()),
             false => Err(self.corrupt("the page is missing")),
         }
@@ -149,128 +159,119 @@ impl Place {
     }
 }
 
-/// The hashes of the subtrees one to [`SPAN`] levels below a page, and the page's own.
-#[derive(Debug)]
-#[repr(align(64))]
+/// The hashes of the subtrees one to [`SPAN`] levels below a page, and the page's own. It keeps the
+/// stored form, so that the cache and the state can share it.
+#[derive(Debug, Clone)]
 pub(super) struct Branch {
-    /// Element 0 is unused, 1 is the whole page, and the halves of i are 2i and 2i + 1.
-    hashes: [Hash; 2 * WIDTH],
+    root: Hash,
+    bitmap: u32,
+    stored: Bytes,
 }
 
 impl Branch {
-    /// The branch over these subtrees.
-    pub(super) fn new(slots: [Hash; WIDTH]) -> Branch {
-        let mut hashes = [Hash::ZERO; 2 * WIDTH];
-        hashes[WIDTH..].copy_from_slice(&slots);
-        let mut branch = Branch { hashes };
-        for at in (1..WIDTH).rev() {
-            branch.hashes[at] = branch.joined(at);
+    /// A branch whose subtrees are all empty.
+    pub(super) fn empty() -> Branch {
+        Branch {
+            root: Hash::ZERO,
+            bitmap: 0,
+            stored: Bytes::from_static(&[0; BRANCH_HEAD]),
         }
-        branch
     }
 
     /// Parses the stored branch at `place`, and checks all hashes in it against `expected`.
     pub(super) fn read(
         place: &Place,
-        stored: &[u8],
+        stored: Bytes,
         expected: &Hash,
     ) -> Result<Branch, StateError> {
-        // Ensures that recursions end within the bits of a key.
-        let decoded = Branch::decode(stored).filter(|_| place.depth + SPAN < KEY_BITS);
-        let branch = decoded.ok_or_else(|| place.corrupt("this is not a page of this place"))?;
-        place.expect(expected, branch.root())?;
-        (1..WIDTH).try_for_each(|at| place.expect(&branch.hashes[at], &branch.joined(at)))?;
+        let branch = Branch::decode(place, stored)?;
+        place.expect(expected, &branch.root)?;
+        (2..WIDTH).try_for_each(|at| place.expect(&branch.at(at), &branch.joined(at)))?;
         Ok(branch)
     }
 
-    fn decode(stored: &[u8]) -> Option<Branch> {
-        let (bitmap, hashes) = stored.split_first_chunk::<BRANCH_HEAD>()?;
-        let bitmap = u32::from_be_bytes(*bitmap);
-        let (stored, []) = hashes.as_chunks::<32>() else {
-            return None;
+    /// Parses the stored branch at `place`, without checking its hashes.
+    pub(super) fn decode(place: &Place, stored: Bytes) -> Result<Branch, StateError> {
+        let root = Hash::ZERO;
+        let bitmap = stored
+            .first_chunk()
+            .map_or(0, |head| u32::from_be_bytes(*head));
+        let mut branch = Branch {
+            root,
+            bitmap,
+            stored,
         };
-        if bitmap >> 30 != 0 || stored.len() != bitmap.count_ones() as usize {
-            return None;
+        let len = BRANCH_HEAD + Hash::LEN * bitmap.count_ones() as usize;
+        // The last condition ensures that recursions end within the bits of a key.
+        if bitmap >> 30 != 0 || branch.stored.len() != len || place.depth + SPAN >= KEY_BITS {
+            return Err(place.corrupt("this is not a page of this place"));
         }
-        let held = (2..2 * WIDTH).filter(|at| bitmap & (0x8000_0000 >> at) != 0);
-        let mut hashes = [Hash::ZERO; 2 * WIDTH];
-        for (at, hash) in held.zip(stored) {
-            hashes[at] = Hash(*hash);
-        }
-        let mut branch = Branch { hashes };
-        branch.hashes[1] = branch.joined(1);
-        Some(branch)
+        branch.root = branch.joined(1);
+        Ok(branch)
     }
 
     /// The stored form of the branch.
-    pub(super) fn encode(&self) -> Bytes {
-        let mut bytes = Vec::with_capacity(BRANCH_HEAD + 32 * (2 * WIDTH - 2));
+    pub(super) fn stored(&self) -> Bytes {
+        self.stored.clone()
+    }
+
+    /// The hash of the whole.
+    pub(super) fn root(&self) -> Hash {
+        self.root
+    }
+
+    /// The hash at an index as defined in the page format.
+    pub(super) fn at(&self, at: usize) -> Hash {
+        let up_to_it = self.bitmap >> (31 - at);
+        if up_to_it & 1 == 0 {
+            return if at == 1 { self.root } else { Hash::ZERO };
+        }
+        let end = BRANCH_HEAD + Hash::LEN * up_to_it.count_ones() as usize;
+        Hash::from_slice(&self.stored[end - Hash::LEN..end]).unwrap_or_default()
+    }
+
+    /// The hash of the `slot`-th subtree.
+    pub(super) fn slot(&self, slot: usize) -> Hash {
+        self.at(WIDTH + slot)
+    }
+
+    /// This branch with other hashes for some subtrees.
+    pub(super) fn with(&self, changed: impl IntoIterator<Item = (usize, Hash)>) -> Branch {
+        let (mut hashes, bitmap) = ([Hash::ZERO; 2 * WIDTH], self.bitmap);
+        hashes[1] = self.root;
+        let held = (2..2 * WIDTH).filter(|at| bitmap & (0x8000_0000 >> at) != 0);
+        for (at, hash) in held.zip(self.stored[BRANCH_HEAD..].as_chunks().0) {
+            hashes[at] = Hash(*hash);
+        }
+        let mut touched = [false; 2 * WIDTH];
+        for (slot, hash) in changed {
+            touched[WIDTH + slot] = true;
+            hashes[WIDTH + slot] = hash;
+        }
+        for at in (1..WIDTH).rev() {
+            touched[at] = touched[2 * at] || touched[2 * at + 1];
+            if touched[at] {
+                hashes[at] = join(&hashes[2 * at], &hashes[2 * at + 1]);
+            }
+        }
+        let mut bytes = Vec::with_capacity(BRANCH_HEAD + Hash::LEN * (2 * WIDTH - 2));
         let mut bitmap = 0u32;
         bytes.extend_from_slice(&[0; BRANCH_HEAD]);
-        for (at, hash) in self.hashes.iter().enumerate().skip(2) {
+        for (at, hash) in hashes.iter().enumerate().skip(2) {
             if *hash != Hash::ZERO {
                 bitmap |= 0x8000_0000 >> at;
                 bytes.extend_from_slice(hash.as_bytes());
             }
         }
         bytes[..BRANCH_HEAD].copy_from_slice(&bitmap.to_be_bytes());
-        bytes.into()
-    }
-
-    /// The hash of the whole.
-    pub(super) fn root(&self) -> &Hash {
-        &self.hashes[1]
-    }
-
-    /// The hash at an index as defined in the page format.
-    pub(super) fn at(&self, at: usize) -> &Hash {
-        &self.hashes[at]
-    }
-
-    /// The hash of the `slot`-th subtree.
-    pub(super) fn slot(&self, slot: usize) -> Hash {
-        self.hashes[WIDTH + slot]
-    }
-
-    /// Replaces the hashes of some subtrees.
-    pub(super) fn replace(&mut self, changed: impl IntoIterator<Item = (usize, Hash)>) {
-        let mut touched = [false; 2 * WIDTH];
-        for (slot, hash) in changed {
-            touched[WIDTH + slot] = true;
-            self.hashes[WIDTH + slot] = hash;
-        }
-        for at in (1..WIDTH).rev() {
-            touched[at] = touched[2 * at] || touched[2 * at + 1];
-            if touched[at] {
-                self.hashes[at] = self.joined(at);
-            }
+        Branch {
+            root: hashes[1],
+            bitmap,
+            stored: bytes.into(),
         }
     }
 
     fn joined(&self, at: usize) -> Hash {
-        join(&self.hashes[2 * at], &self.hashes[2 * at + 1])
-    }
-}
-
-/// Sorted leaves that share their first `depth` bits, split by the next one.
-pub(super) fn split_at_bit<'a, 'v>(
-    leaves: &'a [Leaf<'v>],
-    depth: usize,
-) -> (&'a [Leaf<'v>], &'a [Leaf<'v>]) {
-    leaves.split_at(leaves.partition_point(|leaf| !bit(&leaf.key, depth)))
-}
-
-/// The hash of the subtree at `depth` that holds exactly `leaves`.
-pub(super) fn root_of_leaves(leaves: &[Leaf<'_>], depth: usize) -> Hash {
-    match leaves {
-        [] => Hash::ZERO,
-        [leaf] => leaf.hash(),
-        _ => {
-            let (left, right) = split_at_bit(leaves, depth);
-            node_hash(
-                &root_of_leaves(left, depth + 1),
-                &root_of_leaves(right, depth + 1),
-            )
-        }
+        join(&self.at(2 * at), &self.at(2 * at + 1))
     }
 }

@@ -9,10 +9,12 @@
 use bytes::Bytes;
 use cairn_proto::v1;
 
-use super::bucket::{Bucket, Content};
-use super::cache::{MapCache, Page};
+use super::bucket::Bucket;
+use super::cache::MapCache;
+use super::leaf::{Leaf, root_of_leaves, split_at_bit};
 use super::page::{Branch, Place, SPAN, WIDTH};
-use super::{KEY_BITS, bit, get, is_leaf, leaf_hash, node_hash, shared_bits, value_hash};
+use super::shard::Page;
+use super::{KEY_BITS, bit, is_leaf, leaf_hash, node_hash, shared_bits, value_hash};
 use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
 
@@ -97,36 +99,14 @@ impl MapCache {
         let mut proof = path.into_proof();
         match terminal {
             None => {}
-            Some(End::Value(value)) => proof.value = value,
-            Some(End::Long(expected)) => proof.value = long_value(state, key, &expected)?,
-            Some(End::Other(other, value_hash)) => {
+            Some((found, value)) if found == *key => proof.value = value,
+            Some((other, value)) => {
                 proof.other_key = other.to_bytes();
-                proof.other_value_hash = value_hash.to_bytes();
+                proof.other_value_hash = value_hash(&value).to_bytes();
             }
         }
         debug_assert!(verify(root, key, &proof).is_ok());
         Ok(proof)
-    }
-}
-
-/// The leaf at the end of a path.
-enum End {
-    /// The leaf of the key, with this value.
-    Value(Bytes),
-    /// The leaf of the key, with the hash of a value that is too long for the cache.
-    Long(Hash),
-    /// The leaf of another key: the key and the hash of its value.
-    Other(Hash, Hash),
-}
-
-fn long_value(state: &dyn StateRead, key: &Hash, expected: &Hash) -> Result<Bytes, StateError> {
-    let value = get(state, key)?.unwrap_or_default();
-    match value_hash(&value) == *expected {
-        true => Ok(value),
-        false => Err(StateError::Corrupt {
-            place: format!("map value of {key}"),
-            detail: "it is not the one that its leaf has the hash of".to_owned(),
-        }),
     }
 }
 
@@ -149,28 +129,36 @@ impl Path {
         }
     }
 
-    /// Follows `key` to the leaf at its end, or to an empty subtree.
+    /// Follows `key` to the pair at its end, or to an empty subtree.
     fn find(
         &mut self,
         cache: &MapCache,
         state: &dyn StateRead,
         root: &Hash,
         key: &Hash,
-    ) -> Result<Option<End>, StateError> {
+    ) -> Result<Option<(Hash, Bytes)>, StateError> {
         let mut place = Place::ROOT;
         let mut hash = *root;
         while hash != Hash::ZERO {
-            let below = cache.with_page(state, &place, &hash, |page| match page {
-                Page::Bucket(bucket) => Err(self.find_leaf(bucket, key)),
+            let bucket = match cache.page(state, &place, &hash)? {
+                Page::Bucket(bucket) => bucket,
                 Page::Branch(branch) => {
-                    let at = self.find_below(branch, place.depth, key);
-                    Ok((at - WIDTH, *branch.at(at)))
+                    let at = self.find_below(&branch, place.depth, key);
+                    (place, hash) = (place.child(at - WIDTH), branch.at(at));
+                    continue;
                 }
-            });
-            match below? {
-                Ok((slot, below)) => (place, hash) = (place.child(slot), below),
-                Err(end) => return Ok(end),
+            };
+            let Some(leaf) = self.find_leaf(&bucket, key) else {
+                break;
+            };
+            if !leaf.value.is_empty() {
+                return Ok(Some((leaf.key, Bytes::copy_from_slice(leaf.value))));
             }
+            let (found, value) = leaf.read(state, key)?;
+            if leaf.is_lean {
+                cache.put_details(&place, &leaf.with(found, &value));
+            }
+            return Ok(Some((found, value)));
         }
         Ok(None)
     }
@@ -181,34 +169,32 @@ impl Path {
         let mut at = 1;
         for depth in depth..depth + SPAN {
             let hash = branch.at(at);
-            if *hash == Hash::ZERO || is_leaf(hash) {
+            if hash == Hash::ZERO || is_leaf(&hash) {
                 // The path ends here. A single leaf has moved up from either side.
-                at = 2 * at + usize::from(*branch.at(2 * at) == Hash::ZERO);
+                at = 2 * at + usize::from(branch.at(2 * at) == Hash::ZERO);
             } else {
                 at = 2 * at + usize::from(bit(key, depth));
-                self.step(branch.at(at ^ 1));
+                self.step(&branch.at(at ^ 1));
             }
         }
         at
     }
 
-    /// Through a bucket.
-    fn find_leaf(&mut self, bucket: &Bucket, key: &Hash) -> Option<End> {
-        let mut content = bucket.root();
-        while let Content::Fork(fork) = content {
-            let half = usize::from(bit(key, self.depth));
-            self.step(&bucket.hashes(fork)[1 - half]);
-            content = bucket.half(fork, half);
+    /// Follows the path through a bucket.
+    fn find_leaf<'b>(&mut self, bucket: &'b Bucket, key: &Hash) -> Option<Leaf<'b>> {
+        let leaves: Vec<Leaf<'_>> = bucket.leaves().collect();
+        let mut below = &leaves[..];
+        while below.len() > 1 {
+            let (left, right) = split_at_bit(below, self.depth);
+            let beside;
+            (below, beside) = if bit(key, self.depth) {
+                (right, left)
+            } else {
+                (left, right)
+            };
+            self.step(&root_of_leaves(beside, self.depth + 1));
         }
-        let Content::Leaf(leaf) = content else {
-            return None;
-        };
-        let leaf = bucket.leaf(leaf);
-        Some(match leaf.value {
-            _ if leaf.key != *key => End::Other(leaf.key, leaf.value_hash),
-            [] => End::Long(leaf.value_hash),
-            value => End::Value(Bytes::copy_from_slice(value)),
-        })
+        below.first().copied()
     }
 
     /// Goes one level down and adds `sibling`.

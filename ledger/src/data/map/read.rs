@@ -1,16 +1,16 @@
 //! Reading values: one, or many at once.
 //!
-//! The cache is only used for subtrees of the given root. Proofs are in `proof`; only updates and
-//! proofs fill the cache.
+//! The cache is only used for subtrees of the given root. Proofs are in `proof`.
 
 use bytes::Bytes;
 use prost::Message;
 
-use super::cache::{MapCache, Page};
-use super::map_key;
+use super::cache::MapCache;
+use super::leaf::Leaf;
 use super::page::Place;
+use super::shard::Page;
+use super::{map_key, value_key};
 use crate::crypto::hash::Hash;
-use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
 
 /// The value of `key`.
@@ -45,22 +45,23 @@ pub(crate) fn decode<M: Message + Default>(
 /// that each block of the disk is read only once.
 pub fn get_many(state: &dyn StateRead, keys: &[Hash]) -> Result<Vec<Option<Bytes>>, StateError> {
     let mut values = vec![None; keys.len()];
-    read_into(&mut values, state, keys, &in_order(keys.iter()))?;
+    let order = in_order(keys.iter());
+    let wanted: Vec<Vec<u8>> = order.iter().map(|at| value_key(&keys[*at])).collect();
+    for (at, value) in order.into_iter().zip(state.multi_get(&wanted)?) {
+        values[at] = value;
+    }
     Ok(values)
 }
 
-/// Reads the values of some of the `keys` into the same positions of the result.
-fn read_into(
-    values: &mut [Option<Bytes>],
-    state: &dyn StateRead,
-    keys: &[Hash],
-    places: &[usize],
-) -> Result<(), StateError> {
-    let wanted: Vec<Vec<u8>> = places.iter().map(|at| value_key(&keys[*at])).collect();
-    for (at, value) in places.iter().zip(state.multi_get(&wanted)?) {
-        values[*at] = value;
-    }
-    Ok(())
+/// The number of keys, within a few per cent. They are hashes, so the first ones show how dense all are.
+pub fn approximate_len(state: &dyn StateRead) -> Result<u64, StateError> {
+    const SAMPLE: usize = 4_096;
+    let pairs = Place::ROOT.pairs(state, SAMPLE)?;
+    let last = pairs
+        .get(SAMPLE - 1)
+        .and_then(|(key, _)| key.0.first_chunk());
+    let covered = last.map_or(u32::MAX, |last| u32::from_be_bytes(*last));
+    Ok(((pairs.len() as u64) << 32) / (u64::from(covered) + 1))
 }
 
 /// The positions of `keys` in sorted order. Only the first half of each key is compared.
@@ -75,91 +76,88 @@ pub(crate) fn in_order<'a>(keys: impl Iterator<Item = &'a Hash>) -> Vec<usize> {
     halves.into_iter().map(|(_, at)| at).collect()
 }
 
-pub(super) fn value_key(key: &Hash) -> Vec<u8> {
-    keyspace::key(keyspace::MAP_VALUE, &[key.as_bytes()])
-}
-
-/// Initial capacity per value: the size of a health code's state.
-const VALUE_CAPACITY: usize = 160;
-
 impl MapCache {
-    /// Like the function [`get_many`], for the map with this root, but uses the cache.
+    /// Like the function [`get_many`], for the map with this root, but uses and fills the cache: most
+    /// keys that a rule reads are changed next.
     pub fn get_many(
         &self,
         state: &dyn StateRead,
         root: &Hash,
         keys: &[Hash],
     ) -> Result<Vec<Option<Bytes>>, StateError> {
+        if !self.keeps_buckets() && *root != Hash::ZERO {
+            return get_many(state, keys);
+        }
         let mut search = Search {
+            state,
             cache: self,
             keys,
-            found: Vec::with_capacity(keys.len()),
-            bytes: Vec::with_capacity(VALUE_CAPACITY * keys.len()),
-            cold: Vec::new(),
+            values: vec![None; keys.len()],
+            unread: Vec::new(),
         };
-        search.below(&Place::ROOT, root, &in_order(keys.iter()));
-        let mut values = vec![None; keys.len()];
-        let bytes = Bytes::from(search.bytes);
-        let mut begin = 0;
-        for (at, end) in search.found {
-            values[at] = Some(bytes.slice(begin..end));
-            begin = end;
-        }
-        read_into(&mut values, state, keys, &search.cold)?;
-        Ok(values)
+        search.below(&Place::ROOT, root, &in_order(keys.iter()))?;
+        search.finish()
     }
 }
 
-/// A search for many keys in what is kept of a map.
+/// A search for many keys in the pages of a map.
 struct Search<'a> {
+    state: &'a dyn StateRead,
     cache: &'a MapCache,
     keys: &'a [Hash],
-    /// The position of each key found, and where its value ends in `bytes`. All values are in one
-    /// allocation, because each allocation costs time.
-    found: Vec<(usize, usize)>,
-    bytes: Vec<u8>,
-    /// The positions of the keys that are not in the cache.
-    cold: Vec<usize>,
+    values: Vec<Option<Bytes>>,
+    /// The position of each key whose value is not cached, with its bucket and the leaf that it matches.
+    unread: Vec<(usize, Place, Leaf<'static>)>,
 }
 
 impl Search<'_> {
     /// Searches the keys at some positions, which are sorted, in the page at `place`, whose subtree
     /// has this hash.
-    fn below(&mut self, place: &Place, hash: &Hash, keys: &[usize]) {
+    fn below(&mut self, place: &Place, hash: &Hash, positions: &[usize]) -> Result<(), StateError> {
         if *hash == Hash::ZERO {
-            return;
+            return Ok(());
         }
-        let slot = |at: &usize| place.slot(&self.keys[*at]);
-        let found = self.cache.find(hash, |page| match page {
+        let keys = self.keys;
+        match self.cache.page(self.state, place, hash)? {
+            Page::Branch(branch) => {
+                let slot = |at: &usize| place.slot(&keys[*at]);
+                for group in positions.chunk_by(|a, b| slot(a) == slot(b)) {
+                    let slot = slot(&group[0]);
+                    self.below(&place.child(slot), &branch.slot(slot), group)?;
+                }
+            }
             Page::Bucket(bucket) => {
-                for at in keys {
-                    let Some(leaf) = bucket.find(&self.keys[*at], place.depth) else {
-                        continue;
-                    };
-                    match bucket.leaf(leaf).value {
-                        [] => self.cold.push(*at),
-                        value => {
-                            self.bytes.extend_from_slice(value);
-                            self.found.push((*at, self.bytes.len()));
+                for &at in positions {
+                    match bucket.leaves().find(|leaf| leaf.matches(&keys[at])) {
+                        None => {}
+                        Some(leaf @ Leaf { value: [], .. }) => {
+                            self.unread.push((at, *place, Leaf { value: &[], ..leaf }));
                         }
+                        Some(leaf) => self.values[at] = Some(Bytes::copy_from_slice(leaf.value)),
                     }
                 }
-                Vec::new()
             }
-            Page::Branch(branch) => keys
-                .chunk_by(|a, b| slot(a) == slot(b))
-                .filter_map(|group| {
-                    let slot = slot(group.first()?);
-                    Some((place.child(slot), branch.slot(slot), group))
-                })
-                .collect(),
-        });
-        let Some(branches) = found else {
-            self.cold.extend_from_slice(keys);
-            return;
-        };
-        for (place, hash, keys) in branches {
-            self.below(&place, &hash, keys);
         }
+        Ok(())
+    }
+
+    /// Reads the values that are not cached, all at once.
+    fn finish(mut self) -> Result<Vec<Option<Bytes>>, StateError> {
+        if self.unread.is_empty() {
+            return Ok(self.values);
+        }
+        let wanted = self
+            .unread
+            .iter()
+            .map(|(at, ..)| value_key(&self.keys[*at]));
+        let found = self.state.multi_get(&wanted.collect::<Vec<_>>())?;
+        for ((at, place, leaf), value) in self.unread.into_iter().zip(found) {
+            let (key, value) = leaf.verify(self.state, self.keys[at], value)?;
+            if leaf.is_lean {
+                self.cache.put_details(&place, &leaf.with(key, &value));
+            }
+            self.values[at] = (key == self.keys[at]).then_some(value);
+        }
+        Ok(self.values)
     }
 }

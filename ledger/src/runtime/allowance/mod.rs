@@ -21,9 +21,8 @@ pub const HOUR_MS: u64 = 3_600_000;
 /// Quota of recorded bytes per hour. Ten million health codes with their holders are 640 MB of
 /// entries, and the largest roster is 270 MB.
 pub const MAX_RECORDED: u64 = 1 << 30;
-/// The part of the quota that rejected entries may use. A client's stream has up to 16 MiB in
-/// transit, which are all rejected if the first entry is. So this permits four such mistakes per
-/// hour.
+/// The part of the quota that rejected entries may use. All that a client's stream has in transit is
+/// rejected if its first entry is, and this permits several such mistakes per hour.
 pub const MAX_REJECTED: u64 = 64 << 20;
 /// Bytes that nodes store for an entry besides itself: its outcome, by block and by id, and its
 /// leaf.

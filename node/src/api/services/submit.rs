@@ -41,10 +41,10 @@ const ANSWER_MARGIN: Duration = Duration::from_millis(50);
 const STREAM_WINDOW: usize = 1_024;
 /// The most entries of a stream that are verified at once. Other tasks of the thread wait meanwhile.
 const STREAM_BATCH: usize = 256;
-/// The most bytes of a stream's entries in progress, not counting the last entry. If an entry is
-/// rejected, those that depend on it are, too; [`cairn_ledger::allowance::MAX_REJECTED`] permits
-/// that a few times.
-const STREAM_BYTES: usize = 16 << 20;
+/// The most bytes of a stream's entries in progress, not counting the last entry. Another client's entry
+/// waits for no more of them: these are 32,768 health codes. Letting it overtake them in the queue instead
+/// would break the order that a stream promises.
+const STREAM_BYTES: usize = 1 << 20;
 /// The most streams and single calls that wait for outcomes. Clients whose first entry was not
 /// accepted yet do not count.
 const MAX_WRITERS: usize = 512;

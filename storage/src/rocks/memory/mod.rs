@@ -5,8 +5,8 @@ use rocksdb::{Cache, LruCacheOptions};
 /// The maximum number of memtables of the Raft log and of the state: one takes writes, the others are flushed.
 pub(super) const LOG_MEMTABLES: u8 = 3;
 pub(super) const STATE_MEMTABLES: u8 = 3;
-/// The write-back buffers of the state take as much memory as this many memtables.
-const WRITE_BACK_MEMTABLES: u8 = 3;
+/// All upper pages of the map take 83 MiB. Views and pending checkpoints keep earlier versions.
+const MAX_PAGE_BYTES: usize = 256 << 20;
 /// Larger memtables make a start slower: their write-ahead log is replayed, 64 MiB in about 0.3 s.
 const MAX_MEMTABLE_BYTES: usize = 32 << 20;
 /// A database that is read once, or in order, gets this fraction of the block cache.
@@ -27,6 +27,8 @@ pub struct Memory {
     cache_bytes: usize,
     /// A memtable of this size is written to a table, and its write-ahead log is removed.
     pub(super) memtable_bytes: usize,
+    /// The limit for the pages of the map that are not stored yet.
+    pub(super) page_bytes: usize,
 }
 
 impl Memory {
@@ -35,21 +37,19 @@ impl Memory {
         Self::within(256 << 20)
     }
 
-    /// Divides `bytes` between the memtables of both databases, the write-back buffers, and the block cache.
+    /// Divides `bytes` between the memtables of both databases, the held pages, and the block cache.
     pub fn within(bytes: usize) -> Self {
-        let memtables = usize::from(LOG_MEMTABLES + STATE_MEMTABLES + WRITE_BACK_MEMTABLES);
-        let memtable_bytes = (bytes / 2 / memtables).min(MAX_MEMTABLE_BYTES);
-        let cache_bytes = bytes - memtables * memtable_bytes;
+        // The shares overlap: not all memtables are full at once, and the newest pages share their memory
+        // with the cache of the map.
+        let memtable_bytes = (bytes / 8).min(MAX_MEMTABLE_BYTES);
+        let page_bytes = (bytes / 4 * 3).min(MAX_PAGE_BYTES);
+        let cache_bytes = bytes / 4;
         Self {
             cache: block_cache(cache_bytes, cache_bytes),
             cache_bytes,
             memtable_bytes,
+            page_bytes,
         }
-    }
-
-    /// The memory for the write-back buffers of the state.
-    pub(super) fn write_back_bytes(&self) -> usize {
-        usize::from(WRITE_BACK_MEMTABLES) * self.memtable_bytes
     }
 
     /// A separate, small cache for a database whose files come from another node. RocksDB identifies

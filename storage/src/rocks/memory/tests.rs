@@ -12,7 +12,7 @@ use crate::rocks::{BLOCK_BYTES, BLOOM_BITS_PER_KEY, Purpose, RocksDisk, options}
 /// The keys of one table. Their filter has 1.25 MB.
 const KEYS: u64 = 1_000_000;
 const READS: u64 = 2_000;
-/// What a node with a budget of 512 MiB has for its databases.
+/// About what a node with a budget of 800 MiB has for its databases.
 const SMALL_NODE: usize = 152 << 20;
 
 /// Writes the even numbers as keys, into one table of the last level.

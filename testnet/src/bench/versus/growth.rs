@@ -134,14 +134,12 @@ fn print_row(cells: [impl std::fmt::Display; 9]) {
 
 /// The reads, flushed bytes and compacted bytes of all nodes.
 async fn rocksdb_counts(nodes: &[SocketAddr]) -> anyhow::Result<[u64; 3]> {
-    let names = [
-        "cairn_state_reads_total",
-        "cairn_state_flushed_bytes_total",
-        "cairn_state_compacted_bytes_total",
-    ];
     let mut sums = [0; 3];
     for node in nodes {
-        for (sum, count) in sums.iter_mut().zip(metrics::read(*node, names).await?) {
+        for (sum, count) in sums
+            .iter_mut()
+            .zip(metrics::read(*node, metrics::ROCKSDB).await?)
+        {
             *sum += count;
         }
     }

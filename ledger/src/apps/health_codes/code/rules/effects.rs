@@ -1,6 +1,6 @@
 //! Computes the effect of a complete order on its codes: for all codes or none, or code by code.
 //!
-//! This module only reads: the chunks from their entries, and all codes in one read. It also finds
+//! This module only reads: the chunks from their entries, and many codes in one read. It also finds
 //! the code that prevents an order from taking effect. Codes are processed in the order of their
 //! map keys, which makes reads and writes fast; results are in the order's own order.
 
@@ -28,6 +28,9 @@ pub(super) const CODE_REASONS: [RejectReason; 3] = [
     RejectReason::CodeOtherRegion,
     RejectReason::CodeStaleSequence,
 ];
+
+/// The codes in one read. An order may have a million.
+const READ_AT_ONCE: usize = 8_192;
 
 /// The changes that an order makes.
 pub(super) struct Effects {
@@ -80,10 +83,18 @@ fn changes(chunks: &[v1::StatusChunk]) -> Vec<Change<'_>> {
 fn codes(
     changes: &[Change<'_>],
     read: impl Fn(&[Hash]) -> Result<Vec<Option<Bytes>>, StateError>,
-) -> Result<impl Iterator<Item = (usize, Option<Bytes>)>, StateError> {
+) -> impl Iterator<Item = Result<(usize, Option<Bytes>), StateError>> {
     let order = map::in_order(changes.iter().map(|change| &change.key));
-    let keys: Vec<Hash> = order.iter().map(|at| changes[*at].key).collect();
-    Ok(order.into_iter().zip(read(&keys)?))
+    (0..order.len())
+        .step_by(READ_AT_ONCE)
+        .flat_map(move |first| {
+            let part = order[first..].iter().take(READ_AT_ONCE).copied();
+            let keys: Vec<Hash> = part.clone().map(|at| changes[at].key).collect();
+            match read(&keys) {
+                Ok(values) => part.zip(values).map(Ok).collect(),
+                Err(error) => vec![Err(error)],
+            }
+        })
 }
 
 /// The present state of a code, or the reason why an order for `region` cannot change it.
@@ -139,6 +150,7 @@ pub(super) fn compute(
     last: &v1::StatusChunk,
 ) -> Result<Effects, RuleError> {
     let (order, now_ms) = (order_of(state)?, ctx.timestamp_ms);
+    ctx.make_room(order.count as usize);
     let chunks = chunks(ctx.state, state, last)?;
     let changes = changes(&chunks);
     let leaf = |change: &Change<'_>| change_leaf(change.code, change.expected);
@@ -147,10 +159,12 @@ pub(super) fn compute(
         order.changes_root == TreeHash::Blake3.root_of(&leaves).0[..],
         RejectReason::OrderMismatch,
     )?;
+    drop(leaves);
     let mut changed = Vec::with_capacity(changes.len());
     let mut replaced = Vec::with_capacity(changes.len());
     let (mut rejected, mut ends_early) = (Vec::new(), false);
-    for (at, value) in codes(&changes, |keys| ctx.map_get_many(keys))? {
+    for code in codes(&changes, |keys| ctx.map_get_many(keys)) {
+        let (at, value) = code?;
         let change = &changes[at];
         let before = match check_change(&order.region, change, value.as_ref())? {
             Ok(before) => before,
@@ -239,7 +253,8 @@ fn find_rejected(
     let chunks = chunks(state, order, last)?;
     let changes = changes(&chunks);
     let mut first: Option<(usize, Rejected)> = None;
-    for (at, value) in codes(&changes, |keys| map::get_many(state, keys))? {
+    for code in codes(&changes, |keys| map::get_many(state, keys)) {
+        let (at, value) = code?;
         if first.is_none_or(|(earlier, _)| at < earlier) {
             let rejected = check_change(region, &changes[at], value.as_ref())?.err();
             first = rejected.map(|why| (at, why)).or(first);

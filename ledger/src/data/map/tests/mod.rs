@@ -1,6 +1,8 @@
 //! The map against a naive trie, against an independent crate, and against forged proofs.
 #![allow(clippy::unwrap_used)]
 
+mod cached;
+
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
@@ -103,35 +105,6 @@ proptest! {
         prop_assert_eq!(root_of_whole, root);
         // The pages too, so that nodes which joined later hold the same bytes.
         prop_assert_eq!(split.pairs(), whole.pairs());
-    }
-
-    #[test]
-    fn what_is_kept_warm_changes_no_root_and_no_page(
-        batches in prop::collection::vec(pairs(80), 1..6),
-        bytes in prop_oneof![Just(100_000usize), Just(16 << 20)],
-        proofs in prop::collection::vec(keys(), 4),
-    ) {
-        let (cache, cold) = (MapCache::new(bytes), MapCache::new(0));
-        let mut state = MemoryState::default();
-        let mut root = Hash::ZERO;
-        for batch in &batches {
-            let asked: Vec<Hash> = batch.keys().chain(&proofs).copied().collect();
-            let known = get_many(&state, &asked);
-            prop_assert_eq!(cache.get_many(&state, &root, &asked), known.clone());
-            // Some of the pages are kept by a proof.
-            for key in batch.keys().take(4).chain(&proofs) {
-                prop_assert_eq!(cache.prove(&state, &root, key), prove(&state, &root, key));
-            }
-            let updated = update(&state, &cache, &root, batch.clone()).unwrap();
-            prop_assert_eq!(&updated, &update(&state, &cold, &root, batch.clone()).unwrap());
-            // The state before is still read as it was.
-            prop_assert_eq!(cache.get_many(&state, &root, &asked), known);
-            // An update that is not taken spoils nothing.
-            prop_assert_eq!(&updated, &update(&state, &cache, &root, batch.clone()).unwrap());
-            state.commit(updated.1);
-            root = updated.0;
-            prop_assert_eq!(cache.get_many(&state, &root, &asked), get_many(&state, &asked));
-        }
     }
 
     #[test]

@@ -1,0 +1,110 @@
+//! Leaves of the trie, of which the cache may know only a part.
+
+use bytes::Bytes;
+
+use super::{bit, leaf_hash, node_hash, value_hash, value_key};
+use crate::crypto::hash::Hash;
+use crate::data::state::{StateError, StateRead};
+
+/// The bytes of its key that a lean leaf has. Among 13 million keys, two rarely begin alike. Anybody
+/// can find such keys, so an equal prefix is never taken for an equal key.
+pub(super) const PREFIX: usize = 6;
+
+/// A leaf.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Leaf<'v> {
+    pub(super) key: Hash,
+    pub(super) hash: Hash,
+    /// The value, or empty if it was not read. Values are never empty.
+    pub(super) value: &'v [u8],
+    /// Whether `key` has zeros after its prefix. No other key of the map has that prefix.
+    pub(super) is_lean: bool,
+}
+
+impl<'v> Leaf<'v> {
+    pub(super) fn new(key: Hash, value: &'v [u8]) -> Leaf<'v> {
+        Leaf {
+            key,
+            hash: leaf_hash(&key, &value_hash(value)),
+            value,
+            is_lean: false,
+        }
+    }
+
+    /// Whether this can be the leaf of `key`.
+    pub(super) fn matches(&self, key: &Hash) -> bool {
+        self.key.0[..PREFIX] == key.0[..PREFIX] && (self.is_lean || self.key == *key)
+    }
+
+    /// This leaf with the key and the value that were read for it.
+    pub(super) fn with<'w>(&self, key: Hash, value: &'w [u8]) -> Leaf<'w> {
+        Leaf {
+            key,
+            hash: self.hash,
+            value,
+            is_lean: false,
+        }
+    }
+
+    /// Reads and verifies the whole key and the value. It is fastest if the key is `likely`.
+    pub(super) fn read(
+        &self,
+        state: &dyn StateRead,
+        likely: &Hash,
+    ) -> Result<(Hash, Bytes), StateError> {
+        let key = if self.is_lean { *likely } else { self.key };
+        let value = self.matches(&key).then(|| state.get(&value_key(&key)));
+        self.verify(state, key, value.transpose()?.flatten())
+    }
+
+    /// Like [`Self::read`], after `value` was read for `key`.
+    pub(super) fn verify(
+        &self,
+        state: &dyn StateRead,
+        key: Hash,
+        value: Option<Bytes>,
+    ) -> Result<(Hash, Bytes), StateError> {
+        let found = match value {
+            Some(value) => Some((key, value)),
+            None => {
+                let prefix = &value_key(&self.key)[..=PREFIX];
+                let first = state.scan(prefix, prefix, 1)?.pop();
+                first.and_then(|(key, value)| Some((Hash::from_slice(&key[1..])?, value)))
+            }
+        };
+        let found = found.filter(|(key, value)| Leaf::new(*key, value).hash == self.hash);
+        found.ok_or_else(|| StateError::Corrupt {
+            place: format!("map value of {}", self.key),
+            detail: "it is not the one that its leaf has the hash of".to_owned(),
+        })
+    }
+}
+
+/// Sorted leaves that share their first `depth` bits, split by the next one.
+pub(super) fn split_at_bit<'a, 'v>(
+    leaves: &'a [Leaf<'v>],
+    depth: usize,
+) -> (&'a [Leaf<'v>], &'a [Leaf<'v>]) {
+    leaves.split_at(leaves.partition_point(|leaf| !bit(&leaf.key, depth)))
+}
+
+/// The hash of the subtree at `depth` that holds exactly `leaves`.
+pub(super) fn root_of_leaves(leaves: &[Leaf<'_>], depth: usize) -> Hash {
+    match leaves {
+        [] => Hash::ZERO,
+        [leaf] => leaf.hash,
+        _ => {
+            let (left, right) = split_at_bit(leaves, depth);
+            node_hash(
+                &root_of_leaves(left, depth + 1),
+                &root_of_leaves(right, depth + 1),
+            )
+        }
+    }
+}
+
+/// The leaves of sorted pairs.
+pub(super) fn leaves_of(pairs: &[(Hash, Bytes)]) -> Vec<Leaf<'_>> {
+    let leaves = pairs.iter().map(|(key, value)| Leaf::new(*key, value));
+    leaves.collect()
+}
