@@ -113,7 +113,8 @@ fn slow_readers_cost_writes_instead_of_memory_until_they_end() {
     for block in 0..10 {
         model = model.after(&store, &many()).unwrap();
         views.push(store.snapshot().unwrap());
-        assert_eq!(model.is_on(&disk), block > 5, "block {block}");
+        // 32 pages fit. A block changes five, and its view counts as another.
+        assert_eq!(model.is_on(&disk), block > 4, "block {block}");
     }
     views.clear();
     assert!(!model.after(&store, &many()).unwrap().is_on(&disk));

@@ -308,7 +308,7 @@ impl City<'_> {
         for name in ["first backup", "second backup"] {
             let step = Step::begin(self.cluster, &[member]).await?;
             self.cluster
-                .run_ok(member, "backup", &args!["--to", folder])
+                .run_ok(member, "backup", &[Path::new("--to"), &folder])
                 .await?;
             step.end(self.cluster, name, "").await?;
             self.document().await?;
