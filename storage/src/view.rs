@@ -50,6 +50,14 @@ impl View {
             .prove(&self.snapshot, self.checkpoint.map_root(), key)
     }
 
+    /// Like [`Self::prove`] for each key, with one read for all values.
+    pub fn prove_many(&self, keys: &[Hash]) -> Result<Vec<v1::MapProof>, StateError> {
+        let root = self.checkpoint.map_root();
+        self.cache
+            .prefetch(&self.snapshot, root, keys, keys.len())?;
+        keys.iter().map(|key| self.prove(key)).collect()
+    }
+
     /// Proves that the entries at these leaf indexes are in the log of the first `size` leaves,
     /// which the checkpoint covers.
     pub fn prove_entries(

@@ -15,6 +15,8 @@ use cairn_ledger::state::{Overlay, StateError, Writes};
 use cairn_proto::v1;
 use cairn_storage::{DiskError, StateStore, StoreError};
 
+use super::staged::Staged;
+
 /// Why a step was not applied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StepError {
@@ -57,7 +59,7 @@ pub(super) fn invalid(detail: impl ToString) -> StepError {
 /// A map and a log that are being built up to the checkpoint `target`.
 pub(super) struct Incoming {
     pub target: CertifiedCheckpoint,
-    pub store: StateStore,
+    pub state: Staged,
     map_root: Hash,
     log_root: Hash,
     tree_size: u64,
@@ -79,7 +81,7 @@ impl Incoming {
         let empty_log = TreeId::LEDGER.hash().empty_root();
         Incoming {
             target,
-            store,
+            state: Staged::new(store),
             map_root: from.map_or(Hash::ZERO, |from| *from.map_root()),
             log_root: from.map_or(empty_log, |from| *from.log_root()),
             tree_size: from.map_or(0, |from| from.header().tree_size),
@@ -122,9 +124,9 @@ impl Incoming {
             std::mem::take(&mut self.pairs),
             std::mem::take(&mut self.leaves),
         );
-        let (map_root, mut writes) = map::update(&self.store, cache, &self.map_root, pairs)?;
+        let (map_root, mut writes) = map::update(&self.state, cache, &self.map_root, pairs)?;
         if !leaves.is_empty() {
-            let mut tiles = Overlay::new(&self.store);
+            let mut tiles = Overlay::new(&self.state);
             self.log_root = log::append(&mut tiles, &TreeId::LEDGER, self.tree_size, &leaves)?;
             self.tree_size += leaves.len() as u64;
             writes.extend(tiles.into_writes());
@@ -160,7 +162,7 @@ impl Incoming {
             return Err(invalid("a part has no proof"));
         };
         map::verify(self.target.map_root(), key, proof).map_err(invalid)?;
-        let own = cache.prove(&self.store, &self.map_root, key)?;
+        let own = cache.prove(&self.state, &self.map_root, key)?;
         if own.value != proof.value || !left_siblings(key, &own).eq(left_siblings(key, proof)) {
             let height = self.target.header().height;
             return Err(invalid(format!(

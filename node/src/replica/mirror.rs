@@ -141,7 +141,7 @@ impl Mirror {
         incoming.add(part.pairs, &part.leaf_hashes)?;
         if self.is_copy {
             let writes = incoming.apply(&self.cache)?;
-            incoming.store.commit_block(&writes, &[])?;
+            incoming.state.write(writes, self.step_bytes / 2)?;
             if has_pairs {
                 incoming.verify_so_far(&self.cache, part.last_pair_proof.as_ref())?;
             }
@@ -275,9 +275,10 @@ impl Mirror {
         self.serve(incoming.target)
     }
 
-    fn finish_copy(&mut self, incoming: Incoming) -> Result<(), StepError> {
+    fn finish_copy(&mut self, mut incoming: Incoming) -> Result<(), StepError> {
         incoming.verify()?;
-        let (store, target) = (incoming.store, incoming.target);
+        incoming.state.store_all()?;
+        let (store, target) = (incoming.state.store, incoming.target);
         if let Some(view) = self.replica.view() {
             let own = view.checkpoint();
             if log::root(&store, &TreeId::LEDGER, own.header().tree_size)? != *own.log_root() {

@@ -6,7 +6,8 @@
 //!
 //! - `follower`: chooses a source, and leaves one that is silent, slow or wrong.
 //! - `source`: the connection to a source.
-//! - `mirror`: verifies steps and stores them, without a network; `incoming` collects their parts.
+//! - `mirror`: verifies steps and stores them, without a network; `incoming` collects their parts,
+//!   and `staged` stores those of a whole copy.
 //! - `conflict`: the evidence if two certified checkpoints exclude each other.
 //! - `state`: what the follower shares with the API.
 //! - `step`: makes steps, on members and on replicas that others follow.
@@ -16,6 +17,7 @@ pub mod follower;
 mod incoming;
 pub mod mirror;
 pub mod source;
+mod staged;
 mod state;
 pub mod step;
 #[cfg(test)]

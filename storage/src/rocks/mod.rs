@@ -209,6 +209,15 @@ impl RocksDisk {
     /// Opens or creates the database in `path`. The caller must make sure that no other process has
     /// it open: its files are read and repaired before RocksDB locks them.
     pub fn open(path: &Path, purpose: Purpose, memory: &Memory) -> Result<Self, DiskError> {
+        Self::open_with(path, purpose, memory, true)
+    }
+
+    fn open_with(
+        path: &Path,
+        purpose: Purpose,
+        memory: &Memory,
+        compacts: bool,
+    ) -> Result<Self, DiskError> {
         make_folder(path)?;
         let latch = Latch::new(path.to_path_buf());
         // Must run before RocksDB replays its log and removes the files.
@@ -217,8 +226,9 @@ impl RocksDisk {
             Purpose::Ledger => None,
         };
         wal_gaps::mark_gaps(path)?;
-        let options = options(purpose, memory)
+        let mut options = options(purpose, memory)
             .map_err(|error| disk_error("setting the options of the database", path, &error))?;
+        options.set_disable_auto_compactions(!compacts);
         let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
         let db = DB::open_cf_descriptors(&options, path, [family]).map_err(|error| {
             if ["While lock file", "lock hold by current process"]
@@ -239,6 +249,13 @@ impl RocksDisk {
             marker,
             latch,
         })
+    }
+
+    fn start_compactions(&self) -> Result<(), DiskError> {
+        let started = self
+            .db
+            .set_options(&[("disable_auto_compactions", "false")]);
+        started.map_err(|error| disk_error("starting compactions", &self.path, &error))
     }
 
     /// The folder.

@@ -18,6 +18,8 @@ use crate::data::state::{StateError, StateRead};
 const SHARD_BITS: u32 = 6;
 /// The memory that a change needs until its block is stored.
 const CHANGE_BYTES: usize = 800;
+/// The details of a health code whose status was changed.
+const DETAILS_BYTES: usize = 200;
 /// So many changes need no memory of the cache: programs have that much in reserve.
 const FEW_CHANGES: usize = 1 << 17;
 
@@ -70,6 +72,11 @@ impl MapCache {
         self.share > 0 && !self.is_lent.load(Ordering::Relaxed)
     }
 
+    pub(super) fn keeps_details_of(&self, keys: usize) -> bool {
+        let kept = (self.share << SHARD_BITS) / shard::DETAILS_DIVISOR;
+        self.keeps_buckets() && keys <= kept / DETAILS_BYTES
+    }
+
     /// The page at `place`, whose subtree is not empty and has the hash `hash`.
     pub(super) fn page(
         &self,
@@ -110,6 +117,12 @@ impl MapCache {
         {
             shard.put(at, Page::Bucket(bucket.with_details(leaf)), self.share);
         }
+    }
+
+    /// Whether the cache can keep more at `place` without giving up something else.
+    pub(super) fn has_room(&self, place: &Place) -> bool {
+        let shard = self.shard(place);
+        shard.is_some_and(|(shard, _)| shard.bytes() < self.share / 32 * 31)
     }
 
     pub(super) fn shards(&self) -> impl Iterator<Item = MutexGuard<'_, Shard>> {

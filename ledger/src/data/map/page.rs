@@ -254,20 +254,23 @@ impl Branch {
                 hashes[at] = join(&hashes[2 * at], &hashes[2 * at + 1]);
             }
         }
-        let mut bytes = Vec::with_capacity(BRANCH_HEAD + Hash::LEN * (2 * WIDTH - 2));
-        let mut bitmap = 0u32;
-        bytes.extend_from_slice(&[0; BRANCH_HEAD]);
+        let mut bytes = [0; BRANCH_HEAD + Hash::LEN * (2 * WIDTH - 2)];
+        let (mut bitmap, mut len) = (0u32, BRANCH_HEAD);
         for (at, hash) in hashes.iter().enumerate().skip(2) {
             if *hash != Hash::ZERO {
                 bitmap |= 0x8000_0000 >> at;
-                bytes.extend_from_slice(hash.as_bytes());
+                bytes[len..len + Hash::LEN].copy_from_slice(hash.as_bytes());
+                len += Hash::LEN;
             }
         }
         bytes[..BRANCH_HEAD].copy_from_slice(&bitmap.to_be_bytes());
+        // One allocation has the bytes and their reference count.
+        let mut stored = Bytes::from_owner(bytes);
+        stored.truncate(len);
         Branch {
             root: hashes[1],
             bitmap,
-            stored: bytes.into(),
+            stored,
         }
     }
 

@@ -155,7 +155,8 @@ impl Path {
                 return Ok(Some((leaf.key, Bytes::copy_from_slice(leaf.value))));
             }
             let (found, value) = leaf.read(state, key)?;
-            if leaf.is_lean {
+            // The next proof is for somebody else, so these details are worth no others.
+            if leaf.is_lean && cache.has_room(&place) {
                 cache.put_details(&place, &leaf.with(found, &value));
             }
             return Ok(Some((found, value)));

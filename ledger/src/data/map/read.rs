@@ -98,6 +98,29 @@ impl MapCache {
         search.below(&Place::ROOT, root, &in_order(keys.iter()))?;
         search.finish()
     }
+
+    /// Reads values into the cache ahead of their use, if it can keep `all` that will be used together.
+    #[doc(hidden)]
+    pub fn prefetch(
+        &self,
+        state: &dyn StateRead,
+        root: &Hash,
+        keys: &[Hash],
+        all: usize,
+    ) -> Result<(), StateError> {
+        /// A store does not cache the filters that a read of thousands of keys loads.
+        const AT_ONCE: usize = 512;
+        if self.keeps_details_of(all) {
+            for positions in in_order(keys.iter()).chunks(AT_ONCE) {
+                self.get_many(
+                    state,
+                    root,
+                    &Vec::from_iter(positions.iter().map(|at| keys[*at])),
+                )?;
+            }
+        }
+        Ok(())
+    }
 }
 
 /// A search for many keys in the pages of a map.

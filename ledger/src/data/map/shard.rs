@@ -12,11 +12,11 @@ use super::siblings::Siblings;
 use crate::crypto::hash::Hash;
 
 /// The memory of a cached branch.
-const BRANCH_BYTES: usize = 1_056;
+const BRANCH_BYTES: usize = 1_024;
 /// The memory of an entry of the table, whose nodes are partly empty.
 const ENTRY_BYTES: usize = size_of::<Entry>() * 2;
 /// Details keep this fraction, so that an update finds those that its block has just read.
-const DETAILS_DIVISOR: usize = 16;
+pub(super) const DETAILS_DIVISOR: usize = 16;
 /// Buckets keep this fraction, however many branches there are.
 const BUCKETS_DIVISOR: usize = 4;
 /// Pages of other states get at most this fraction.

@@ -4,6 +4,7 @@
 //! each read is logged.
 
 use cairn_ledger::code::{ACTS_OF_NAMESPACE, NAMESPACE, acts, history};
+use cairn_ledger::map::map_key;
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
 use tonic::{Request, Response, Status};
@@ -63,12 +64,13 @@ impl CodeStatusService for CodeApi {
             ));
         }
         let reader = Reader::newest(&self.backend)?;
-        let prove = |code: &bytes::Bytes| {
-            hash("codes", code)?;
-            reader.map_proof(NAMESPACE, code)
-        };
+        let key = |code: &bytes::Bytes| hash("codes", code).map(|_| map_key(NAMESPACE, code));
+        let keys: Vec<_> = codes.iter().map(key).collect::<Result<_, _>>()?;
         Ok(Response::new(v1::BatchGetStatusResponse {
-            proofs: codes.iter().map(prove).collect::<Result<_, _>>()?,
+            proofs: reader
+                .view
+                .prove_many(&keys)
+                .map_err(|error| unreadable(&error))?,
             checkpoint: Some(reader.checkpoint()),
         }))
     }

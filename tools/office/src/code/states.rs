@@ -26,12 +26,20 @@ pub async fn proven(
     codes: &[[u8; 32]],
     height: u64,
 ) -> Result<Vec<Option<v1::CodeState>>, Failure> {
-    let pages: Vec<&[[u8; 32]]> = codes.chunks(PAGE).collect();
+    // In the order of the map, so that the codes of a call share what the node has to read.
+    let mut order = Vec::from_iter(0..codes.len());
+    order.sort_by_cached_key(|at| map::map_key(NAMESPACE, &codes[*at]));
+    let sorted: Vec<[u8; 32]> = order.iter().map(|at| codes[*at]).collect();
+    let pages: Vec<&[[u8; 32]]> = sorted.chunks(PAGE).collect();
     let mut shares = pages.chunks(pages.len().div_ceil(PARALLEL_CALLS).max(1));
     let mut next_share = || fetch_pages(session, shares.next().unwrap_or_default(), height);
     let shares: [_; PARALLEL_CALLS] =
         tokio::try_join!(next_share(), next_share(), next_share(), next_share())?.into();
-    Ok(shares.into_iter().flatten().collect())
+    let mut states = vec![None; codes.len()];
+    for (at, state) in order.into_iter().zip(shares.into_iter().flatten()) {
+        states[at] = state;
+    }
+    Ok(states)
 }
 
 async fn fetch_pages(

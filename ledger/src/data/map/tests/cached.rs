@@ -159,6 +159,10 @@ fn with_the_needed_size_a_new_key_costs_no_read_and_a_change_or_a_proof_one() {
         cache.prove(&state, &root, &key(700)).unwrap();
         assert_eq!((state.1.take(), state.2.take()), (reads, 0));
     }
+    for (all, reads) in [(KEYS as usize, 0), (1, 1), (1, 0)] {
+        cache.prefetch(&state, &root, &[key(701)], all).unwrap();
+        assert_eq!(state.1.take(), reads);
+    }
     assert!(approximate_len(&state).unwrap().abs_diff(KEYS.into()) < 4_000);
 
     let full = size(&cache);
