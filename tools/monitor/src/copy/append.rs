@@ -172,7 +172,7 @@ pub(super) fn stop_replay(db: &Connection, why: &str) -> Result<()> {
         "UPDATE copy SET replay_stopped = coalesce(replay_stopped, ?)",
         [why],
     )?;
-    Ok(db.execute_batch("DELETE FROM state; DELETE FROM large_state;")?)
+    Ok(db.execute_batch("DELETE FROM state; DELETE FROM large_state; DELETE FROM body_state;")?)
 }
 
 fn replay_stopped(chain: &Chain, height: u64, why: &str) -> Event {

@@ -1,8 +1,9 @@
 //! Removes erased bodies from the copy's files.
 //!
-//! A deleted row is overwritten, but older versions of its page stay in the write-ahead log, and moving rows
-//! between pages leaves fragments. `VACUUM` writes every page anew, and a checkpoint then replaces the old
-//! ones. The table `unpurged` lists the bodies for which that has not happened, also across a restart.
+//! SQLite overwrites a deleted value, but leaves fragments where it has moved rows between pages. So bodies are in
+//! tables whose rows are only appended and shortened, which moves none. Older versions of a page stay in the
+//! write-ahead log until a checkpoint. The table `unpurged` lists the bodies that wait for one, also across a
+//! restart, and those that need a `VACUUM` first, which writes every page anew.
 
 use std::time::Duration;
 
@@ -17,7 +18,12 @@ pub(super) const SCHEMA: &str = "
 
 /// Removes the body of the entry `id` from its row, if it has one.
 pub(super) fn erase(db: &Connection, id: &str) -> Result<()> {
-    let note = "INSERT INTO unpurged SELECT id, FALSE FROM records
+    // A long row keeps at least 1,003 bytes on its page. If more are left without the body, which takes three
+    // approvals, the row may grow there and move its neighbours.
+    let note = "INSERT INTO unpurged
+        SELECT id, length(signed) + length(approvers) < 640
+            OR length(signed) + length(approvers) + length(body_bytes) + coalesce(octet_length(body), 0) < 7500
+        FROM records
         WHERE id = ? AND visibility = 'restricted' AND body_bytes NOT NULL";
     let erase = "UPDATE records SET body = NULL, body_bytes = NULL, body_status = 'erased'
         WHERE id = ? AND visibility = 'restricted'";
@@ -27,7 +33,7 @@ pub(super) fn erase(db: &Connection, id: &str) -> Result<()> {
     Ok(())
 }
 
-/// Writes all pages anew if a body was erased since the last time. Returns whether it did.
+/// Writes all pages anew if they may have fragments of bodies. Returns whether it did.
 pub(crate) fn vacuum(db: &Connection) -> Result<bool> {
     let is_needed = "SELECT EXISTS (SELECT 1 FROM unpurged WHERE NOT is_vacuumed)";
     let is_needed = db.query_row(is_needed, [], |row| row.get(0))?;

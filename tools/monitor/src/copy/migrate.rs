@@ -8,16 +8,35 @@ use super::acts::lapse;
 use super::error::Result;
 
 /// SQLite's `user_version`: the version of the tables.
-pub(super) const VERSION: u32 = 2;
+pub(super) const VERSION: u32 = 3;
 /// The oldest version that can be migrated.
 pub(super) const FIRST_VERSION: u32 = 1;
 
+/// Moves the bodies, whose keys begin with `b`. If any is restricted, one `VACUUM` removes their fragments later.
+const MOVE_BODIES: &str = "
+    INSERT INTO body_state SELECT key, coalesce(value, (SELECT value FROM large_state WHERE key = s.key))
+        FROM state s WHERE key >= x'62' AND key < x'63';
+    UPDATE state SET value = NULL WHERE key >= x'62' AND key < x'63';
+    DELETE FROM large_state WHERE key >= x'62' AND key < x'63';
+    INSERT INTO unpurged SELECT id, FALSE FROM records WHERE visibility = 'restricted' AND body_bytes NOT NULL LIMIT 1;";
+
 /// Turns empty tables of the present version into those of `version`, for a comparison.
 pub(super) fn back_to(db: &Connection, version: u32) -> rusqlite::Result<()> {
-    if version == VERSION {
-        return Ok(());
+    if version < 3 {
+        db.execute_batch("DROP TABLE body_state")?;
     }
-    db.execute_batch("DROP TABLE replay_gaps; ALTER TABLE orders DROP lapses_at; ALTER TABLE orders DROP on_lapse;")
+    if version < 2 {
+        db.execute_batch("DROP TABLE replay_gaps; ALTER TABLE orders DROP lapses_at; ALTER TABLE orders DROP on_lapse;")?;
+    }
+    Ok(())
+}
+
+/// Lets a connection that only reads check the state in tables of `version`, before they are migrated.
+pub(super) fn prepare_reader(db: &Connection, version: u32) -> rusqlite::Result<()> {
+    if version < 3 {
+        db.execute_batch("CREATE TEMP TABLE body_state (key, value)")?;
+    }
+    Ok(())
 }
 
 /// Migrates tables of `version` in one transaction.
@@ -26,6 +45,16 @@ pub(super) fn from(db: &Connection, version: u32) -> Result<()> {
         return Ok(());
     }
     let transaction = db.unchecked_transaction()?;
+    if version < 2 {
+        add_gaps_and_lapses(db)?;
+    }
+    db.execute_batch(super::state::BODIES)?;
+    db.execute_batch(MOVE_BODIES)?;
+    db.pragma_update(None, "user_version", VERSION)?;
+    Ok(transaction.commit()?)
+}
+
+fn add_gaps_and_lapses(db: &Connection) -> Result<()> {
     db.execute_batch(
         "ALTER TABLE orders ADD lapses_at TEXT; ALTER TABLE orders ADD on_lapse TEXT;",
     )?;
@@ -42,6 +71,5 @@ pub(super) fn from(db: &Connection, version: u32) -> Result<()> {
         let update = "UPDATE orders SET lapses_at = ?, on_lapse = ? WHERE id = ?";
         db.execute(update, params![lapses_at, on_lapse, id])?;
     }
-    db.pragma_update(None, "user_version", VERSION)?;
-    Ok(transaction.commit()?)
+    Ok(())
 }

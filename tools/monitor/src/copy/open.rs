@@ -39,6 +39,7 @@ fn beside(path: &Path, suffix: &str) -> PathBuf {
 fn create_tables(db: &Connection) -> rusqlite::Result<()> {
     db.execute_batch(include_str!("schema.sql"))?;
     db.execute_batch(gaps::SCHEMA)?;
+    db.execute_batch(state::BODIES)?;
     db.execute_batch(state::SCHEMA)
 }
 
@@ -102,6 +103,7 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     let reader = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
     reader.execute_batch("BEGIN")?;
     let version = check_tables(&reader)?;
+    migrate::prepare_reader(&reader, version)?;
     let genesis: Vec<u8> = reader.query_row("SELECT bytes FROM genesis", [], |row| row.get(0))?;
     let chain = Chain::from_bytes(&genesis).map_err(|it| CopyError::damaged("its genesis", it))?;
     let tip = read::tip(&reader, &chain)?;

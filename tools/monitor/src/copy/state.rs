@@ -9,6 +9,7 @@ use std::mem;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_ledger::keyspace;
 use cairn_ledger::state::{StateError, StateRead, Writes};
 use cairn_office::audit::replay::Store;
 use rusqlite::{Connection, OptionalExtension as _, params};
@@ -18,6 +19,10 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 pub(super) const SCHEMA: &str = "
     CREATE TABLE state (key BLOB PRIMARY KEY, value BLOB) STRICT, WITHOUT ROWID;
     CREATE TABLE large_state (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT;";
+/// Bodies are only appended to this table, and emptied, so that SQLite never moves them: see `erased`. Their
+/// values in `state` are NULL, too.
+pub(super) const BODIES: &str =
+    "CREATE TABLE body_state (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT;";
 /// Pages on which a branch of the map does not overflow.
 pub(super) const PAGE_SIZE: &str = "PRAGMA page_size = 8192;";
 /// 16 MiB. Other pages come from the system's cache; mapping the file would count as memory.
@@ -28,10 +33,18 @@ const BUFFER_BYTES: usize = 24 << 20;
 /// Memory of a buffered pair besides its key and value.
 const PAIR_BYTES: usize = 128;
 
-const GET: &str = "SELECT coalesce(value, (SELECT value FROM large_state WHERE key = ?1))
-    FROM state WHERE key = ?1";
-const SCAN: &str = "SELECT key, coalesce(value, (SELECT value FROM large_state WHERE key = s.key))
-    FROM state s WHERE key >= ?1 AND key < ?2 ORDER BY key";
+/// The value of the row `s` of `state`.
+macro_rules! value {
+    () => {
+        "coalesce(value, (SELECT value FROM large_state WHERE key = s.key), (SELECT value FROM body_state WHERE key = s.key))"
+    };
+}
+const GET: &str = concat!("SELECT ", value!(), " FROM state s WHERE key = ?1");
+const SCAN: &str = concat!(
+    "SELECT key, ",
+    value!(),
+    " FROM state s WHERE key >= ?1 AND key < ?2 ORDER BY key"
+);
 
 #[derive(Debug)]
 pub(super) struct DiskState<C> {
@@ -56,15 +69,15 @@ impl<C: Borrow<Connection>> DiskState<C> {
         let mut small = db.prepare_cached(&format!("INSERT INTO state VALUES (?, ?) {put}"))?;
         let mut large =
             db.prepare_cached(&format!("INSERT INTO large_state VALUES (?, ?) {put}"))?;
+        let mut body = db.prepare_cached(&format!("INSERT INTO body_state VALUES (?, ?) {put}"))?;
         self.buffered_bytes = 0;
         for (key, value) in mem::take(&mut self.buffer) {
-            let is_small = value.len() <= MAX_SMALL_VALUE;
+            let is_body = key.first() == Some(&keyspace::BODY);
+            let is_small = !is_body && value.len() <= MAX_SMALL_VALUE;
             small.execute(params![key, is_small.then_some(&value[..])])?;
             if !is_small {
-                large.execute(params![key, &value[..]])?;
-            } else if value.is_empty() {
-                // An erased body.
-                db.execute("DELETE FROM large_state WHERE key = ?", [key])?;
+                let table = if is_body { &mut body } else { &mut large };
+                table.execute(params![key, &value[..]])?;
             }
         }
         Ok(())
@@ -154,8 +167,9 @@ impl TemporaryState {
     pub fn new() -> Result<TemporaryState, Failure> {
         let open = || {
             let db = Connection::open("")?;
-            let setup =
-                format!("{PAGE_SIZE} {CACHE_SIZE} PRAGMA journal_mode = OFF; BEGIN; {SCHEMA}");
+            let setup = format!(
+                "{PAGE_SIZE} {CACHE_SIZE} PRAGMA journal_mode = OFF; BEGIN; {SCHEMA} {BODIES}"
+            );
             db.execute_batch(&setup).map(|()| db)
         };
         let failed = |error| Failure::Failed(format!("cannot create a temporary file: {error}"));
@@ -201,7 +215,7 @@ mod tests {
     use super::*;
 
     fn key() -> impl Strategy<Value = Vec<u8>> {
-        vec(select(vec![0, 1, 254, 255]), 0..4)
+        vec(select(vec![0, keyspace::BODY, 254, 255]), 0..4)
     }
 
     fn write() -> impl Strategy<Value = (Vec<u8>, Bytes)> {

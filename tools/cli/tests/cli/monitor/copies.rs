@@ -181,6 +181,55 @@ fn a_body_that_the_ledger_erases_leaves_the_file() {
 }
 
 #[test]
+fn erased_bodies_of_all_lengths_leave_a_copy_that_is_not_rewritten() {
+    let (mut ledger, mut kept) = (city(), Vec::new());
+    let auditor = Auditor::of(&ledger);
+    let mut schema_version = None;
+    for round in 0..4 {
+        for number in 60 * round..60 * (round + 1) {
+            // Documents with long titles are rejected, but their bodies are recorded, too.
+            let marker = format!("<secret {number}>");
+            let title = marker.repeat([1, 9, 90, 300, 1_500][number % 5] + number % 7);
+            let hash = hash::plain(title.as_bytes()).to_bytes();
+            let body = v1::Evidence {
+                hash,
+                title,
+                media_type: "text/plain".to_owned(),
+                custodian: "archive".to_owned(),
+            };
+            let mut draft = ledger.draft(v1::EntryKind::Evidence, &body.hash, &body);
+            draft.visibility = Restricted;
+            let entry = ledger.sign(draft, &crate::fake::genesis::OFFICES[..1]);
+            assert_eq!(ledger.block(vec![entry.clone()]).len(), 1);
+            kept.push((marker, entry));
+        }
+        auditor.once(&[&Node::for_auditors(&ledger).url], &[], 0);
+        let erased: Vec<_> = kept
+            .extract_if(.., |(marker, _)| {
+                hash::plain(marker.as_bytes()).0[round] < 100
+            })
+            .collect();
+        for (_, entry) in &erased {
+            erase(&mut ledger, entry);
+        }
+        auditor.once(&[&Node::for_auditors(&ledger).url], &[], 0);
+        let files = ["copy", "copy-wal"]
+            .map(|name| fs::read(auditor.path(name)).unwrap_or_default())
+            .concat();
+        let files = String::from_utf8_lossy(&files);
+        let found: std::collections::BTreeSet<_> = files
+            .split("<secret ")
+            .filter_map(|rest| Some(format!("<secret {}>", rest.split_once('>')?.0)))
+            .collect();
+        assert!(kept.iter().all(|(marker, _)| found.contains(marker)));
+        assert!(!erased.iter().any(|(marker, _)| found.contains(marker)));
+        // Each VACUUM raises it.
+        let now = auditor.query("PRAGMA schema_version");
+        assert_eq!(*schema_version.get_or_insert(now.clone()), now);
+    }
+}
+
+#[test]
 fn an_erased_body_leaves_the_files_after_the_query_that_was_open_meanwhile() {
     const SECRET: &str = "A complaint by a named person";
     for restarts in [false, true] {
@@ -302,7 +351,7 @@ fn a_damaged_or_foreign_copy_is_refused_with_the_cause_and_stays_as_it_is() {
     }
     for (sql, cause) in [
         ("PRAGMA application_id = 1", "another program's database"),
-        ("PRAGMA user_version = 3", "use a newer program"),
+        ("PRAGMA user_version = 4", "use a newer program"),
         ("DROP TABLE orders", "the table orders is missing"),
         (
             "DELETE FROM records WHERE reason IS NOT NULL",

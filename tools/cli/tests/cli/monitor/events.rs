@@ -206,7 +206,7 @@ fn an_order_that_lapses_to_red_is_reported_and_stored_also_in_a_copy_of_an_earli
         assert!(messages(&run, "order")[0].contains("to be green, and red from 20"));
         let red = "SELECT status, lapses_at > time FROM orders WHERE 'red' IN (status, on_lapse)";
         assert_eq!(auditor.query(red), ["green|1"]);
-        let earlier = "DROP TABLE replay_gaps; ALTER TABLE orders DROP lapses_at; ALTER TABLE orders DROP on_lapse; PRAGMA user_version = 1";
+        let earlier = "INSERT INTO large_state SELECT * FROM body_state; DROP TABLE body_state; DROP TABLE replay_gaps; ALTER TABLE orders DROP lapses_at; ALTER TABLE orders DROP on_lapse; PRAGMA user_version = 1";
         auditor.db().execute_batch(earlier).unwrap();
         auditor.once(&[&node.url], &[], 0);
         assert_eq!(auditor.query(red), ["green|1"]);
