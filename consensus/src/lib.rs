@@ -35,6 +35,7 @@
 //! | `peers` | checks of other members' messages; links, quorum, clocks |
 //! | `ledger_state` | the state store, its caches, and the newest view |
 //! | `map_changes` | [`MapChanges`]: the keys that the latest blocks changed, for read replicas |
+//! | `meter` | [`Meter`]: the progress of long work |
 //! | `stop` | [`StopSignal`]: stops the node, and keeps the reason |
 //! | `types`, [`network`], `threads` | openraft's types; the interfaces to peers and time; blocking work |
 
@@ -47,6 +48,7 @@ mod cosign;
 mod leadership;
 mod ledger_state;
 mod map_changes;
+mod meter;
 pub mod network;
 mod ordering;
 mod peers;
@@ -66,6 +68,7 @@ pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
 pub use crate::leadership::leadership_transfer::TransferError;
 pub use crate::map_changes::MapChanges;
+pub use crate::meter::Meter;
 pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };

@@ -56,6 +56,8 @@ pub use data::{
 #[doc(hidden)]
 pub use data::{disclosure, edition};
 pub use encoding::{base45, canonical, duration, file, visible};
+#[doc(hidden)]
+pub use engine::index;
 pub use engine::{apply, genesis, inbox_access, kinds};
 pub use governance::{authors, epochs, members, upgrade};
 pub use runtime::{allowance, idempotency, signers};

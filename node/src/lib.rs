@@ -16,6 +16,7 @@
 //!   `api::services::submit`, and its receipt is made in `api::services::ledger`.
 //! - `monitoring`: metrics for Prometheus, and the faults that are reported to the operator.
 //! - `inbox`: drafts on their way between institutions, outside of the ledger.
+//! - `index`: the index of entries by kind, subject and signer.
 //! - `transparency`: checkpoints for transparency-log tools (C2SP), and their witnesses.
 //! - `backend`: what these read from, on a member and on a replica.
 //! - `replica`: read replicas, which copy the map and verify it against certificates.
@@ -35,6 +36,7 @@ mod commands;
 mod config;
 mod disk;
 mod inbox;
+mod index;
 mod log;
 mod monitoring;
 mod peers;

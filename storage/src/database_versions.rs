@@ -5,7 +5,8 @@
 //! one, never a mixture. Unused versions are removed.
 //!
 //! `ledger/kept/<height>` holds durable snapshots (hard links) of the state after one block, for
-//! nodes that are behind, and `ledger/aside` one for a backup. Where a new state comes from, and
+//! nodes that are behind, and `ledger/aside` one for a backup. `ledger/incoming` has the files that
+//! another node has sent so far. Where a new state comes from, and
 //! whether it is valid, is decided elsewhere.
 
 use std::sync::Arc;
@@ -31,7 +32,7 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     /// Drops the version that was begun, if there is one, and frees its space.
     fn abort(&self);
 
-    /// Removes earlier versions, and a snapshot that an interrupted backup has left. Returns false if
+    /// Removes earlier versions, and what an interrupted backup or transfer has left. Returns false if
     /// one of them is still in use.
     fn remove_unused(&self) -> Result<bool, DiskError> {
         Ok(true)
@@ -59,7 +60,8 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     /// Removes the snapshot at `height`.
     fn remove_snapshot(&self, height: u64) -> Result<(), DiskError>;
 
-    /// The files of the snapshot at `height`.
+    /// The files of the snapshot at `height`. The oldest tables come first, so that those which a later
+    /// snapshot shares with it come first there, too.
     fn files(&self, height: u64) -> Result<Vec<SnapshotFile>, DiskError>;
 
     /// Reads at most `most` bytes of a snapshot's file, from `offset` on.
@@ -82,8 +84,15 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     /// Begins a version from the snapshot at `height`.
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError>;
 
-    /// Begins a version from files of another node, empty at first.
-    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError>;
+    /// Begins a version from files of the node `from`. Returns how many of their first bytes, in this order, are
+    /// there already: tables that it has sent before stay, also after [`Self::abort`] or a restart.
+    fn receive(&self, from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError>;
+
+    /// Like [`Self::abort`], but also removes the files that were received.
+    fn discard(&self) -> Result<(), DiskError> {
+        self.abort();
+        Ok(())
+    }
 
     /// Writes into one of the files of [`Self::receive`].
     fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError>;
@@ -105,6 +114,11 @@ pub struct SnapshotFile {
 const MAX_NAME_BYTES: usize = 64;
 
 impl SnapshotFile {
+    /// Whether it is a table. Tables never change, and their numbers are not used again.
+    pub(crate) fn is_table(&self) -> bool {
+        self.name.ends_with(".sst")
+    }
+
     /// Whether the name is a plain file name, which cannot lead out of its folder. Names may come
     /// from other nodes.
     pub fn is_plain(&self) -> bool {

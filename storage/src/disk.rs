@@ -251,6 +251,9 @@ pub trait Disk: DiskRead {
         Ok(())
     }
 
+    /// Merges some small files, so that their number follows from the size of the data. It changes no content.
+    fn merge_small_tables(&self) {}
+
     /// The tail marker: a few bytes stored beside the database. Every write also contains a copy of
     /// it, and the newest copy found counts.
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError>;

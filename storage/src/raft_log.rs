@@ -32,6 +32,8 @@ const PURGED: u8 = b'p';
 /// Up to this many records are removed one by one. A range tombstone slows down all later reads, so
 /// it is used only for more.
 const DELETE_ONE_BY_ONE: u64 = 64;
+/// A compaction needs so much free space, and a node that stops waits for it.
+const COMPACTED_AT_ONCE: u64 = 256 << 20;
 /// Reads start again if a truncation interferes. Truncations are rare, so this many in a row
 /// indicate an error.
 const READ_ATTEMPTS: usize = 16;
@@ -409,9 +411,27 @@ impl LogStore {
         Ok(())
     }
 
-    /// Removes purged and truncated records from the files.
-    pub fn compact(&self) -> Result<(), LogError> {
-        Ok(self.disk.compact(&record_key(0), &record_key(u64::MAX))?)
+    /// Removes purged and truncated records from the files, for a part of the log from `first` on. Returns
+    /// where the next part begins.
+    pub fn compact_from(&self, first: u64) -> Result<Option<u64>, LogError> {
+        let end = self.extent().next;
+        let last = first_where(first..end, |last| {
+            self.bytes_between(first, last) >= COMPACTED_AT_ONCE
+        });
+        let last = if last < end { last } else { u64::MAX };
+        self.disk.compact(&record_key(first), &record_key(last))?;
+        Ok(last.checked_add(1))
+    }
+
+    /// The last index that is followed by at least so many bytes in tables, or 0.
+    pub fn before_newest(&self, bytes: u64) -> u64 {
+        let end = self.extent().next;
+        first_where(0..end, |index| self.bytes_between(index + 1, end) < bytes).saturating_sub(1)
+    }
+
+    fn bytes_between(&self, first: u64, last: u64) -> u64 {
+        self.disk
+            .approximate_bytes_between(&record_key(first), &record_key(last))
     }
 
     /// The index of the first record.
@@ -506,4 +526,17 @@ fn remove(batch: &mut Batch<'_>, start: u64, end: u64) {
     } else {
         batch.delete_range(record_key(start), record_key(end));
     }
+}
+
+/// A binary search for the index from which on `holds` is true.
+fn first_where(mut range: Range<u64>, holds: impl Fn(u64) -> bool) -> u64 {
+    while !range.is_empty() {
+        let middle = range.start.midpoint(range.end);
+        range = if holds(middle) {
+            range.start..middle
+        } else {
+            middle + 1..range.end
+        };
+    }
+    range.start
 }

@@ -141,7 +141,23 @@ function differs(state: Lottery, difference: string): Child {
   );
 }
 
-/** Reads the roster from the chain, starting at the lottery's opening. If a node fails, the next one is asked. */
+/** Fills the roster from the node's index. Yields the number of rows so far. */
+async function* fromIndex(session: Session, roster: Roster, signal: AbortSignal): AsyncGenerator<number> {
+  for (let answered = true; answered; ) {
+    answered = false;
+    for await (const answer of session.stream(roster.method, roster.request(), signal)) {
+      answered = true;
+      yield roster.answer(answer);
+    }
+  }
+}
+
+/** The same from all blocks, starting at the height `first`. */
+async function* fromBlocks(session: Session, roster: Roster, first: number, signal: AbortSignal): AsyncGenerator<number> {
+  for await (const part of session.stream("LedgerService/StreamBlocks", askBlocks(first), signal)) yield roster.add(part);
+}
+
+/** Reads the roster from the index of each node in turn, and then from their blocks, until it is the locked one. */
 async function load(
   session: Session,
   state: Lottery,
@@ -150,7 +166,7 @@ async function load(
 ): Promise<Answer<LockedRoster>> {
   const first = await session.fetch("LedgerService/GetEntry", askEntry(state.openedBy), heightOf);
   if (first instanceof Unknown) return first;
-  for (let tries = session.nodes.length; ; tries--) {
+  for (let tries = 2 * session.nodes.length; ; tries--) {
     const node = session.node;
     const done = new AbortController();
     const end = () => done.abort();
@@ -159,10 +175,10 @@ async function load(
     try {
       const roster = new Roster(state);
       let rows = 0;
-      for await (const part of session.stream("LedgerService/StreamBlocks", askBlocks(first), done.signal)) {
+      const usesIndex = tries > session.nodes.length;
+      for await (rows of usesIndex ? fromIndex(session, roster, done.signal) : fromBlocks(session, roster, first, done.signal)) {
         clearTimeout(stalled);
         stalled = setTimeout(end, STALLED_MS);
-        rows = roster.add(part);
         show(
           rows,
           state.rows,

@@ -20,6 +20,8 @@ use crate::error::Rejected;
 use crate::ledger::Ledger;
 use crate::lottery::Lottery;
 
+const ROWS_AT_ONCE: u64 = 16_384;
+
 /// The rows of a lottery as they come in.
 #[wasm_bindgen]
 #[derive(Debug)]
@@ -27,6 +29,9 @@ pub struct Roster {
     lottery_id: Hash,
     state: v1::LotteryState,
     rows: Vec<Row>,
+    /// The leaves of chunks that an index has named, and that were not read yet.
+    unread: Vec<u64>,
+    next_leaf: u64,
 }
 
 #[wasm_bindgen]
@@ -38,12 +43,51 @@ impl Roster {
             lottery_id: lottery.id,
             state: lottery.state.clone(),
             rows: Vec::new(),
+            unread: Vec::new(),
+            next_leaf: 0,
         }
     }
 
     /// Takes the rows out of the next part of the chain. Returns how many there are so far.
     pub fn add(&mut self, response: &[u8]) -> Result<f64, JsError> {
         Ok(self.add_block(response)? as f64)
+    }
+
+    /// The method of a node's index that is asked next.
+    #[wasm_bindgen(getter)]
+    pub fn method(&self) -> String {
+        if self.unread.is_empty() {
+            "IndexService/ListLeaves"
+        } else {
+            "IndexService/BatchGetEntries"
+        }
+        .to_owned()
+    }
+
+    /// The request for that method.
+    pub fn request(&self) -> Vec<u8> {
+        if self.unread.is_empty() {
+            let request = v1::ListLeavesRequest {
+                kinds: vec![EntryKind::RosterChunk.into()],
+                subject: self.lottery_id.to_bytes(),
+                start_leaf: self.next_leaf,
+                ..Default::default()
+            };
+            return request.encode_to_vec();
+        }
+        // As many as have about a megabyte, so that a slow connection shows progress.
+        let count = (self.unread.len() as u64 * ROWS_AT_ONCE / self.missing().max(1)).max(1);
+        let leaf_indexes = self.unread.iter().copied().take(count as usize).collect();
+        v1::BatchGetEntriesRequest {
+            leaf_indexes,
+            without_bodies: false,
+        }
+        .encode_to_vec()
+    }
+
+    /// Takes the answer to that request. Returns how many rows there are so far. Fails if it brings nothing new.
+    pub fn answer(&mut self, response: &[u8]) -> Result<f64, JsError> {
+        Ok(self.add_answer(response)? as f64)
     }
 
     /// Compares the rows with the locked roster. Fails if any is missing or different: ask another node.
@@ -62,23 +106,52 @@ impl Roster {
         let response = v1::StreamBlocksResponse::decode(response).map_err(Rejected::new)?;
         let block = response.block.unwrap_or_default();
         let entries = block.proposal.unwrap_or_default().entries;
-        let tiers = self.state.rules.as_ref().map_or(0, |r| r.tiers.len());
         for (entry, outcome) in entries.iter().zip(block.outcomes) {
-            if outcome.rejected() != RejectReason::Unspecified {
-                continue;
+            if outcome.rejected() == RejectReason::Unspecified {
+                self.add_entry(entry)?;
             }
-            let envelope: v1::Envelope =
-                canonical::decode(&entry.envelope).map_err(Rejected::new)?;
-            let ours = envelope.subject == self.lottery_id.as_bytes().as_slice();
-            if envelope.kind() != EntryKind::RosterChunk || !ours {
-                continue;
-            }
-            // Whether it is the right one tells the roster's root.
-            let chunk: v1::RosterChunk = canonical::decode(&entry.body).map_err(Rejected::new)?;
-            let columns = Columns::of(&chunk, tiers).map_err(Rejected::new)?;
-            self.rows.extend(columns.rows());
         }
         Ok(self.rows.len())
+    }
+
+    fn missing(&self) -> u64 {
+        self.state.rows.saturating_sub(self.rows.len() as u64)
+    }
+
+    fn add_answer(&mut self, response: &[u8]) -> Result<usize, Rejected> {
+        let (before, incomplete) = (self.rows.len(), || {
+            Rejected::new("the node's index lacks rows")
+        });
+        if self.unread.is_empty() {
+            self.unread = v1::ListLeavesResponse::decode(response)
+                .map_err(Rejected::new)?
+                .leaf_indexes;
+            self.next_leaf = self.unread.last().ok_or_else(incomplete)?.saturating_add(1);
+            return Ok(before);
+        }
+        let entries = v1::BatchGetEntriesResponse::decode(response)
+            .map_err(Rejected::new)?
+            .entries;
+        self.unread.drain(..entries.len().min(self.unread.len()));
+        entries
+            .iter()
+            .flat_map(|found| &found.entry)
+            .try_for_each(|entry| self.add_entry(entry))?;
+        Some(self.rows.len())
+            .filter(|rows| *rows > before)
+            .ok_or_else(incomplete)
+    }
+
+    /// Adds the rows of a chunk of this lottery. The roster's root shows later whether they are the right ones.
+    fn add_entry(&mut self, entry: &v1::SignedEntry) -> Result<(), Rejected> {
+        let envelope: v1::Envelope = canonical::decode(&entry.envelope).map_err(Rejected::new)?;
+        if envelope.kind() == EntryKind::RosterChunk && envelope.subject == self.lottery_id.0[..] {
+            let tiers = self.state.rules.as_ref().map_or(0, |r| r.tiers.len());
+            let chunk: v1::RosterChunk = canonical::decode(&entry.body).map_err(Rejected::new)?;
+            self.rows
+                .extend(Columns::of(&chunk, tiers).map_err(Rejected::new)?.rows());
+        }
+        Ok(())
     }
 }
 

@@ -62,12 +62,23 @@ export function connection(world) {
   test("a list that did not arrive whole says nothing about the draw", async () => {
     const context = await phone();
     const page = await open(context, `${first()}/#/draw/${world.lottery}`);
+    // Without an index, the page reads the blocks.
+    await context.route("**/cairn.v1.IndexService/*", (route) => route.abort());
     await context.route("**/cairn.v1.LedgerService/StreamBlocks", (route) => route.abort());
     await page.getByText("Begin", { exact: true }).click();
     await page.waitForSelector('.notice.unknown[data-why="offline"]');
     assert.doesNotMatch(await page.locator("main").textContent(), /tell the notary/);
     await context.unroute("**/cairn.v1.LedgerService/StreamBlocks");
     await page.getByRole("button", { name: "Try again" }).click();
+    await page.waitForSelector(".result");
+    await context.close();
+  });
+
+  test("a draw is repeated without reading any block", async () => {
+    const context = await phone();
+    const page = await open(context, `${first()}/#/draw/${world.lottery}`);
+    await context.route("**/cairn.v1.LedgerService/StreamBlocks", (route) => route.abort());
+    await page.getByText("Begin", { exact: true }).click();
     await page.waitForSelector(".result");
     await context.close();
   });

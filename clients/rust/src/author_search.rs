@@ -61,8 +61,8 @@ impl AuthorKey {
 /// The author with this name and role, such as a shop. Case, blanks and marks in the name make no
 /// difference. Fails with similar names if there is none, and with the ids if there are several.
 ///
-/// The authors of the genesis come first. Only if none of them has the name, the list of all entries
-/// is read, because the map has no index of names.
+/// The authors of the genesis come first. Only if none of them has the name, all registrations
+/// are read, because the map has no index of names.
 pub async fn named(session: &Session, name: &str, role: Role) -> Result<Signer, Failure> {
     let genesis = session.chain.genesis.authors.iter();
     let mut authors = Vec::new();

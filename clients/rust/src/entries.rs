@@ -2,11 +2,12 @@
 
 use cairn_ledger::canonical;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::verify::{self, VerifiedEntry};
+use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
-use tonic::{Code, Status};
 
 use crate::failure::Failure;
+use crate::inclusion;
+use crate::index::{IndexSearch, Needs};
 use crate::session::{Patience, Session, ledger_client};
 
 /// Maximum number of envelopes that a node returns at once.
@@ -92,10 +93,6 @@ async fn verified(
     start_leaf: u64,
     entries: &[v1::Entry],
 ) -> Result<Vec<VerifiedEntry>, Failure> {
-    let invalid_entry = |leaf: u64, why: &dyn std::fmt::Display| {
-        let node = session.node();
-        Failure::InvalidProof(format!("{node} did not prove leaf {leaf}: {why}"))
-    };
     if start_leaf > 0 && entries.first().is_some_and(|first| first.leaf_index == 0) {
         return Err(Failure::Failed(format!(
             "{} has an older version, which lists only from leaf 0 on; ask another node",
@@ -105,26 +102,10 @@ async fn verified(
     }
     for (leaf, entry) in (start_leaf..).zip(entries) {
         if entry.leaf_index != leaf {
-            return Err(invalid_entry(leaf, &"it sent another entry"));
+            return Err(inclusion::unproven(session, leaf, "it sent another entry"));
         }
     }
-    let request = v1::BatchGetInclusionProofsRequest {
-        leaf_indexes: entries.iter().map(|entry| entry.leaf_index).collect(),
-    };
-    let answer = session.retry("asking for inclusion proofs", async |channel| {
-        let mut client = ledger_client(channel);
-        let answer = client.batch_get_inclusion_proofs(request.clone()).await;
-        // They were listed, so this node is behind the one that was asked before.
-        answer.map_err(|status| match status.code() {
-            Code::NotFound => Status::unavailable(status.message()),
-            _ => status,
-        })
-    });
-    let answer = answer.await?.into_inner();
-    let checkpoint = answer.checkpoint.unwrap_or_default();
-    let checkpoint = session.certify(&checkpoint).await?;
-    let verified = verify::page(&checkpoint, entries, &answer.proofs);
-    verified.map_err(|(leaf, error)| invalid_entry(leaf, &error))
+    inclusion::verify(session, entries).await
 }
 
 /// Fetches the entry at a leaf.
@@ -150,6 +131,8 @@ pub async fn of_kind(
 #[derive(Debug)]
 pub struct KindSearch {
     kind: EntryKind,
+    /// Empty: any subject.
+    subject: bytes::Bytes,
     found: Vec<(Hash, v1::Envelope)>,
     /// The leaf and the id of the last entry that was read.
     last: Option<(u64, Hash)>,
@@ -160,13 +143,42 @@ impl KindSearch {
     pub fn new(kind: EntryKind) -> KindSearch {
         KindSearch {
             kind,
+            subject: bytes::Bytes::new(),
             found: Vec::new(),
             last: None,
         }
     }
 
+    /// A search for those with this subject.
+    #[doc(hidden)]
+    pub fn about(kind: EntryKind, subject: &Hash) -> KindSearch {
+        KindSearch {
+            subject: subject.to_bytes(),
+            ..KindSearch::new(kind)
+        }
+    }
+
     /// Reads the entries that are new, and returns all of the kind, in the order of the log.
     pub async fn update(&mut self, session: &Session) -> Result<&[(Hash, v1::Envelope)], Failure> {
+        let checkpoint = session.checkpoint().await?;
+        loop {
+            let request = v1::ListLeavesRequest {
+                kinds: vec![self.kind.into()],
+                subject: self.subject.clone(),
+                start_leaf: self.last.map_or(0, |(leaf, _)| leaf),
+                ..Default::default()
+            };
+            let mut search = IndexSearch::new(session, &checkpoint, request, Needs::One);
+            let Some(entries) = search.entries(false, &()).await else {
+                return self.scan(session).await;
+            };
+            if self.take(self.last, entries) {
+                return Ok(&self.found);
+            }
+        }
+    }
+
+    async fn scan(&mut self, session: &Session) -> Result<&[(Hash, v1::Envelope)], Failure> {
         let mut page_token = String::new();
         loop {
             let overlap = self.last.filter(|_| page_token.is_empty());
@@ -196,12 +208,15 @@ impl KindSearch {
             ((entry.leaf_index, hash::plain(&bytes)), bytes)
         });
         if overlap.is_some() && overlap != page.next().map(|(first, _)| first) {
-            *self = KindSearch::new(self.kind);
+            (self.found, self.last) = (Vec::new(), None);
             return false;
         }
         for ((leaf, id), bytes) in page {
             let envelope: Option<v1::Envelope> = canonical::decode(&bytes).ok();
-            let envelope = envelope.filter(|envelope| envelope.kind() == self.kind);
+            let envelope = envelope.filter(|envelope| {
+                envelope.kind() == self.kind
+                    && (self.subject.is_empty() || envelope.subject == self.subject)
+            });
             self.found.extend(envelope.map(|envelope| (id, envelope)));
             self.last = Some((leaf, id));
         }

@@ -20,6 +20,7 @@
 //! | | `clock` | this machine's clock against the ledger's |
 //! | reading | `proofs` | proofs as files |
 //! | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
+//! | | `index`, `inclusion` | searches in the members' indexes; proofs of many entries |
 //! | | `history` | whether checkpoints are of one history |
 //! | | `streams` | blocks and checkpoints in order, across nodes |
 //! | session | `session` | the pinned ledger, and the verification of answers |
@@ -58,6 +59,9 @@ pub mod ids;
 #[doc(alias = "batch")]
 pub mod in_order;
 pub mod inbox;
+mod inclusion;
+#[doc(hidden)]
+pub mod index;
 #[doc(alias = "idempotency")]
 pub mod keyed;
 mod members_only;

@@ -207,8 +207,8 @@ impl DatabaseVersions for FaultyDatabaseVersions {
         self.disks.begin_from(height)
     }
 
-    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError> {
-        self.disks.receive(files)
+    fn receive(&self, from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError> {
+        self.disks.receive(from, files)
     }
 
     fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {

@@ -40,6 +40,7 @@ const SYNC: Duration = Duration::from_millis(2);
 const SNAPSHOTS: SnapshotRules = SnapshotRules {
     every_blocks: 25,
     every_bytes: u64::MAX,
+    log_bytes: 0,
     after_erasure: Duration::from_secs(20),
 };
 

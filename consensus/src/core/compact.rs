@@ -69,10 +69,6 @@ pub(super) async fn run(shared: &Shared, height: u64) -> Result<u64, CompactErro
         .await
         .map_err(|_| CompactError::InUse)?;
     purged.map_err(io::Error::other)?;
-    let log = shared.log.clone();
-    run_blocking(shared.receiver.io, move || {
-        log.compact().map_err(io::Error::other)
-    })
-    .await?;
+    purge::compact(&shared.log, shared.receiver.io).await?;
     Ok(height)
 }

@@ -420,6 +420,7 @@ impl Core {
             unanswered,
             can_resume,
             recovery,
+            transfer: shared.receiver.meter.describe(),
             log_reversions: shared.reversions.load(Ordering::Relaxed),
             lag: *shared.lag.borrow(),
             // Raft remembers the last leader, but nobody leads without a majority.

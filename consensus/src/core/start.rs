@@ -298,6 +298,7 @@ fn assemble(
         follower: raft.follower.clone(),
         checks: raft.checks.clone(),
         io: config.io,
+        meter: Arc::new(crate::meter::Meter::new(|line| tracing::info!("{line}"))),
         transfers: Arc::default(),
     };
     Shared {

@@ -48,6 +48,8 @@ pub struct CoreStatus {
     pub can_resume: bool,
     /// What this node waits for, while it recovers from a lost disk.
     pub recovery: Option<Recovery>,
+    /// How far a snapshot is received or verified, in words.
+    pub transfer: Option<String>,
     /// How often a voter has lost acknowledged entries while this node led.
     pub log_reversions: u64,
     /// Whether this node lacks blocks that others have.

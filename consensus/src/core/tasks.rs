@@ -1,5 +1,9 @@
 //! Spawns the tasks of a member. Their order determines the simulator's trace of each seed.
 
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_storage::StateStore;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
@@ -17,6 +21,7 @@ use crate::raft::handle::{self, Leadership};
 use crate::raft::log::Durable;
 use crate::raft::membership::MembershipFollower;
 use crate::raft::{purge, reversions};
+use crate::threads::Io;
 
 pub(super) fn spawn(
     config: &CoreConfig,
@@ -141,8 +146,8 @@ fn spawn_write_path(
     ]
 }
 
-/// Renews this member's cosignature, and purges the Raft log.
-fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 2] {
+/// Renews this member's cosignature, purges the Raft log, and merges the state's small tables.
+fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 3] {
     let renew = gossip::renew(
         shared.cosigner.clone(),
         config.timing.renew,
@@ -150,12 +155,30 @@ fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 2
     );
     let purge = purge::run(
         shared.snapshots.clone(),
+        shared.log.clone(),
         shared.raft.clone(),
         shared.cosigner.certified(),
         config.io,
         shared.stopped.clone(),
     );
-    [tokio::spawn(renew), tokio::spawn(purge)]
+    let merge = merge_small_tables(shared.receiver.store.clone(), config.io);
+    [
+        tokio::spawn(renew),
+        tokio::spawn(purge),
+        tokio::spawn(merge),
+    ]
+}
+
+async fn merge_small_tables(store: Arc<StateStore>, io: Io) {
+    const INTERVAL: Duration = Duration::from_secs(20);
+    if io != Io::Threads {
+        return;
+    }
+    loop {
+        tokio::time::sleep(INTERVAL).await;
+        let disk = store.disk();
+        let _ = tokio::task::spawn_blocking(move || disk.merge_small_tables()).await;
+    }
 }
 
 /// Makes Raft's voters and the exchange of cosignatures follow the certified members.

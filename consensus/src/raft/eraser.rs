@@ -5,7 +5,8 @@
 //!
 //! 1. The tables of the state with their bodies are compacted, once no read can see the bodies.
 //! 2. A new snapshot replaces all others, which are hard links to the old tables.
-//! 3. The Raft log is purged up to the last erasure, and compacted.
+//! 3. The Raft log is purged through its last entry with an erased body, and compacted. Members that are away
+//!    still find the later ones.
 //! 4. Earlier database versions are deleted.
 //!
 //! Each round does what can be done now, so a step that waits does not keep a later erasure from step 1.
@@ -18,12 +19,14 @@ use std::time::Duration;
 use cairn_storage::{LogStore, StateStore, erased};
 
 use crate::network::Clock;
+use crate::raft::erasure_guard::has_erased_body;
 use crate::raft::handle::RaftHandle;
 use crate::raft::purge;
 use crate::snapshot::Snapshots;
 use crate::snapshot::erasures::ErasureStep;
 use crate::stop::{StopCause, StopSignal};
 use crate::threads::{Io, run_blocking};
+use crate::types::from_bytes;
 
 /// The pause after a step that has to wait.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -31,6 +34,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const CLOCK_INTERVAL: Duration = Duration::from_secs(10);
 /// How long one round waits for Raft to purge its log.
 const PURGE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How much of the Raft log is searched at a time.
+const SEARCH_BYTES: usize = 8 << 20;
+
+/// The last search of the Raft log: for which state and erasure it was, and the index that it found.
+type Searched = ((u64, u64), Option<u64>);
 
 /// The task that finishes erasures.
 #[derive(Clone)]
@@ -46,7 +54,7 @@ pub(crate) struct Eraser {
 impl Eraser {
     /// Runs until the node stops.
     pub(crate) async fn run(self, failed: StopSignal) {
-        let erasures = &self.snapshots.erasures;
+        let (erasures, mut searched) = (&self.snapshots.erasures, Searched::default());
         loop {
             if erasures.newest_up_to(u64::MAX).is_none() {
                 erasures.changed.notified().await;
@@ -61,7 +69,7 @@ impl Eraser {
             if erasures.requested() == 0 {
                 erasures.request();
             }
-            match self.round().await {
+            match self.round(&mut searched).await {
                 Ok(None) => {}
                 Ok(Some(step)) => {
                     erasures.set_step(step);
@@ -76,7 +84,7 @@ impl Eraser {
     }
 
     /// Takes all steps that are possible now. Returns the one that has to wait, if there is one.
-    async fn round(&self) -> io::Result<Option<ErasureStep>> {
+    async fn round(&self, searched: &mut Searched) -> io::Result<Option<ErasureStep>> {
         let (erasures, installs) = (&self.snapshots.erasures, self.snapshots.installs());
         if erasures.compacted() < erasures.requested() {
             // Listed first: an erasure that is applied after the check still has readers.
@@ -100,7 +108,7 @@ impl Eraser {
         let Some(last) = erasures.newest_up_to(erasures.compacted()) else {
             return Ok(None);
         };
-        let (height, index) = (last.height, last.raft_index);
+        let height = last.height;
         let renew = move |this: &Self| this.snapshots.renew_after_erasure(height);
         if !self.blocking(renew).await? {
             return Ok(Some(ErasureStep::Snapshot));
@@ -109,9 +117,14 @@ impl Eraser {
         if !self.blocking(remove).await? {
             return Ok(Some(ErasureStep::Transfer));
         }
-        let is_purged = || self.log.first_index().is_none_or(|first| first > index);
-        if !is_purged() {
+        if searched.0 != (installs, height) {
             erasures.set_step(ErasureStep::Log);
+            *searched = ((installs, height), self.last_with_erased_body().await?);
+        }
+        if let Some(index) = searched
+            .1
+            .filter(|index| self.log.first_index().is_some_and(|first| first <= *index))
+        {
             // If Raft has ended, this is reported elsewhere.
             let purged = purge::purge(&self.snapshots, &self.raft, index);
             let _ = tokio::time::timeout(PURGE_TIMEOUT, purged).await;
@@ -122,8 +135,7 @@ impl Eraser {
         if !self.blocking(unused).await? {
             return Ok(Some(ErasureStep::Backup));
         }
-        self.blocking(|this| this.log.compact().map_err(io::Error::other))
-            .await?;
+        purge::compact(&self.log, self.io).await?;
         let finish = move |this: &Self| {
             let (erasures, took) = this.snapshots.erasures.finish(&this.store, height)?;
             tracing::info!(
@@ -136,6 +148,32 @@ impl Eraser {
         };
         self.unless_replaced(installs, finish).await?;
         Ok(None)
+    }
+
+    /// The index of the last entry of the Raft log that has an erased body, up to the newest snapshot.
+    async fn last_with_erased_body(&self) -> io::Result<Option<u64>> {
+        let end = self
+            .snapshots
+            .newest()
+            .map_or(0, |newest| newest.index() + 1);
+        let (mut next, mut found) = (Some(0), None);
+        while let Some(first) = next {
+            let search = move |this: &Self| {
+                let records = this
+                    .log
+                    .read(first..end, SEARCH_BYTES)
+                    .map_err(io::Error::other)?;
+                let next = records.last().map(|(index, _)| index + 1);
+                for (index, record) in records.iter().rev() {
+                    if has_erased_body(&this.store, &from_bytes(record)?) {
+                        return Ok((next, Some(*index)));
+                    }
+                }
+                Ok((next, found))
+            };
+            (next, found) = self.blocking(search).await?;
+        }
+        Ok(found)
     }
 
     async fn blocking<T: Send + 'static>(

@@ -48,7 +48,7 @@ impl ErasureGuard {
         };
         let is_earlier = |entry: &&Entry| entry.log_id.index < erasure.raft_index;
         let mut earlier = entries.iter().take_while(is_earlier);
-        match earlier.any(|entry| self.has_erased_body(entry)) {
+        match earlier.any(|entry| has_erased_body(&self.store, entry)) {
             true if !is_connected => Err(Unreachable::from_string("not connected")),
             has_erased_body => self.hold_if(has_erased_body),
         }
@@ -61,20 +61,6 @@ impl ErasureGuard {
     ) -> Result<(), Unreachable<Types>> {
         let erasure = self.snapshots.erasures.newest_up_to(u64::MAX);
         self.hold_if(erasure.is_some_and(|erasure| snapshot.compacted < erasure.height))
-    }
-
-    /// The position of the body's block is not sufficient: after a change of leaders, an entry can be proposed
-    /// twice.
-    fn has_erased_body(&self, entry: &Entry) -> bool {
-        let EntryPayload::Normal(payload) = &entry.payload else {
-            return false;
-        };
-        let proposal = v1::Proposal::decode(payload.0.clone()).unwrap_or_default();
-        proposal.entries.iter().any(|entry| {
-            let envelope = v1::Envelope::decode(entry.envelope.clone()).unwrap_or_default();
-            envelope.visibility() == v1::Visibility::Restricted
-                && code::is_erased(&*self.store, &hash::plain(&entry.envelope)).unwrap_or(true)
-        })
     }
 
     fn hold_if(&self, has_erased_body: bool) -> Result<(), Unreachable<Types>> {
@@ -100,4 +86,18 @@ impl ErasureGuard {
         let awaited = self.snapshots.erasures.time_at(ErasureStep::Snapshot);
         age.min(self.started.elapsed()).max(awaited) > STALLED_AFTER
     }
+}
+
+/// The position of the body's block is not sufficient: after a change of leaders, an entry can be proposed
+/// twice.
+pub(super) fn has_erased_body(store: &StateStore, entry: &Entry) -> bool {
+    let EntryPayload::Normal(payload) = &entry.payload else {
+        return false;
+    };
+    let proposal = v1::Proposal::decode(payload.0.clone()).unwrap_or_default();
+    proposal.entries.iter().any(|entry| {
+        let envelope = v1::Envelope::decode(entry.envelope.clone()).unwrap_or_default();
+        envelope.visibility() == v1::Visibility::Restricted
+            && code::is_erased(store, &hash::plain(&entry.envelope)).unwrap_or(true)
+    })
 }

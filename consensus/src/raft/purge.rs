@@ -1,8 +1,10 @@
-//! Keeps the Raft log short: it is purged below the older of the two certified snapshots.
+//! Limits the Raft log: what exceeds its size is purged, as far as the older of the two snapshots covers it.
 
+use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_storage::LogStore;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::Fatal;
 use tokio::sync::watch;
@@ -15,10 +17,13 @@ use crate::types::{LogId, Types};
 
 /// How long to wait for the end of a purge, which is only logged.
 const PURGE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The log shrinks to this fraction of the free space, so that it never fills a disk.
+const FREE_SPACE_DIVISOR: u64 = 4;
 
 /// After each certificate, updates the snapshots, informs Raft of them, and purges its log.
 pub(crate) async fn run(
     snapshots: Arc<Snapshots>,
+    log: Arc<LogStore>,
     raft: RaftHandle,
     mut certified: watch::Receiver<Option<Arc<cairn_ledger::checkpoint::CertifiedCheckpoint>>>,
     io: Io,
@@ -30,8 +35,8 @@ pub(crate) async fn run(
             changed = certified.changed() => if changed.is_err() { return },
             () = snapshots.made.notified() => {}
         }
-        let settled = snapshots.clone();
-        match run_blocking(io, move || settled.settle()).await {
+        let (settled, log) = (snapshots.clone(), log.clone());
+        match run_blocking(io, move || excess(&settled, &log)).await {
             Ok(None) => {}
             // If Raft has ended, this is reported elsewhere.
             Ok(Some(upto)) => drop(purge(&snapshots, &raft, upto).await),
@@ -41,6 +46,20 @@ pub(crate) async fn run(
             }
         }
     }
+}
+
+/// Updates the snapshots. If there is a new one, returns the index up to which the log is not kept.
+fn excess(snapshots: &Snapshots, log: &LogStore) -> io::Result<Option<u64>> {
+    let Some(covered) = snapshots.settle()? else {
+        return Ok(None);
+    };
+    let free = snapshots
+        .versions()
+        .free_bytes()
+        .map_err(io::Error::other)?;
+    let excess = log.before_newest(snapshots.rules.log_bytes.min(free / FREE_SPACE_DIVISOR));
+    // The first entries always go, so that an empty node gets a snapshot, which is many times faster.
+    Ok(Some(excess.max(1).min(covered)))
 }
 
 /// Purges the log up to an index that the newest snapshot covers.
@@ -77,5 +96,18 @@ pub(crate) async fn purge(
     };
     // If the leader is sending these entries to a member, they are purged afterwards.
     let _ = tokio::time::timeout(PURGE_TIMEOUT, purged).await;
+    Ok(())
+}
+
+/// Removes purged and truncated entries from the files, in parts, so that the node can stop in between.
+pub(crate) async fn compact(log: &Arc<LogStore>, io: Io) -> io::Result<()> {
+    let mut next = Some(0);
+    while let Some(first) = next {
+        let log = log.clone();
+        next = run_blocking(io, move || {
+            log.compact_from(first).map_err(io::Error::other)
+        })
+        .await?;
+    }
     Ok(())
 }

@@ -25,9 +25,10 @@ use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
+use crate::meter::Meter;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::recovery::certified_state::{CertifiedState, STALLED_AFTER};
-use crate::recovery::replay::{Replay, position_of};
+use crate::recovery::replay::{CACHE_BYTES, Replay, copy_local_records, position_of};
 use crate::snapshot::Snapshots;
 use crate::snapshot::verify::{check_state, invalid_data};
 use crate::threads::run_blocking;
@@ -132,6 +133,23 @@ fn certificate_of(
     Ok(((!passed).then_some(height), None))
 }
 
+/// What preparing a backup may use, and where it reports.
+pub struct Effort {
+    /// The memory for the map, while a restart computes the state again.
+    pub map_cache_bytes: usize,
+    /// The progress.
+    pub meter: Meter,
+}
+
+impl Default for Effort {
+    fn default() -> Self {
+        Effort {
+            map_cache_bytes: CACHE_BYTES,
+            meter: Meter::new(|_| {}),
+        }
+    }
+}
+
 /// The result of preparing a backup for a new member.
 pub struct RestoredState {
     /// What was verified.
@@ -161,12 +179,13 @@ pub fn restore_state(
     versions: &dyn DatabaseVersions,
     certificate: &v1::Checkpoint,
     restart: Option<&v1::SignedEntry>,
+    effort: &Effort,
 ) -> io::Result<RestoredState> {
     let disk = versions.current().map_err(io::Error::other)?;
     let state = StateStore::open(disk, &chain.id).map_err(invalid_data)?;
     let epochs = cosign::stored_epochs(chain, &state).map_err(invalid_data)?;
     let certified = epochs.certify(certificate).map_err(invalid_data)?;
-    let checked = check_state(chain, &state, &certified)?;
+    let (checked, has_erased) = check_state(chain, &state, &certified, &effort.meter)?;
     let height = certified.header().height;
     state
         .put_checkpoint(height, &certified.to_proto())
@@ -198,7 +217,15 @@ pub fn restore_state(
     state
         .replace_equivocations(&evidence)
         .map_err(io::Error::other)?;
-    let restart = restart.map(|entry| apply_restart(chain, versions, &state, &certified, entry));
+    let restart = restart.map(|entry| {
+        // A draft that does not fit is refused before hours of work.
+        apply::restart(chain, &state, &certified.to_proto(), entry).map_err(invalid_data)?;
+        let recomputed = !has_erased && recompute(chain, versions, &state, height, effort)?;
+        apply_restart(chain, &state, &certified, entry).map(|first_block| Restart {
+            first_block,
+            recomputed,
+        })
+    });
     state.sync().map_err(io::Error::other)?;
     Ok(RestoredState {
         checked,
@@ -210,12 +237,10 @@ pub fn restore_state(
 /// so it is the same on all new members.
 fn apply_restart(
     chain: &Chain,
-    versions: &dyn DatabaseVersions,
     state: &StateStore,
     certified: &CertifiedCheckpoint,
     entry: &v1::SignedEntry,
-) -> io::Result<Restart> {
-    let recomputed = recompute(chain, versions, state, certified.header().height)?;
+) -> io::Result<Hash> {
     let block = apply::restart(chain, state, &certified.to_proto(), entry).map_err(invalid_data)?;
     let restart = epochs::restart_of(entry).map_err(invalid_data)?;
     let next = restart.next_members.unwrap_or_default().members;
@@ -229,10 +254,7 @@ fn apply_restart(
     state
         .commit_block(&block.writes, &to_bytes(&position)?)
         .map_err(io::Error::other)?;
-    Ok(Restart {
-        first_block: block.header_hash,
-        recomputed,
-    })
+    Ok(block.header_hash)
 }
 
 /// Replaces `state` by one that was computed from its blocks. Otherwise, a member with an altered
@@ -242,23 +264,21 @@ fn recompute(
     versions: &dyn DatabaseVersions,
     state: &StateStore,
     height: u64,
+    effort: &Effort,
 ) -> io::Result<bool> {
     let disk = versions.begin().map_err(io::Error::other)?;
     let made = StateStore::open(disk, &chain.id).map_err(io::Error::other)?;
     ensure_genesis(chain, &made)?;
-    if !Replay::new(chain, &made).blocks(state, 1..=height)? {
+    if !Replay::new(chain, &made, effort.map_cache_bytes).blocks(
+        state,
+        1..=height,
+        &effort.meter,
+    )? {
         drop(made);
         versions.abort();
         return Ok(false);
     }
-    let certificates = state.checkpoints_from(0, usize::MAX);
-    for (at, certificate) in certificates.map_err(io::Error::other)? {
-        made.put_checkpoint(at, &certificate)
-            .map_err(io::Error::other)?;
-    }
-    let evidence = state.list_equivocations().map_err(io::Error::other)?;
-    made.replace_equivocations(&evidence)
-        .map_err(io::Error::other)?;
+    copy_local_records(state, &made, 0..=height)?;
     drop(made);
     state.replace(versions.adopt().map_err(io::Error::other)?);
     Ok(true)

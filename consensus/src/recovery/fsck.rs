@@ -10,13 +10,13 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::foreign::{self, Checked};
+use cairn_ledger::foreign::Checked;
 use cairn_ledger::{apply, checkpoint};
 use cairn_storage::{Disk, LastSigned, LogStore, SignGuard, StateStore};
 
+use crate::meter::Meter;
 use crate::recovery::replay::{each_entry, position_of};
-use crate::secret;
-use crate::snapshot::verify::{check_certificates, invalid_data};
+use crate::snapshot::verify::{check_all, invalid_data};
 
 /// What an undamaged Raft log contains.
 #[derive(Debug, Clone)]
@@ -40,7 +40,7 @@ pub struct LedgerReport {
 }
 
 /// Checks the whole Raft log.
-pub fn raft(disk: Arc<dyn Disk>) -> io::Result<RaftReport> {
+pub fn raft(disk: Arc<dyn Disk>, meter: &Meter) -> io::Result<RaftReport> {
     let log = Arc::new(LogStore::open(disk).map_err(io::Error::other)?);
     let guard = SignGuard::open(log.clone()).map_err(io::Error::other)?;
     let purged = log.purged().map_err(io::Error::other)?;
@@ -50,14 +50,26 @@ pub fn raft(disk: Arc<dyn Disk>) -> io::Result<RaftReport> {
         guard: guard.held(),
         purged: purged.map(|(index, _)| index),
     };
-    each_entry(&log, 0, |_| Ok(true))?;
+    meter.begin(
+        "reading the Raft log",
+        0,
+        records.map_or(0, |(first, last)| last - first + 1),
+    );
+    each_entry(&log, 0, |_| {
+        meter.add(1);
+        Ok(true)
+    })?;
     Ok(found)
 }
 
 /// Checks the whole state, and that it fits to the node's Raft log.
-pub fn ledger(chain: &Chain, raft: &RaftReport, state: &StateStore) -> io::Result<LedgerReport> {
-    let checked = foreign::check_own(chain, state, &secret()).map_err(invalid_data)?;
-    check_certificates(&checked.epochs, state)?;
+pub fn ledger(
+    chain: &Chain,
+    raft: &RaftReport,
+    state: &StateStore,
+    meter: &Meter,
+) -> io::Result<LedgerReport> {
+    let (checked, _) = check_all(chain, state, None, meter)?;
     check_consistent(raft, state)?;
     let tip = apply::tip(state).map_err(invalid_data)?;
     let certified = state.latest_checkpoint().map_err(invalid_data)?;

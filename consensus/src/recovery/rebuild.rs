@@ -13,7 +13,8 @@ use cairn_storage::{DatabaseVersions, LogStore, StateStore, erased};
 use tokio_util::sync::CancellationToken;
 
 use crate::apply::applier::ensure_genesis;
-use crate::recovery::replay::{Replay, position_of};
+use crate::meter::Meter;
+use crate::recovery::replay::{CACHE_BYTES, Replay, copy_local_records, position_of};
 use crate::snapshot::erasures;
 use crate::snapshot::verify::invalid_data;
 
@@ -49,15 +50,7 @@ impl Rebuild<'_> {
         made.put_checkpoint(height, certificate)
             .map_err(io::Error::other)?;
         // These have the first cosignatures, also for `height`.
-        let certificates = self.state.checkpoints_from(from, usize::MAX);
-        for (at, known) in certificates.map_err(io::Error::other)? {
-            if at <= height {
-                made.put_checkpoint(at, &known).map_err(io::Error::other)?;
-            }
-        }
-        let evidence = self.state.list_equivocations().map_err(io::Error::other)?;
-        made.replace_equivocations(&evidence)
-            .map_err(io::Error::other)?;
+        copy_local_records(self.state, &made, from..=height)?;
         Ok(made)
     }
 
@@ -68,7 +61,7 @@ impl Rebuild<'_> {
         height: u64,
         certificate: &v1::Checkpoint,
     ) -> io::Result<()> {
-        let mut replay = Replay::new(self.chain, made);
+        let mut replay = Replay::new(self.chain, made, CACHE_BYTES);
         replay.cancelled = self.cancelled.clone();
         let next = position_of(made)?
             .last_applied
@@ -80,7 +73,11 @@ impl Rebuild<'_> {
                 &checkpoint::header_hash(&certificate.header),
             );
         }
-        if replay.blocks(self.state, from + 1..=height)? {
+        if replay.blocks(
+            self.state,
+            from + 1..=height,
+            &Meter::new(|line| tracing::info!("{line}")),
+        )? {
             return Ok(());
         }
         Err(invalid_data(format!(

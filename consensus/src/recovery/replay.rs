@@ -3,11 +3,13 @@
 //! The results must have the same headers as before. The Raft log has everything that apply needs.
 //! The blocks of a state have it, too, except for bodies that were erased.
 
-use std::io;
 use std::ops::RangeInclusive;
+use std::sync::mpsc;
+use std::{io, thread};
 
 use cairn_ledger::apply::{self, Bodies, Place, Proposal, RuleCaches};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::header;
 use cairn_ledger::map::MapCache;
@@ -17,14 +19,21 @@ use openraft::EntryPayload;
 use prost::Message as _;
 use tokio_util::sync::CancellationToken;
 
-use crate::secret;
+use crate::meter::Meter;
 use crate::snapshot::verify::invalid_data;
 use crate::types::{Entry, Position, StoredMembership, from_bytes, log_id, place_of, to_bytes};
+use crate::{cosign, secret};
 
-/// The size of the cache for the map.
-const CACHE_BYTES: usize = 64 << 20;
+/// The size of the cache for the map, beside that of a running node.
+pub(crate) const CACHE_BYTES: usize = 64 << 20;
 /// How many bytes of the Raft log are read at a time.
 const READ_BYTES: usize = 16 << 20;
+/// How many certificates are copied at a time.
+const CERTIFICATES: usize = 1_024;
+/// How many blocks wait for apply. Each can have megabytes.
+const READ_AHEAD: usize = 4;
+/// A block takes about as long as so many entries.
+const BLOCK_COST: u64 = 5;
 
 /// Raft's position, as stored in a state.
 pub(crate) fn position_of(state: &StateStore) -> io::Result<Position> {
@@ -65,6 +74,31 @@ pub(crate) fn each_entry(
     Ok(())
 }
 
+/// Copies what no block computes: the certificates at these heights, and the evidence of equivocation.
+pub(crate) fn copy_local_records(
+    from: &StateStore,
+    to: &StateStore,
+    heights: RangeInclusive<u64>,
+) -> io::Result<()> {
+    let mut next = Some(*heights.start());
+    while let Some(first) = next.take() {
+        let page = from
+            .checkpoints_from(first, CERTIFICATES)
+            .map_err(io::Error::other)?;
+        for (height, certificate) in page
+            .iter()
+            .take_while(|(height, _)| heights.contains(height))
+        {
+            to.put_checkpoint(*height, certificate)
+                .map_err(io::Error::other)?;
+            next = Some(height + 1);
+        }
+    }
+    let evidence = from.list_equivocations().map_err(io::Error::other)?;
+    to.replace_equivocations(&evidence)
+        .map_err(io::Error::other)
+}
+
 /// Applies blocks, one after another, into a state.
 pub(crate) struct Replay<'a> {
     chain: &'a Chain,
@@ -76,11 +110,11 @@ pub(crate) struct Replay<'a> {
 }
 
 impl<'a> Replay<'a> {
-    pub(crate) fn new(chain: &'a Chain, into: &'a StateStore) -> Self {
+    pub(crate) fn new(chain: &'a Chain, into: &'a StateStore, cache_bytes: usize) -> Self {
         Self {
             chain,
             into,
-            cache: MapCache::new(CACHE_BYTES),
+            cache: MapCache::new(cache_bytes),
             rule_caches: RuleCaches::new(&secret()),
             cancelled: CancellationToken::new(),
         }
@@ -140,30 +174,72 @@ impl<'a> Replay<'a> {
         &self,
         from: &StateStore,
         heights: RangeInclusive<u64>,
+        meter: &Meter,
     ) -> io::Result<bool> {
-        let membership = position_of(from)?.membership;
-        for height in heights {
-            let block = apply::read_block(from, height, Bodies::All).map_err(io::Error::other)?;
-            let block = block.ok_or_else(|| invalid_data(format!("block {height} is missing")))?;
-            let header = header::read(&self.chain.id, &block.header).map_err(io::Error::other)?;
-            let proposal = block.proposal.unwrap_or_default();
-            if proposal.entries.iter().any(is_erased) {
-                return Ok(false);
+        let (chain, membership) = (self.chain, position_of(from)?.membership);
+        let epochs = cosign::stored_epochs(chain, from).map_err(invalid_data)?;
+        let work = |header: &v1::Header| header.height * BLOCK_COST + header.tree_size;
+        let work_of = |state| apply::tip(state).map(|tip| tip.map_or(0, |tip| work(&tip.header)));
+        let mut done = work_of(self.into).map_err(io::Error::other)?;
+        meter.begin(
+            "computing the state again",
+            done,
+            work_of(from).map_err(io::Error::other)?.max(done),
+        );
+        // The rules need one block after another. Another thread reads ahead, and verifies the certificates.
+        thread::scope(|scope| {
+            let (sender, blocks) = mpsc::sync_channel(READ_AHEAD);
+            scope.spawn(move || {
+                heights
+                    .map(|height| read(chain, &epochs, from, height))
+                    .all(|block| sender.send(block).is_ok())
+            });
+            for block in blocks {
+                let Some((header, expected, proposal)) = block? else {
+                    return Ok(false);
+                };
+                let position = Position {
+                    last_applied: Some(log_id(Place::of(&header))),
+                    membership: membership.clone(),
+                };
+                if self.apply(&proposal, &position)?.0 != expected {
+                    return Err(invalid_data(format!(
+                        "block {} has a different hash when it is recomputed",
+                        header.height
+                    )));
+                }
+                meter.add(work(&header) - std::mem::replace(&mut done, work(&header)));
             }
-            let position = Position {
-                last_applied: Some(log_id(Place::of(&header))),
-                membership: membership.clone(),
-            };
-            let proposal = Proposal::of(self.chain, proposal, &|_| true);
-            let (hash, _) = self.apply(&proposal, &position)?;
-            if hash != cairn_ledger::checkpoint::header_hash(&block.header) {
-                return Err(invalid_data(format!(
-                    "block {height} has a different hash when it is recomputed"
-                )));
-            }
-        }
-        Ok(true)
+            Ok(true)
+        })
     }
+}
+
+/// The header of a block, its hash, and its proposal. `None` if one of its bodies was erased.
+fn read(
+    chain: &Chain,
+    epochs: &Epochs,
+    state: &StateStore,
+    height: u64,
+) -> io::Result<Option<(v1::Header, Hash, Proposal)>> {
+    let block = apply::read_block(state, height, Bodies::All).map_err(io::Error::other)?;
+    let block = block.ok_or_else(|| invalid_data(format!("block {height} is missing")))?;
+    let header = header::read(&chain.id, &block.header).map_err(io::Error::other)?;
+    let proposal = block.proposal.unwrap_or_default();
+    if proposal.entries.iter().any(is_erased) {
+        return Ok(None);
+    }
+    // Apply judges the certificate, and finds its valid signatures in the cache.
+    let _ = proposal
+        .certificate
+        .as_ref()
+        .map(|it| epochs.certify_once(chain, it));
+    let hash = cairn_ledger::checkpoint::header_hash(&block.header);
+    Ok(Some((
+        header,
+        hash,
+        Proposal::of(chain, proposal, &|_| true),
+    )))
 }
 
 fn is_erased(entry: &v1::SignedEntry) -> bool {

@@ -50,6 +50,10 @@ impl<'a> Stopped<'a> {
     pub fn newest_certificate(&self) -> io::Result<Option<(u64, v1::Checkpoint)>> {
         let mut newest = self.state.latest_checkpoint().map_err(io::Error::other)?;
         let epochs = cosign::stored_epochs(self.chain, &self.state).map_err(io::Error::other)?;
+        // The log can have gigabytes, and a newer certificate is in a proposal after that block.
+        let known = newest
+            .as_ref()
+            .and_then(|(_, it)| header::read(&self.chain.id, &it.header).ok());
         let mut note = |certificate: Option<v1::Checkpoint>| {
             if let Some(certificate) = certificate
                 && let Ok(certified) = epochs.certify(&certificate)
@@ -58,12 +62,16 @@ impl<'a> Stopped<'a> {
                 newest = Some((certified.header().height, certificate));
             }
         };
-        each_entry(&self.log, 0, |entry| {
-            if let EntryPayload::Normal(payload) = entry.payload {
-                note(Proposal::certificate_in(&payload.0));
-            }
-            Ok(true)
-        })?;
+        each_entry(
+            &self.log,
+            known.map_or(0, |header| header.raft_index),
+            |entry| {
+                if let EntryPayload::Normal(payload) = entry.payload {
+                    note(Proposal::certificate_in(&payload.0));
+                }
+                Ok(true)
+            },
+        )?;
         note(cosign::stored_certificate(&self.log).map_err(io::Error::other)?);
         Ok(newest)
     }

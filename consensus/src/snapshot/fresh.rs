@@ -19,8 +19,7 @@ use crate::types::{Position, from_bytes, log_id, to_bytes};
 
 /// Before a snapshot is sent, a new one is made if the newest one is behind by this fraction of the
 /// normal interval between snapshots. Blocks after the snapshot take the receiver some twenty times
-/// as long as blocks in it. The fraction is not smaller, because each new snapshot also shortens
-/// the Raft log that is kept.
+/// as long as blocks in it. The fraction is not smaller, because apply waits for each new snapshot.
 const FRESH_DIVISOR: u64 = 8;
 /// How long to wait for the new snapshot before the newest existing one is sent. A busy ledger
 /// certifies several checkpoints per second.
@@ -103,6 +102,10 @@ impl Snapshots {
                 return Ok(false);
             }
             retired.extend(snapshots.extract_if(.., |snapshot| is_old(snapshot)));
+            retired
+                .iter()
+                .filter(|it| is_old(it))
+                .for_each(|it| it.unwanted.cancel());
             let unused = retired.extract_if(.., |snapshot| Arc::strong_count(snapshot) == 1);
             (unused.collect::<Vec<_>>(), !retired.iter().any(is_old))
         };

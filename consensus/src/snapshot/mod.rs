@@ -30,6 +30,7 @@ use openraft::storage::Snapshot;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
 
 use crate::locked;
 use crate::snapshot::erasures::{Erasures, PendingErasures};
@@ -47,6 +48,8 @@ pub(crate) struct StoredSnapshot {
     pub(crate) certificate: v1::Checkpoint,
     /// Its files have no body of the pending erasures up to this height.
     pub(crate) compacted: u64,
+    /// Cancelled when an erasure or the operator waits for its removal.
+    pub(crate) unwanted: CancellationToken,
 }
 
 impl StoredSnapshot {
@@ -126,7 +129,7 @@ impl Inner {
 pub(crate) struct Snapshots {
     versions: Arc<dyn DatabaseVersions>,
     store: Arc<StateStore>,
-    rules: SnapshotRules,
+    pub(crate) rules: SnapshotRules,
     /// Held while the state changes.
     state_lock: Mutex<()>,
     inner: Mutex<Inner>,
@@ -162,6 +165,7 @@ impl Snapshots {
                 meta: meta_of(&note.position),
                 certificate: certificate.map_err(io::Error::other)?,
                 compacted: 0,
+                unwanted: CancellationToken::new(),
             };
             if purged.is_some_and(|purged| snapshot.index() < purged) {
                 tracing::info!(
@@ -296,6 +300,7 @@ impl Snapshots {
             meta: meta_of(&position),
             certificate,
             compacted,
+            unwanted: CancellationToken::new(),
         }));
         while inner.snapshots.len() > SNAPSHOTS {
             let old = inner.snapshots.remove(0);

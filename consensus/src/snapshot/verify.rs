@@ -4,22 +4,26 @@
 //! block, the whole log and map, every other certificate, and Raft's position.
 
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
 use cairn_ledger::epochs::Epochs;
-use cairn_ledger::foreign::{self, Checked};
+use cairn_ledger::foreign::{Checked, Plan, Tally};
 use cairn_storage::erased::Purged;
 use cairn_storage::{Disk, StateStore};
 
 use super::meta_of;
-use crate::secret;
+use crate::meter::Meter;
+use crate::threads::on_all_cores;
 use crate::types::{Position, SnapshotMeta, from_bytes};
+use crate::{locked, secret};
 
 /// How many certificates are read at a time.
 const PAGE_SIZE: usize = 256;
+/// About the microseconds in which a certificate is verified.
+const CERTIFICATE_COST: u64 = 100;
 
 pub(crate) fn invalid_data(detail: impl ToString) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, detail.to_string())
@@ -32,6 +36,7 @@ pub(crate) fn check(
     certified: &CertifiedCheckpoint,
     meta: &SnapshotMeta,
     own: &StateStore,
+    meter: &Meter,
 ) -> io::Result<()> {
     let state = StateStore::open(disk.clone(), &chain.id).map_err(invalid_data)?;
     let position: Option<Position> = match state.applied().map_err(invalid_data)? {
@@ -43,7 +48,7 @@ pub(crate) fn check(
             "Raft's position in the snapshot differs from the offered one",
         ));
     }
-    let checked = check_state(chain, &state, certified)?;
+    let (checked, _) = check_state(chain, &state, certified, meter)?;
     let evidence = own.list_equivocations().map_err(io::Error::other)?;
     state
         .replace_equivocations(&evidence)
@@ -61,41 +66,85 @@ pub(crate) fn check(
     Ok(())
 }
 
-/// Verifies everything in a state that this or another certificate covers, and marks its erasures as
-/// unfinished.
+/// Like [`check_all`], for a state from elsewhere, whose erasures are marked as unfinished.
 pub(crate) fn check_state(
     chain: &Chain,
     state: &StateStore,
     certified: &CertifiedCheckpoint,
-) -> io::Result<Checked> {
-    let checked = foreign::check(chain, state, certified, &secret()).map_err(invalid_data)?;
-    check_certificates(&checked.epochs, state)?;
+    meter: &Meter,
+) -> io::Result<(Checked, bool)> {
+    let (checked, has_erased) = check_all(chain, state, Some(certified), meter)?;
     // What another node has removed from its files says nothing about this node's.
-    let unknown = state.set_purged(Purged::default());
-    unknown.map_err(io::Error::other)?;
-    Ok(checked)
+    let below = if has_erased { 0 } else { checked.blocks };
+    state
+        .set_purged(Purged {
+            below,
+            has_erasures: false,
+        })
+        .map_err(io::Error::other)?;
+    Ok((checked, has_erased))
 }
 
-/// Verifies every certificate in a state, and that it belongs to the block at its height.
-pub(crate) fn check_certificates(epochs: &Epochs, state: &StateStore) -> io::Result<()> {
-    let mut from = 0;
-    loop {
-        let page = state
-            .checkpoints_from(from, PAGE_SIZE)
-            .map_err(invalid_data)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(());
-        };
-        from = last + 1;
-        for (height, proto) in page {
-            let certified = epochs.certify(&proto);
-            let hash = certified.map_err(invalid_data)?.header_hash();
-            let ours = apply::header_at(state, height).map_err(invalid_data)?;
-            if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
-                return Err(invalid_data(format!(
-                    "the certificate at height {height} belongs to another block"
-                )));
-            }
+/// Verifies everything in a state that a certificate covers, on all cores. Also returns whether a body was erased.
+pub(crate) fn check_all(
+    chain: &Chain,
+    state: &StateStore,
+    certified: Option<&CertifiedCheckpoint>,
+    meter: &Meter,
+) -> io::Result<(Checked, bool)> {
+    let plan = Plan::new(chain, state, certified, &secret()).map_err(invalid_data)?;
+    let (last, parts) = (plan.header.height, plan.costs().len());
+    let newest = state.latest_checkpoint().map_err(invalid_data)?;
+    if let Some((height, _)) = newest.filter(|(height, _)| *height > last) {
+        return Err(of_another_block(height));
+    }
+    let pages = (0..=last)
+        .step_by(PAGE_SIZE)
+        .map(|_| PAGE_SIZE as u64 * CERTIFICATE_COST);
+    let (costs, all) = (
+        Vec::from_iter(plan.costs().chain(pages)),
+        Mutex::new(Tally::default()),
+    );
+    meter.begin("verifying the state", 0, costs.iter().sum());
+    on_all_cores(&costs, meter, |task| match task.checked_sub(parts) {
+        Some(page) => check_certificates(chain, &plan.epochs, state, (page * PAGE_SIZE) as u64),
+        None => plan
+            .run(state, task)
+            .map(|tally| locked(&all).add(&tally))
+            .map_err(invalid_data),
+    })?;
+    let all = locked(&all);
+    Ok((plan.finish(&all).map_err(invalid_data)?, all.has_erased))
+}
+
+/// Verifies the certificates of one page of heights, and that each belongs to the block at its height.
+fn check_certificates(
+    chain: &Chain,
+    epochs: &Epochs,
+    state: &StateStore,
+    first: u64,
+) -> io::Result<()> {
+    let page = state
+        .checkpoints_from(first, PAGE_SIZE)
+        .map_err(invalid_data)?;
+    for (height, proto) in page
+        .into_iter()
+        .take_while(|(height, _)| *height < first + PAGE_SIZE as u64)
+    {
+        let hash = epochs
+            .certify_once(chain, &proto)
+            .map_err(invalid_data)?
+            .header_hash();
+        let ours = apply::header_at(state, height).map_err(invalid_data)?;
+        if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
+            return Err(of_another_block(height));
         }
     }
+    Ok(())
+}
+
+fn of_another_block(height: u64) -> io::Error {
+    invalid_data(format!(
+        "the certificate at height {height} belongs to another block"
+    ))
 }

@@ -4,8 +4,11 @@
 //! - `kinds`: the table of all kinds of entries, with the rule of each.
 //! - `apply`: computes the next block, and the restart after a lost quorum.
 //! - `inbox_access`: who may send and read messages about drafts; it asks the rules who has to sign.
+//! - `index`: finds entries by kind, subject and signer.
 
 pub mod apply;
 pub mod genesis;
 pub mod inbox_access;
+#[doc(hidden)]
+pub mod index;
 pub mod kinds;

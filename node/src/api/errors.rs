@@ -47,6 +47,8 @@ pub mod reason {
     pub const NOT_DRAWN: &str = "NOT_DRAWN";
     /// The tree is not that large in this node's certified view.
     pub const SIZE_NOT_REACHED: &str = "SIZE_NOT_REACHED";
+    /// The node is still building its index of entries.
+    pub const INDEX_NOT_READY: &str = "INDEX_NOT_READY";
     /// A stream ends because the node stops.
     pub const NODE_STOPPING: &str = "NODE_STOPPING";
     /// A stream of checkpoints ends because the node gets no new ones.

@@ -70,6 +70,9 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.LedgerService/StreamBlocks",            ALL,      Export, Members, Messages::One,  Responses::Many),
     row("/cairn.v1.LedgerService/GetMapProof",             ALL,      Read,   Any,     Messages::One,  Responses::One),
 
+    row("/cairn.v1.IndexService/ListLeaves",               ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.IndexService/BatchGetEntries",          ALL,      Export, Members, Messages::One,  Responses::One),
+
     row("/cairn.v1.LotteryService/GetLottery",             ALL,      Read,   Any,     Messages::One,  Responses::One),
     row("/cairn.v1.LotteryService/ListLotteries",          ALL,      Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.LotteryService/GetApplicantProof",      ALL,      Read,   Members, Messages::One,  Responses::One),

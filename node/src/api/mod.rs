@@ -36,6 +36,7 @@ use cairn_proto::v1::admin_service_server::AdminServiceServer;
 use cairn_proto::v1::audit_service_server::AuditServiceServer;
 use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;
 use cairn_proto::v1::inbox_service_server::InboxServiceServer;
+use cairn_proto::v1::index_service_server::IndexServiceServer;
 use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
 use cairn_proto::v1::lottery_service_server::LotteryServiceServer;
 use cairn_proto::v1::maintenance_service_server::MaintenanceServiceServer;
@@ -65,6 +66,7 @@ use self::services::{admin, audit, code, inbox, ledger, lottery, replica, replic
 use crate::backend::Backend;
 use crate::config::Config;
 use crate::inbox::Inbox;
+use crate::index::Index;
 use crate::monitoring::metrics::Metrics;
 use crate::peers::Peers;
 use crate::tls::{ClientCertificates, Tls};
@@ -100,6 +102,7 @@ pub struct MemberParts {
     pub peers: Arc<Peers>,
     /// Drafts that institutions send each other.
     pub inbox: Arc<Inbox>,
+    pub index: Arc<Index>,
     /// The newest checkpoint in the format of transparency logs.
     pub checkpoint: Newest,
 }
@@ -191,7 +194,7 @@ impl ApiServer {
             restricted.clone(),
         );
         let lotteries = lottery::LotteryApi::new(backend.clone());
-        let codes = code::CodeApi::new(backend.clone(), restricted);
+        let codes = code::CodeApi::new(backend.clone(), restricted.clone());
         let mut routes = Routes::new(
             LedgerServiceServer::new(ledger).max_decoding_message_size(self.max_submission()),
         )
@@ -202,7 +205,14 @@ impl ApiServer {
             let inbox = InboxServiceServer::new(inbox::InboxApi(member.inbox.clone()));
             let largest = MAX_MESSAGE_BYTES + MAX_REQUEST;
             routes = routes.add_service(inbox.max_decoding_message_size(largest));
-            services.push("cairn.v1.InboxService");
+            let (backend, index) = (backend.clone(), member.index.clone());
+            let index = IndexServiceServer::new(services::index::IndexApi {
+                backend,
+                index,
+                restricted,
+            });
+            routes = routes.add_service(index.max_decoding_message_size(MAX_REQUEST));
+            services.extend(["cairn.v1.InboxService", "cairn.v1.IndexService"]);
         }
         if callers.see_restricted() && self.member.is_some() {
             let audit = AuditServiceServer::new(audit::AuditApi {

@@ -43,10 +43,13 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
         None => "signed     nothing yet".to_owned(),
         Some(height) => format!("signed     up to block {height}"),
     });
-    let ledger = RocksDatabaseVersions::open(&folder.path().join("ledger"), &Memory::new());
+    let ledger = RocksDatabaseVersions::open(
+        &folder.path().join("ledger"),
+        &Memory::within(config.memory.databases()),
+    );
     let report = ledger.map_err(anyhow::Error::from).and_then(|ledger| {
         let state = StateStore::open(ledger.current()?, &chain.id)?;
-        Ok(fsck::ledger(&chain, &raft, &state)?)
+        Ok(fsck::ledger(&chain, &raft, &state, &log::meter())?)
     });
     wait_until_closed(CLOSE_TIMEOUT);
     let found = report.context(REPAIR_ADVICE)?;
@@ -65,7 +68,7 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
 pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
     let path = folder.path().join("raft");
     let open = || Ok(RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?);
-    let read = open().and_then(|disk| anyhow::Ok(fsck::raft(Arc::new(disk))?));
+    let read = open().and_then(|disk| anyhow::Ok(fsck::raft(Arc::new(disk), &log::meter())?));
     wait_until_closed(CLOSE_TIMEOUT);
     read.with_context(|| {
         format!(

@@ -11,13 +11,11 @@ use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::Core;
 use cairn_consensus::lost_disk::{self, Recovery};
 use cairn_storage::{Memory, Purpose, RocksDisk, wait_until_closed};
-use indicatif::HumanBytes;
 
 use super::backup;
 use crate::config::setup::Setup;
 use crate::config::{Config, Role};
 use crate::disk::data_folder::{DataError, DataFolder};
-use crate::disk::usage::Usage;
 use crate::disk::{CLOSE_TIMEOUT, mount};
 use crate::log;
 use crate::peers::Peers;
@@ -68,11 +66,16 @@ pub fn run(mut config: Config, args: &RecoverArgs) -> anyhow::Result<()> {
     };
     let recovered = mark(&folder).and_then(|()| {
         if let Some(from) = &args.from {
-            process::runtime()?.block_on(backup::restore_if_empty(&folder, &setup.chain, from))?;
+            process::runtime()?.block_on(backup::restore_if_empty(
+                &folder,
+                &setup.chain,
+                from,
+                &config,
+            ))?;
         }
         let limit = args.wait.map_or(Duration::MAX, Duration::from_secs);
         process::run_without_clients(&folder, setup, &config, |core, peers| {
-            wait(core, peers, &folder, limit)
+            wait(core, peers, limit)
         })?
     });
     wait_until_closed(CLOSE_TIMEOUT);
@@ -109,7 +112,7 @@ fn mark(folder: &DataFolder) -> anyhow::Result<()> {
 }
 
 /// Reports the progress until the node has recovered, and returns its height.
-fn wait(core: &Core, peers: &Peers, folder: &DataFolder, limit: Duration) -> anyhow::Result<u64> {
+fn wait(core: &Core, peers: &Peers, limit: Duration) -> anyhow::Result<u64> {
     let began = Instant::now();
     let (mut reported_at, mut reported) = (began, String::new());
     loop {
@@ -124,10 +127,10 @@ fn wait(core: &Core, peers: &Peers, folder: &DataFolder, limit: Duration) -> any
             began.elapsed() < limit,
             "this node has not recovered within {} s: {}. Run this command again to continue",
             limit.as_secs(),
-            describe(&recovery, peers, folder)
+            describe(&recovery, peers, status.transfer.as_deref())
         );
         if reported_at.elapsed() >= REPORT_INTERVAL {
-            let line = describe(&recovery, peers, folder);
+            let line = describe(&recovery, peers, status.transfer.as_deref());
             if line != reported {
                 log::print(format_args!("waiting    {line}"));
             }
@@ -137,7 +140,7 @@ fn wait(core: &Core, peers: &Peers, folder: &DataFolder, limit: Duration) -> any
     }
 }
 
-fn describe(recovery: &Recovery, peers: &Peers, folder: &DataFolder) -> String {
+fn describe(recovery: &Recovery, peers: &Peers, transfer: Option<&str>) -> String {
     let mut text = recovery.to_string();
     match recovery {
         Recovery::Asking(absent) => {
@@ -148,13 +151,7 @@ fn describe(recovery: &Recovery, peers: &Peers, folder: &DataFolder) -> String {
             }
         }
         // A snapshot applies no entries until all of it has arrived.
-        Recovery::CatchingUp { .. } => {
-            let _ = write!(
-                text,
-                "; its state has {}",
-                HumanBytes(Usage::of_member(folder.path()).state)
-            );
-        }
+        Recovery::CatchingUp { .. } => text.extend(transfer.map(|it| format!("; {it}"))),
     }
     text
 }

@@ -79,7 +79,7 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
         pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
         newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms,
         pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step, wrong_setting,
-        listed_raft_id, prepared, recovery, unanswered, can_resume
+        listed_raft_id, prepared, recovery, unanswered, can_resume, transfer
     };
     json["cosigners"] = status
         .cosigners
@@ -162,6 +162,9 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
             .cosigners
             .map(|it| format!("cosigners  {}", Cosigners(it))),
     );
+    if !status.transfer.is_empty() {
+        lines.push(format!("snapshot   {}", status.transfer));
+    }
     if status.prepared {
         let ends = "until cairn member activate activates it, or cairn member withdraw cancels it";
         lines.push(format!("prepared   a change of members, {ends}"));

@@ -5,7 +5,7 @@
 use super::File;
 
 /// Keys of tables, and their tables.
-const IN_TABLES: [(&str, &str); 11] = [
+const IN_TABLES: [(&str, &str); 12] = [
     ("certificate", "tls"),
     ("key", "tls"),
     ("certificates", "auditors"),
@@ -16,6 +16,7 @@ const IN_TABLES: [(&str, &str); 11] = [
     ("election_max_ms", "timing"),
     ("every_blocks", "snapshots"),
     ("every_mib", "snapshots"),
+    ("log_mib", "snapshots"),
     ("after_erasure_seconds", "snapshots"),
 ];
 

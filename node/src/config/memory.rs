@@ -71,6 +71,11 @@ impl MemoryBudget {
         self.caches() - self.map_cache()
     }
 
+    /// The bytes for the database of the index. It holds no pages, and so uses about half of them.
+    pub fn index(self) -> usize {
+        self.fraction(16)
+    }
+
     /// The bytes for the keys that changed lately, on a node that serves replicas. They are within the
     /// part that is left out of the caches: from 1 GiB on, those of the largest order fit.
     pub fn map_changes(self) -> usize {

@@ -253,6 +253,12 @@ fn snapshots(file: &FileSnapshots) -> Result<SnapshotRules, ConfigError> {
             Some(mib) => mib.saturating_mul(1 << 20),
             None => rules.every_bytes,
         },
+        log_bytes: match file.log_mib {
+            Some(mib) => mib.saturating_mul(1 << 20),
+            // These two limit the log, too, unless it has a size of its own.
+            None if file.every_blocks.or(file.every_mib).is_some() => 0,
+            None => rules.log_bytes,
+        },
         after_erasure: (file.after_erasure_seconds)
             .map_or(rules.after_erasure, Duration::from_secs),
     };

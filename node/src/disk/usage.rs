@@ -16,6 +16,7 @@ pub struct Usage {
     /// Without the files that snapshots share with the state.
     pub snapshots: u64,
     pub inbox: u64,
+    pub index: u64,
 }
 
 impl Usage {
@@ -36,6 +37,7 @@ impl Usage {
                 .sum(),
             snapshots: uncounted(&ledger, &mut counted),
             inbox: bytes_below(&data.join("inbox")),
+            index: bytes_below(&data.join("index")),
         }
     }
 }

@@ -84,6 +84,11 @@ pub fn print(line: impl fmt::Display) {
     let _ = writeln!(std::io::stdout(), "{}", visible::escape(&line.to_string()));
 }
 
+/// Prints the progress of a command to standard error.
+pub fn meter() -> cairn_consensus::Meter {
+    cairn_consensus::Meter::new(|line| drop(writeln!(std::io::stderr(), "{line}")))
+}
+
 /// Prints a warning to standard error.
 pub fn print_warning(warning: &str) {
     let warning = visible::escape(warning);

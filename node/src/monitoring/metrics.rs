@@ -432,6 +432,7 @@ impl Metrics {
         self.set_size("state", usage.state);
         self.set_size("snapshots", usage.snapshots);
         self.set_size("inbox", usage.inbox);
+        self.set_size("index", usage.index);
         let (activity, status) = (core.state_activity(), core.status());
         for (counter, count) in [
             (&self.log_reversions, status.log_reversions),

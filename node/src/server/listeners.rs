@@ -178,6 +178,7 @@ impl Listeners {
             }
             if let Some(member) = &services.member {
                 tokio::spawn(member.inbox.clone().run());
+                tokio::spawn(member.index.clone().follow(services.backend.clone()));
             }
             if let Some(publisher) = publisher {
                 tokio::spawn(publisher.run());

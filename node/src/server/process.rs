@@ -32,6 +32,7 @@ use crate::config::{Config, FollowConfig, Role};
 use crate::disk::data_folder::{DataError, DataFolder};
 use crate::disk::{CLOSE_TIMEOUT, backup_lock, full_disk, mount};
 use crate::inbox::Inbox;
+use crate::index::Index;
 use crate::peers::Peers;
 use crate::transparency::publisher::Publisher;
 
@@ -110,6 +111,12 @@ fn run_once(config: &Config) -> anyhow::Result<Exit> {
 fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<Exit> {
     let chain = setup.chain.clone();
     let listeners = Listeners::bind(config)?;
+    let index = Index::new(
+        &config.data,
+        config.memory.index(),
+        chain.id,
+        setup.cosign_key.clone(),
+    );
     let raft = RaftThread::start(Member::open(folder, setup, config)?)?;
     let peers_at = raft.peers.listening();
     let (witnesses, named) = watch::channel(config.witnesses.clone());
@@ -118,6 +125,7 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
     let inbox = Inbox::open(&config.data, raft.core.clone(), chain.clone(), peers);
     let parts = MemberParts {
         inbox: inbox.context("cannot open inbox/ in the data folder")?,
+        index: index.into(),
         peers: raft.peers,
         checkpoint: publisher.newest(),
     };

@@ -18,13 +18,13 @@ use futures::StreamExt as _;
 use crate::cluster::{Cluster, INSTALLED, author, eventually, now_ms, office};
 
 /// A restricted document, and the text by which its body is recognised.
-struct Secret {
-    entry: v1::SignedEntry,
+pub struct Secret {
+    pub entry: v1::SignedEntry,
     marker: String,
 }
 
 impl Secret {
-    fn new(cluster: &Cluster, number: u8) -> Secret {
+    pub fn new(cluster: &Cluster, number: u8) -> Secret {
         let letters = hash::plain(&[number, 1])
             .0
             .map(|byte| char::from(b'a' + byte % 26));
@@ -48,7 +48,7 @@ impl Secret {
         Secret { entry, marker }
     }
 
-    fn erasure(&self, cluster: &Cluster) -> v1::SignedEntry {
+    pub fn erasure(&self, cluster: &Cluster) -> v1::SignedEntry {
         let erasure = v1::BodyErasure {
             entry_ids: hash::plain(&self.entry.envelope).to_bytes(),
             legal_basis: "article 47".to_owned(),
@@ -77,12 +77,12 @@ impl Secret {
     }
 
     #[track_caller]
-    fn assert_gone_from(&self, folder: &Path) {
+    pub fn assert_gone_from(&self, folder: &Path) {
         assert_eq!(self.files_in(folder), Vec::<PathBuf>::new());
     }
 
     #[track_caller]
-    fn assert_in(&self, folder: &Path) {
+    pub fn assert_in(&self, folder: &Path) {
         assert!(!self.files_in(folder).is_empty(), "{}", folder.display());
     }
 }
@@ -176,7 +176,8 @@ async fn nodes_finish_an_erasure_by_themselves_and_a_stopped_one_after_its_start
         cluster.wait_for_log(id, "erased bodies are gone").await;
         secret.assert_gone_from(&cluster.data(id));
     }
-    assert!(cluster.log(4).contains(INSTALLED));
+    // It had the body already, so the log has all that it missed.
+    assert!(!cluster.log(4).contains(INSTALLED));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

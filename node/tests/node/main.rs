@@ -11,6 +11,7 @@ mod editions;
 mod erasure;
 mod http;
 mod inbox;
+mod index;
 mod old_copies;
 mod power_loss;
 mod process;

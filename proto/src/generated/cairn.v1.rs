@@ -2092,6 +2092,9 @@ pub struct GetNodeStatusResponse {
     /// Whether Resume would let the node take part now.
     #[prost(bool, tag = "46")]
     pub can_resume: bool,
+    /// How far a snapshot is received or verified, and the time left, in words. Empty: none is arriving.
+    #[prost(string, tag = "47")]
+    pub transfer: ::prost::alloc::string::String,
 }
 /// The members that can cosign, and what a certificate needs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5973,83 +5976,6 @@ pub mod inbox_service_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-/// One record. Exactly one of the fields 4 to 7 is present.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct IntakeRecord {
-    /// Number of the record, from 0.
-    #[prost(uint64, tag = "1")]
-    pub sequence: u64,
-    /// 32 bytes: plain BLAKE3 of the previous frame. Absent in the first record.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub previous: ::prost::bytes::Bytes,
-    /// Milliseconds since 1970, by the device's clock.
-    #[prost(uint64, tag = "3")]
-    pub at_ms: u64,
-    /// Whose journal it is. Only in the first record.
-    #[prost(message, optional, tag = "4")]
-    pub opened: ::core::option::Option<IntakeOpened>,
-    /// Something was observed.
-    #[prost(message, optional, tag = "5")]
-    pub fact: ::core::option::Option<IntakeFact>,
-    /// An entry was signed for a fact.
-    #[prost(message, optional, tag = "6")]
-    pub handed_in: ::core::option::Option<IntakeHandedIn>,
-    /// The ledger has recorded the entry of a fact.
-    #[prost(message, optional, tag = "7")]
-    pub settled: ::core::option::Option<IntakeSettled>,
-}
-/// Identifies the journal.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IntakeOpened {
-    /// 32 bytes: chain id of the ledger that the journal is for.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub chain_id: ::prost::bytes::Bytes,
-    /// 32 bytes, Ed25519: the station's author key, which signs all records.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub station: ::prost::bytes::Bytes,
-    /// The region's name.
-    #[prost(string, tag = "3")]
-    pub region: ::prost::alloc::string::String,
-}
-/// An observation: the kind and the body of the entry that will record it.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IntakeFact {
-    /// Kind of the entry.
-    #[prost(enumeration = "EntryKind", tag = "1")]
-    pub kind: i32,
-    /// Body of the entry.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub body: ::prost::bytes::Bytes,
-}
-/// The entry for a fact, written before it is submitted for the first time.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct IntakeHandedIn {
-    /// Sequence of the fact's record.
-    #[prost(uint64, tag = "1")]
-    pub fact: u64,
-    /// The signed entry.
-    #[prost(message, optional, tag = "2")]
-    pub entry: ::core::option::Option<SignedEntry>,
-}
-/// The final outcome of a fact's entry.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IntakeSettled {
-    /// Sequence of the fact's record.
-    #[prost(uint64, tag = "1")]
-    pub fact: u64,
-    /// 32 bytes.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub entry_id: ::prost::bytes::Bytes,
-    /// Height of the entry's block.
-    #[prost(uint64, tag = "3")]
-    pub height: u64,
-    /// Index of the entry's leaf in the log, if it was accepted.
-    #[prost(uint64, tag = "4")]
-    pub leaf_index: u64,
-    /// Why the entry was rejected. Unspecified: it was accepted.
-    #[prost(enumeration = "RejectReason", tag = "5")]
-    pub reason: i32,
-}
 /// The state of an entry, with its place on the ledger.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EntryStatus {
@@ -8262,6 +8188,520 @@ pub mod ledger_service_server {
     impl<T> tonic::server::NamedService for LedgerServiceServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
+}
+/// The request of ListLeaves.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListLeavesRequest {
+    /// The entry has one of these kinds. Empty: any kind.
+    #[prost(enumeration = "EntryKind", repeated, tag = "1")]
+    pub kinds: ::prost::alloc::vec::Vec<i32>,
+    /// 32 bytes, or absent: the entry has this subject, or this id.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub subject: ::prost::bytes::Bytes,
+    /// 32 bytes each: ids of authors, one of whom wrote or approved the entry. At most 16, and only without a subject.
+    #[prost(bytes = "bytes", repeated, tag = "3")]
+    pub signers: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    /// Index of the leaf at which the search begins.
+    #[prost(uint64, tag = "4")]
+    pub start_leaf: u64,
+    /// Size of the log that is searched. 0: that of the newest certified checkpoint.
+    #[prost(uint64, tag = "5")]
+    pub tree_size: u64,
+}
+/// The answer of ListLeaves.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListLeavesResponse {
+    /// In the order of the log. If there are 1,000, more may follow after the last one.
+    #[prost(uint64, repeated, tag = "1")]
+    pub leaf_indexes: ::prost::alloc::vec::Vec<u64>,
+    /// 32 bytes, Ed25519: the cosigning key of the member that answers.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub public_key: ::prost::bytes::Bytes,
+    /// 64 bytes, Ed25519: its signature of the request, the root of the searched log, and the leaves.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub signature: ::prost::bytes::Bytes,
+}
+/// The request of BatchGetEntries.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchGetEntriesRequest {
+    /// At most 1,000.
+    #[prost(uint64, repeated, tag = "1")]
+    pub leaf_indexes: ::prost::alloc::vec::Vec<u64>,
+    /// Whether to leave out the bodies.
+    #[prost(bool, tag = "2")]
+    pub without_bodies: bool,
+}
+/// The answer of BatchGetEntries.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BatchGetEntriesResponse {
+    /// In the order of the request. If they are long, only the first ones.
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<Entry>,
+}
+/// Generated client implementations.
+#[cfg(feature = "grpc")]
+pub mod index_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Searches of accepted entries, in an index that each member builds for itself.
+    #[derive(Debug, Clone)]
+    pub struct IndexServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl IndexServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> IndexServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> IndexServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            IndexServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns the leaves of the entries that meet all conditions. Nothing proves that none is missing: check the result
+        /// against the map, or unite the answers of several institutions. Fails with INDEX_NOT_READY while the index is built.
+        pub async fn list_leaves(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListLeavesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListLeavesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.IndexService/ListLeaves",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.IndexService", "ListLeaves"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
+        pub async fn batch_get_entries(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BatchGetEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetEntriesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.IndexService/BatchGetEntries",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.IndexService", "BatchGetEntries"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+#[cfg(feature = "grpc")]
+pub mod index_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with IndexServiceServer.
+    #[async_trait]
+    pub trait IndexService: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns the leaves of the entries that meet all conditions. Nothing proves that none is missing: check the result
+        /// against the map, or unite the answers of several institutions. Fails with INDEX_NOT_READY while the index is built.
+        async fn list_leaves(
+            &self,
+            request: tonic::Request<super::ListLeavesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListLeavesResponse>,
+            tonic::Status,
+        >;
+        /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
+        async fn batch_get_entries(
+            &self,
+            request: tonic::Request<super::BatchGetEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetEntriesResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Searches of accepted entries, in an index that each member builds for itself.
+    #[derive(Debug)]
+    pub struct IndexServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> IndexServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for IndexServiceServer<T>
+    where
+        T: IndexService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/cairn.v1.IndexService/ListLeaves" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListLeavesSvc<T: IndexService>(pub Arc<T>);
+                    impl<
+                        T: IndexService,
+                    > tonic::server::UnaryService<super::ListLeavesRequest>
+                    for ListLeavesSvc<T> {
+                        type Response = super::ListLeavesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListLeavesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as IndexService>::list_leaves(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListLeavesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.IndexService/BatchGetEntries" => {
+                    #[allow(non_camel_case_types)]
+                    struct BatchGetEntriesSvc<T: IndexService>(pub Arc<T>);
+                    impl<
+                        T: IndexService,
+                    > tonic::server::UnaryService<super::BatchGetEntriesRequest>
+                    for BatchGetEntriesSvc<T> {
+                        type Response = super::BatchGetEntriesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BatchGetEntriesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as IndexService>::batch_get_entries(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BatchGetEntriesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for IndexServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "cairn.v1.IndexService";
+    impl<T> tonic::server::NamedService for IndexServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// One record. Exactly one of the fields 4 to 7 is present.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IntakeRecord {
+    /// Number of the record, from 0.
+    #[prost(uint64, tag = "1")]
+    pub sequence: u64,
+    /// 32 bytes: plain BLAKE3 of the previous frame. Absent in the first record.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub previous: ::prost::bytes::Bytes,
+    /// Milliseconds since 1970, by the device's clock.
+    #[prost(uint64, tag = "3")]
+    pub at_ms: u64,
+    /// Whose journal it is. Only in the first record.
+    #[prost(message, optional, tag = "4")]
+    pub opened: ::core::option::Option<IntakeOpened>,
+    /// Something was observed.
+    #[prost(message, optional, tag = "5")]
+    pub fact: ::core::option::Option<IntakeFact>,
+    /// An entry was signed for a fact.
+    #[prost(message, optional, tag = "6")]
+    pub handed_in: ::core::option::Option<IntakeHandedIn>,
+    /// The ledger has recorded the entry of a fact.
+    #[prost(message, optional, tag = "7")]
+    pub settled: ::core::option::Option<IntakeSettled>,
+}
+/// Identifies the journal.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IntakeOpened {
+    /// 32 bytes: chain id of the ledger that the journal is for.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub chain_id: ::prost::bytes::Bytes,
+    /// 32 bytes, Ed25519: the station's author key, which signs all records.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub station: ::prost::bytes::Bytes,
+    /// The region's name.
+    #[prost(string, tag = "3")]
+    pub region: ::prost::alloc::string::String,
+}
+/// An observation: the kind and the body of the entry that will record it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IntakeFact {
+    /// Kind of the entry.
+    #[prost(enumeration = "EntryKind", tag = "1")]
+    pub kind: i32,
+    /// Body of the entry.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub body: ::prost::bytes::Bytes,
+}
+/// The entry for a fact, written before it is submitted for the first time.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IntakeHandedIn {
+    /// Sequence of the fact's record.
+    #[prost(uint64, tag = "1")]
+    pub fact: u64,
+    /// The signed entry.
+    #[prost(message, optional, tag = "2")]
+    pub entry: ::core::option::Option<SignedEntry>,
+}
+/// The final outcome of a fact's entry.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IntakeSettled {
+    /// Sequence of the fact's record.
+    #[prost(uint64, tag = "1")]
+    pub fact: u64,
+    /// 32 bytes.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub entry_id: ::prost::bytes::Bytes,
+    /// Height of the entry's block.
+    #[prost(uint64, tag = "3")]
+    pub height: u64,
+    /// Index of the entry's leaf in the log, if it was accepted.
+    #[prost(uint64, tag = "4")]
+    pub leaf_index: u64,
+    /// Why the entry was rejected. Unspecified: it was accepted.
+    #[prost(enumeration = "RejectReason", tag = "5")]
+    pub reason: i32,
 }
 /// A group of rows that is drawn separately.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -958,40 +958,6 @@ pub(crate) static INBOX_EXCHANGE_RESPONSE: Schema = Schema { name: "InboxExchang
     Field { tag: 3, name: "message", doc: doc!("The wanted message. Absent: it is gone."), label: NO_LABEL, kind: Kind::Message(&STORED_INBOX_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::InboxExchangeResponse { fn schema() -> &'static Schema { &INBOX_EXCHANGE_RESPONSE } }
-pub(crate) static INTAKE_RECORD: Schema = Schema { name: "IntakeRecord", doc: doc!("One record. Exactly one of the fields 4 to 7 is present."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "sequence", doc: doc!("Number of the record, from 0."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "previous", doc: doc!("32 bytes: plain BLAKE3 of the previous frame. Absent in the first record."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "at_ms", doc: doc!("Milliseconds since 1970, by the device's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "opened", doc: doc!("Whose journal it is. Only in the first record."), label: NO_LABEL, kind: Kind::Message(&INTAKE_OPENED), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 5, name: "fact", doc: doc!("Something was observed."), label: NO_LABEL, kind: Kind::Message(&INTAKE_FACT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 6, name: "handed_in", doc: doc!("An entry was signed for a fact."), label: NO_LABEL, kind: Kind::Message(&INTAKE_HANDED_IN), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 7, name: "settled", doc: doc!("The ledger has recorded the entry of a fact."), label: NO_LABEL, kind: Kind::Message(&INTAKE_SETTLED), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::IntakeRecord { fn schema() -> &'static Schema { &INTAKE_RECORD } }
-pub(crate) static INTAKE_OPENED: Schema = Schema { name: "IntakeOpened", doc: doc!("Identifies the journal."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "chain_id", doc: doc!("32 bytes: chain id of the ledger that the journal is for."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "station", doc: doc!("32 bytes, Ed25519: the station's author key, which signs all records."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "region", doc: doc!("The region's name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::IntakeOpened { fn schema() -> &'static Schema { &INTAKE_OPENED } }
-pub(crate) static INTAKE_FACT: Schema = Schema { name: "IntakeFact", doc: doc!("An observation: the kind and the body of the entry that will record it."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "kind", doc: doc!("Kind of the entry."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "body", doc: doc!("Body of the entry."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::IntakeFact { fn schema() -> &'static Schema { &INTAKE_FACT } }
-pub(crate) static INTAKE_HANDED_IN: Schema = Schema { name: "IntakeHandedIn", doc: doc!("The entry for a fact, written before it is submitted for the first time."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "fact", doc: doc!("Sequence of the fact's record."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "entry", doc: doc!("The signed entry."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::IntakeHandedIn { fn schema() -> &'static Schema { &INTAKE_HANDED_IN } }
-pub(crate) static INTAKE_SETTLED: Schema = Schema { name: "IntakeSettled", doc: doc!("The final outcome of a fact's entry."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "fact", doc: doc!("Sequence of the fact's record."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "entry_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "height", doc: doc!("Height of the entry's block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "leaf_index", doc: doc!("Index of the entry's leaf in the log, if it was accepted."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 5, name: "reason", doc: doc!("Why the entry was rejected. Unspecified: it was accepted."), label: NO_LABEL, kind: Kind::Enum(&REJECT_REASON), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::IntakeSettled { fn schema() -> &'static Schema { &INTAKE_SETTLED } }
 /// `WaitFor`
 pub static WAIT_FOR: Enum = Enum { values: &[
     Value { number: 0, name: "UNSPECIFIED", doc: doc!("The same as WAIT_FOR_COMMITTED."), label: NO_LABEL, since: 1 },
@@ -1200,6 +1166,63 @@ pub(crate) static GET_MAP_PROOF_RESPONSE: Schema = Schema { name: "GetMapProofRe
     Field { tag: 1, name: "receipt", doc: doc!("The proof of the value, or of its absence."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetMapProofResponse { fn schema() -> &'static Schema { &GET_MAP_PROOF_RESPONSE } }
+pub(crate) static LIST_LEAVES_REQUEST: Schema = Schema { name: "ListLeavesRequest", doc: doc!("The request of ListLeaves."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "kinds", doc: doc!("The entry has one of these kinds. Empty: any kind."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "subject", doc: doc!("32 bytes, or absent: the entry has this subject, or this id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "signers", doc: doc!("32 bytes each: ids of authors, one of whom wrote or approved the entry. At most 16, and only without a subject."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "start_leaf", doc: doc!("Index of the leaf at which the search begins."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "tree_size", doc: doc!("Size of the log that is searched. 0: that of the newest certified checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListLeavesRequest { fn schema() -> &'static Schema { &LIST_LEAVES_REQUEST } }
+pub(crate) static LIST_LEAVES_RESPONSE: Schema = Schema { name: "ListLeavesResponse", doc: doc!("The answer of ListLeaves."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "leaf_indexes", doc: doc!("In the order of the log. If there are 1,000, more may follow after the last one."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "public_key", doc: doc!("32 bytes, Ed25519: the cosigning key of the member that answers."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "signature", doc: doc!("64 bytes, Ed25519: its signature of the request, the root of the searched log, and the leaves."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListLeavesResponse { fn schema() -> &'static Schema { &LIST_LEAVES_RESPONSE } }
+pub(crate) static BATCH_GET_ENTRIES_REQUEST: Schema = Schema { name: "BatchGetEntriesRequest", doc: doc!("The request of BatchGetEntries."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "leaf_indexes", doc: doc!("At most 1,000."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "without_bodies", doc: doc!("Whether to leave out the bodies."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetEntriesRequest { fn schema() -> &'static Schema { &BATCH_GET_ENTRIES_REQUEST } }
+pub(crate) static BATCH_GET_ENTRIES_RESPONSE: Schema = Schema { name: "BatchGetEntriesResponse", doc: doc!("The answer of BatchGetEntries."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "entries", doc: doc!("In the order of the request. If they are long, only the first ones."), label: NO_LABEL, kind: Kind::Message(&ENTRY), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetEntriesResponse { fn schema() -> &'static Schema { &BATCH_GET_ENTRIES_RESPONSE } }
+pub(crate) static INTAKE_RECORD: Schema = Schema { name: "IntakeRecord", doc: doc!("One record. Exactly one of the fields 4 to 7 is present."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "sequence", doc: doc!("Number of the record, from 0."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "previous", doc: doc!("32 bytes: plain BLAKE3 of the previous frame. Absent in the first record."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "at_ms", doc: doc!("Milliseconds since 1970, by the device's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "opened", doc: doc!("Whose journal it is. Only in the first record."), label: NO_LABEL, kind: Kind::Message(&INTAKE_OPENED), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "fact", doc: doc!("Something was observed."), label: NO_LABEL, kind: Kind::Message(&INTAKE_FACT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "handed_in", doc: doc!("An entry was signed for a fact."), label: NO_LABEL, kind: Kind::Message(&INTAKE_HANDED_IN), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "settled", doc: doc!("The ledger has recorded the entry of a fact."), label: NO_LABEL, kind: Kind::Message(&INTAKE_SETTLED), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::IntakeRecord { fn schema() -> &'static Schema { &INTAKE_RECORD } }
+pub(crate) static INTAKE_OPENED: Schema = Schema { name: "IntakeOpened", doc: doc!("Identifies the journal."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "chain_id", doc: doc!("32 bytes: chain id of the ledger that the journal is for."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "station", doc: doc!("32 bytes, Ed25519: the station's author key, which signs all records."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "region", doc: doc!("The region's name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::IntakeOpened { fn schema() -> &'static Schema { &INTAKE_OPENED } }
+pub(crate) static INTAKE_FACT: Schema = Schema { name: "IntakeFact", doc: doc!("An observation: the kind and the body of the entry that will record it."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "kind", doc: doc!("Kind of the entry."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "body", doc: doc!("Body of the entry."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::IntakeFact { fn schema() -> &'static Schema { &INTAKE_FACT } }
+pub(crate) static INTAKE_HANDED_IN: Schema = Schema { name: "IntakeHandedIn", doc: doc!("The entry for a fact, written before it is submitted for the first time."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "fact", doc: doc!("Sequence of the fact's record."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "entry", doc: doc!("The signed entry."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::IntakeHandedIn { fn schema() -> &'static Schema { &INTAKE_HANDED_IN } }
+pub(crate) static INTAKE_SETTLED: Schema = Schema { name: "IntakeSettled", doc: doc!("The final outcome of a fact's entry."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "fact", doc: doc!("Sequence of the fact's record."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "entry_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "height", doc: doc!("Height of the entry's block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "leaf_index", doc: doc!("Index of the entry's leaf in the log, if it was accepted."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "reason", doc: doc!("Why the entry was rejected. Unspecified: it was accepted."), label: NO_LABEL, kind: Kind::Enum(&REJECT_REASON), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::IntakeSettled { fn schema() -> &'static Schema { &INTAKE_SETTLED } }
 /// `SeedProfile`
 pub static SEED_PROFILE: Enum = Enum { values: &[
     Value { number: 0, name: "BEACON", doc: doc!("The contributions that came in time, and then a beacon's round that nobody could know before."), label: label!("With a public random number", "使用公共随机数", "参与截止后，用之后公布的公共随机数生成种子。逾期没有参与的单位列为缺席，摇号继续进行。"), since: 1 },

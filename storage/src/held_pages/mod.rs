@@ -195,6 +195,10 @@ impl<D: Disk> Disk for HeldPages<D> {
         self.disk.compact(first, last)
     }
 
+    fn merge_small_tables(&self) {
+        self.disk.merge_small_tables();
+    }
+
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {
         self.disk.tail_marker()
     }

@@ -12,6 +12,7 @@ use crate::database_versions::{BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, Sna
 use crate::disk::{Disk, DiskError};
 use crate::held_pages::HeldPages;
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
+use crate::rocks::incoming::{self, Incoming};
 use crate::rocks::open::{OpenDb, TemporaryFolder};
 use crate::rocks::{Memory, Purpose, RocksDisk};
 
@@ -24,19 +25,14 @@ fn not_begun() -> DiskError {
     }
 }
 
-fn not_plain(file: &str) -> DiskError {
-    DiskError::Corrupt {
-        place: "a received snapshot".into(),
-        detail: format!("it names the file {file:?}"),
-    }
-}
-
 /// The file that names the version in use.
 const POINTER: &str = "current";
 /// Suffix of a snapshot's note, after the height.
 const NOTE: &str = ".note";
 /// The folder of the snapshots: `<height>/`, and `<height>.note` beside it.
 const KEPT: &str = "kept";
+/// The folder of the files that another node has sent.
+const INCOMING: &str = "incoming";
 
 /// Versions as folders `<n>` with RocksDB databases.
 #[derive(Debug)]
@@ -63,7 +59,7 @@ enum Begun {
     /// An opened database and its memory.
     Disk(Arc<Database>, Memory),
     /// Files that are still being received.
-    Files(Vec<String>),
+    Files(Arc<Incoming>),
 }
 
 impl RocksDatabaseVersions {
@@ -143,6 +139,37 @@ impl RocksDatabaseVersions {
         self.folder.join(KEPT).join(height.to_string())
     }
 
+    /// Makes a database in `folder` from the snapshot at `height`.
+    fn link_snapshot(&self, height: u64, folder: &Path) -> Result<(), DiskError> {
+        let snapshot = self.snapshot_folder(height);
+        let files = self.files(height)?.into_iter();
+        incoming::link(
+            files.map(|file| (file.clone(), snapshot.join(file.name))),
+            folder,
+        )
+    }
+
+    /// Begins a version whose files `fill` puts into its folder.
+    fn begin_with(
+        &self,
+        open: &mut Open,
+        fill: impl FnOnce(&Path) -> Result<(), DiskError>,
+    ) -> Result<Arc<dyn Disk>, DiskError> {
+        let ((number, folder), memory) = (self.next_folder(open), self.memory.separate());
+        let disk = fill(&folder).and_then(|()| open_version(&self.folder, number, &memory));
+        let disk = Arc::new(disk.inspect_err(|_| open.dropped.push((number, Weak::new())))?);
+        open.begun = Some((number, Begun::Disk(Arc::clone(&disk), memory)));
+        Ok(disk)
+    }
+
+    /// Removes received files, unless their transfer is running.
+    fn remove_incoming(&self, open: &Open) -> Result<(), DiskError> {
+        if open.begun.is_some() {
+            return Ok(());
+        }
+        remove_folder(&self.folder.join(INCOMING))
+    }
+
     fn note_of(&self, height: u64) -> PathBuf {
         self.folder.join(KEPT).join(format!("{height}{NOTE}"))
     }
@@ -194,6 +221,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         }
         let mut open = self.opened();
         self.remove_dropped(&mut open);
+        self.remove_incoming(&open)?;
         Ok(open.dropped.is_empty())
     }
 
@@ -205,6 +233,8 @@ impl DatabaseVersions for RocksDatabaseVersions {
     }
 
     fn create_snapshot(&self, height: u64) -> Result<(), DiskError> {
+        // A node that makes a snapshot has installed those files, or goes on without them.
+        self.remove_incoming(&self.opened())?;
         self.remove_snapshot(height)?;
         let kept = self.folder.join(KEPT);
         make_folder(&kept)?;
@@ -253,7 +283,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
                 bytes: entry.metadata().map_err(&failed)?.len(),
             });
         }
-        files.sort_unstable_by(|a, b| a.name.cmp(&b.name));
+        files.sort_by_cached_key(|file| (!file.is_table(), file.name.len(), file.name.clone()));
         Ok(files)
     }
 
@@ -287,19 +317,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         let folder = TemporaryFolder(self.folder.join(number.to_string()));
         make_folder(&folder.0)?;
         if let Some(height) = from {
-            for SnapshotFile { name, .. } in self.files(height)? {
-                let (from, to) = (
-                    self.snapshot_folder(height).join(&name),
-                    folder.0.join(&name),
-                );
-                // Tables never change, and may be most of the disk.
-                let copied = if name.ends_with(".sst") {
-                    fs::hard_link(&from, &to)
-                } else {
-                    fs::copy(&from, &to).map(drop)
-                };
-                copied.map_err(io_error("copying a snapshot", &to))?;
-            }
+            self.link_snapshot(height, &folder.0)?;
         }
         let disk = open_version(&self.folder, number, &self.memory)?;
         disk.below().db.remove_when_closed(folder);
@@ -309,65 +327,42 @@ impl DatabaseVersions for RocksDatabaseVersions {
     }
 
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError> {
-        let files = self.files(height)?;
-        self.receive(&files)?;
-        let number = self.opened().begun.as_ref().map(|(number, _)| *number);
-        let folder = self.folder.join(number.ok_or_else(not_begun)?.to_string());
-        for file in &files {
-            let (from, to) = (
-                self.snapshot_folder(height).join(&file.name),
-                folder.join(&file.name),
-            );
-            fs::copy(&from, &to).map_err(io_error("copying a snapshot", &to))?;
-        }
-        self.received()
+        self.begin_with(&mut self.opened(), |folder| {
+            self.link_snapshot(height, folder)
+        })
     }
 
-    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError> {
-        if let Some(file) = files.iter().find(|file| !file.is_plain()) {
-            return Err(not_plain(&file.name));
-        }
+    fn receive(&self, from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError> {
         let mut open = self.opened();
-        let (number, folder) = self.next_folder(&mut open);
-        make_folder(&folder)?;
-        for file in files {
-            let path = folder.join(&file.name);
-            File::create(&path).map_err(io_error("making a file", &path))?;
-        }
-        let names = files.iter().map(|file| file.name.clone()).collect();
-        open.begun = Some((number, Begun::Files(names)));
-        Ok(())
+        let (incoming, kept) = Incoming::begin(&self.folder.join(INCOMING), from, files)?;
+        let (number, _) = self.next_folder(&mut open);
+        open.begun = Some((number, Begun::Files(incoming.into())));
+        Ok(kept)
+    }
+
+    fn discard(&self) -> Result<(), DiskError> {
+        self.abort();
+        self.remove_incoming(&self.opened())
     }
 
     fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {
-        let path = match &self.opened().begun {
-            Some((number, Begun::Files(names))) if names.iter().any(|known| known == name) => {
-                self.folder.join(number.to_string()).join(name)
-            }
-            _ => return Err(not_begun()),
-        };
-        let failed = io_error("writing a received file", &path);
-        let file = File::options().write(true).open(&path).map_err(&failed)?;
-        file.write_all_at(bytes, offset).map_err(&failed)
+        let incoming = self.opened().incoming()?;
+        incoming.write(name, offset, bytes)
     }
 
     fn received(&self) -> Result<Arc<dyn Disk>, DiskError> {
         let mut open = self.opened();
-        let Some((number, Begun::Files(names))) = open.begun.take() else {
-            return Err(not_begun());
-        };
-        let folder = self.folder.join(number.to_string());
-        for name in &names {
-            let path = folder.join(name);
-            File::open(&path)
-                .and_then(|file| file.sync_all())
-                .map_err(io_error("syncing a received file", &path))?;
+        let incoming = open.incoming()?;
+        self.begin_with(&mut open, |folder| incoming.link_into(folder))
+    }
+}
+
+impl Open {
+    fn incoming(&self) -> Result<Arc<Incoming>, DiskError> {
+        match &self.begun {
+            Some((_, Begun::Files(incoming))) => Ok(incoming.clone()),
+            _ => Err(not_begun()),
         }
-        sync_folder(&folder)?;
-        let memory = self.memory.separate();
-        let disk = Arc::new(open_version(&self.folder, number, &memory)?);
-        open.begun = Some((number, Begun::Disk(Arc::clone(&disk), memory)));
-        Ok(disk)
     }
 }
 

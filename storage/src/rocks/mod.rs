@@ -18,10 +18,11 @@
 //!   that one that is missing or shorter makes opening fail.
 //! - [`Purpose::Ledger`] can be computed again from the Raft log.
 //!
-//! Modules: `memory` (sizes of caches and memtables), `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
+//! Modules: `memory` (sizes of caches and memtables), `database_versions` and `incoming`
+//! (replacing a whole database), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
-//! `files` (durable small files), `open` (closing before the process exits).
+//! `small_tables` (merging them), `files` (durable small files), `open` (closing before the process exits).
 
 #![expect(
     clippy::disallowed_methods,
@@ -31,12 +32,14 @@
 mod compaction;
 mod database_versions;
 mod files;
+mod incoming;
 mod ingest;
 mod latch;
 mod manifest;
 mod memory;
 mod open;
 mod records;
+mod small_tables;
 mod tail_marker;
 mod wal_gaps;
 
@@ -124,10 +127,8 @@ fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error>
     table.set_format_version(6);
 
     // The binding has no setters for these.
-    let mut options = Options::default().get_options_from_string(match purpose {
-        Purpose::RaftLog => REWRITE_AFTER.to_owned(),
-        Purpose::Ledger => format!("{REWRITE_AFTER};{TABLE_FOR_EACH_KIND}"),
-    })?;
+    let mut options = Options::default()
+        .get_options_from_string(format!("{REWRITE_AFTER};{TABLE_FOR_EACH_KIND}"))?;
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     // The write-ahead log holds what is in the memtables and is replayed at the start; 64 MiB take
     // about 0.3 s. With one column family, only the memtable size limits it: `max_total_wal_size`
@@ -137,6 +138,8 @@ fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error>
         Purpose::RaftLog => {
             options.set_max_write_buffer_number(memory::LOG_MEMTABLES.into());
             options.set_track_and_verify_wals_in_manifest(true);
+            // Flushed tables have slots, too, and so overlap all of the first level, which is rewritten with them.
+            options.set_max_bytes_for_level_base(TABLE_BYTES);
         }
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
@@ -159,7 +162,7 @@ fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error>
     options.create_if_missing(true);
     options.set_paranoid_checks(true);
     options.set_compression_type(match purpose {
-        // Mostly hashes, which do not compress, and purged soon.
+        // Mostly hashes, which do not compress.
         Purpose::RaftLog => DBCompressionType::None,
         Purpose::Ledger => DBCompressionType::Lz4,
     });
@@ -392,6 +395,10 @@ impl Disk for RocksDisk {
 
     fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
         compaction::compact(&self.db, &self.path, first, last)
+    }
+
+    fn merge_small_tables(&self) {
+        small_tables::merge(&self.db);
     }
 
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {

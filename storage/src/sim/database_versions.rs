@@ -250,14 +250,14 @@ impl DatabaseVersions for SimDatabaseVersions {
         Ok(Arc::new(disk))
     }
 
-    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError> {
+    fn receive(&self, _from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError> {
         if files.iter().any(|file| file.name != PAIRS) {
             return Err(not_begun());
         }
         let mut disks = self.disks();
         disks.begun = None;
         disks.incoming = Some(Vec::new());
-        Ok(())
+        Ok(0)
     }
 
     fn write_file(&self, _name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {

@@ -9,5 +9,6 @@ mod held_pages;
 mod large_batch;
 mod lost_flush;
 mod raft_log;
+mod sizes;
 mod state_store;
 mod torn_log;

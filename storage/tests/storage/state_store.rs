@@ -304,7 +304,7 @@ fn copies_travel(from: &dyn DatabaseVersions, to: &dyn DatabaseVersions) {
     );
 
     let files = from.files(7).unwrap();
-    to.receive(&files).unwrap();
+    to.receive(1, &files).unwrap();
     for file in &files {
         let mut offset = 0;
         while offset < file.bytes {
@@ -332,7 +332,7 @@ fn a_copy_travels_whole_and_what_is_not_noted_is_swept() {
     assert!(!outside.is_plain());
     // Rejected without effect: the file received before is still there.
     assert!(matches!(
-        to.receive(&[outside]),
+        to.receive(1, &[outside]),
         Err(DiskError::Corrupt { .. })
     ));
     assert_eq!(value(&*to.received().unwrap()).unwrap(), &b"kept"[..]);

@@ -9,9 +9,11 @@ mod auditors;
 mod city;
 mod cpu;
 mod follow;
+mod history;
 pub mod load;
 mod replica;
 mod table;
+mod usage;
 pub mod versus;
 
 use std::time::Duration;
@@ -48,6 +50,7 @@ Examples:
   testnet/bench --replica --nodes 3     a read replica: its first copy, answers and age
   testnet/bench --follow 1000000,2000000   an auditor's monitor at these numbers of entries
   CAIRN_MEMORY_MIB=2048 testnet/bench --city 13000000   a city's health codes: orders, proofs, restarts
+  testnet/bench --history 1000000       daily commands, joining, returning and restoring on an old ledger
 
 Offered, accepted, rejected and in time are calls a second; in time means answered before the run ended.
 Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
@@ -95,6 +98,9 @@ pub struct Options {
     /// Measure a ledger with this many health codes instead; it needs 1 GB of disk for each million
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow"], value_parser = clap::value_parser!(u32).range(100..=30_000_000))]
     city: Option<u32>,
+    /// Measure a ledger with this many entries instead, a tenth of them in blocks of their own
+    #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "nodes"], value_parser = clap::value_parser!(u64).range(100..))]
+    history: Option<u64>,
     /// How many health codes the replica copies
     #[arg(long, default_value_t = 1_000_000, value_name = "N", requires = "replica", value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
     codes: u32,
@@ -138,6 +144,9 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
     if let Some(codes) = options.city {
         let time = Duration::from_secs(options.seconds);
         return city::run(scene, cluster, codes as usize, time).await;
+    }
+    if let Some(entries) = options.history {
+        return history::run(scene, cluster, entries).await;
     }
     if options.replica {
         cluster.serve_replicas()?;

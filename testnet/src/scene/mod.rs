@@ -12,6 +12,7 @@ pub mod code_files;
 pub mod commands;
 pub mod health_codes;
 mod periods;
+pub mod restart;
 pub mod rules;
 
 use std::collections::BTreeMap;
@@ -301,6 +302,19 @@ impl Scene {
         ];
         self.cairn.run(make).await?;
         Ok(draft)
+    }
+
+    /// Records a document with a restricted title, and returns the entry's id.
+    pub async fn record_restricted(&self, number: u32) -> anyhow::Result<String> {
+        let hash = cairn_ledger::hash::plain(&number.to_be_bytes());
+        let form =
+            format!("entry = \"evidence\"\nhash = \"{hash}\"\ntitle = \"A personal file\"\n");
+        let form = self.document("personal.toml", &form)?;
+        let (draft, key) = (form.with_extension("draft"), &self.commands.notary);
+        let mut make = args!["entry", "draft", form, "--restricted", "--yes"];
+        make.extend(args!["--key", key, "--out", draft]);
+        self.cairn.run(make).await?;
+        Field(&self.sign_and_submit(&draft, &[]).await?, "entry_id").text()
     }
 
     /// A winner's redemption code for a shop; `made_at`: milliseconds since 1970, if not now.

@@ -67,3 +67,18 @@ fn a_city_is_measured_from_its_first_codes_to_a_new_member() {
         assert!(text.contains(part), "{part}: {text}");
     }
 }
+
+#[test]
+fn a_history_is_measured_from_its_lottery_to_the_return_of_a_member() {
+    let data = TestFolder::new().unwrap();
+    let output = testnet(data.path(), &["bench", "--history=200"]);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for part in [
+        "the desk's start",
+        "restore --restart",
+        "without a snapshot",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}

@@ -298,6 +298,17 @@ fn finish(written: io::Result<()>) {
     }
 }
 
+/// Says what shows that a list is complete: the indexes of these institutions, or else a proof.
+pub fn completeness(indexes: &[String]) -> String {
+    if indexes.is_empty() {
+        return "the list is proven to be complete".to_owned();
+    }
+    format!(
+        "by the indexes of {} (--no-index proves it), the list is complete",
+        indexes.join(" and ")
+    )
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {

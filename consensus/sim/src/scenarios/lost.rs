@@ -58,7 +58,13 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
     let (mut nodes, mut first_block) = (Vec::new(), None);
     for member in &next.members {
         let versions = folders::state_from(&disk);
-        let taken = backup::restore_state(chain, &versions, &certificate, Some(&restart));
+        let taken = backup::restore_state(
+            chain,
+            &versions,
+            &certificate,
+            Some(&restart),
+            &Default::default(),
+        );
         let taken = taken.map_err(|error| Violation::of(NAME, error.to_string()))?;
         let restarted = taken.restart.unwrap();
         let first = *first_block.get_or_insert(restarted.first_block);

@@ -117,7 +117,7 @@ async fn examine(
         return Err(format!("its backup does not end with block {height}"));
     }
     let copy = folders::state_from(&world.disks(status.raft_id).1.take_backup().unwrap());
-    let restored = backup::restore_state(chain, &copy, &certificate, None);
+    let restored = backup::restore_state(chain, &copy, &certificate, None, &Default::default());
     restored
         .map(drop)
         .map_err(|error| format!("its backup: {error}"))

@@ -5,10 +5,15 @@ mod cancellable;
 pub(crate) mod receive;
 pub(crate) mod send;
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 
 use crate::peers::message_checks::Claim;
 use crate::types::{LogId, Payload, SnapshotMeta, Vote};
+
+/// Without progress for this time, a sender gives up its snapshot, and a receiver its verification.
+const PATIENCE: Duration = Duration::from_secs(600);
 
 /// A request of the sender.
 #[derive(Debug, Serialize, Deserialize)]
@@ -30,6 +35,8 @@ pub(crate) enum Request {
     },
     /// Everything is sent. Asks the receiver to verify and install it.
     Finish { transfer: u64 },
+    /// Asks how far the verification is. Release 0.1.1 rejects this.
+    Progress { transfer: u64 },
 }
 
 /// An answer of the receiver.
@@ -45,6 +52,8 @@ pub(crate) enum Answer {
     Checking,
     /// The snapshot is installed, or is not needed.
     Done,
+    /// The share that is verified.
+    Verified { per_mille: u16 },
 }
 
 /// These requests contain no vote. The receiver checks that they come from the leader that it
@@ -57,7 +66,7 @@ impl Claim for Request {
     fn log_ids(&self) -> impl Iterator<Item = &LogId> {
         let meta = match self {
             Request::Offer { meta, .. } => Some(meta),
-            Request::Chunk { .. } | Request::Finish { .. } => None,
+            Request::Chunk { .. } | Request::Finish { .. } | Request::Progress { .. } => None,
         };
         meta.into_iter().flat_map(|meta| {
             let members = meta.last_membership.log_id().iter();

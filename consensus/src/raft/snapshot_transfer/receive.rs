@@ -6,8 +6,8 @@
 //! the snapshot against its certificate before it is used, and Raft continues from the log index in
 //! the certified header.
 //!
-//! An interrupted transfer of the same snapshot continues where it stopped. The offer of another
-//! snapshot replaces it, and a stalled one is abandoned. Its disk space is freed at once.
+//! An interrupted transfer continues where it stopped, also after a restart. If the same leader offers a
+//! later snapshot, the tables that both have are kept. Another leader has other tables.
 
 use std::io;
 use std::sync::{Arc, Weak};
@@ -26,11 +26,12 @@ use tokio_util::task::AbortOnDropHandle;
 
 use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
+use crate::meter::Meter;
 use crate::peers::message_checks::MessageChecks;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::raft::follower::Follower;
 use crate::raft::handle::{RaftHandle, read_state};
-use crate::raft::snapshot_transfer::{Answer, Request, cancellable};
+use crate::raft::snapshot_transfer::{Answer, PATIENCE, Request, cancellable};
 use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
 use crate::threads::{Io, run_blocking};
 use crate::types::{SnapshotMeta, StoredMembership, Vote, place_of, to_bytes};
@@ -42,7 +43,7 @@ const VERIFY_WAIT: Duration = Duration::from_secs(5);
 /// A snapshot may take the free disk space divided by this. The node needs the rest for its growing
 /// Raft log, and for compactions, which rewrite SST files.
 const FREE_SPACE_DIVISOR: u64 = 2;
-/// A transfer without any request for this time is abandoned. This is a few times the lane's
+/// A transfer without any request for this time is closed, and only its files stay. This is a few times the lane's
 /// deadline.
 pub const STALLED_AFTER: Duration = Duration::from_secs(60);
 
@@ -57,6 +58,7 @@ pub(crate) struct Receiver {
     pub(crate) follower: Follower,
     pub(crate) checks: MessageChecks,
     pub(crate) io: Io,
+    pub(crate) meter: Arc<Meter>,
     /// The lock is granted in the order of requests, so that frames stay in order.
     pub(crate) transfers: Arc<tokio::sync::Mutex<Transfers>>,
 }
@@ -84,13 +86,13 @@ struct Incoming {
 impl Incoming {
     /// Skips files that are complete.
     fn skip_complete_files(&mut self) {
-        while self
+        while let Some(file) = self
             .files
             .get(self.file)
-            .is_some_and(|file| file.bytes == self.offset)
+            .filter(|file| file.bytes <= self.offset)
         {
+            self.offset -= file.bytes;
             self.file += 1;
-            self.offset = 0;
         }
     }
 
@@ -165,11 +167,18 @@ impl Receiver {
                 }
                 answer
             }
+            Request::Progress { transfer } => {
+                current(transfers, from, transfer)?;
+                Ok(Answer::Verified {
+                    per_mille: self.meter.per_mille(),
+                })
+            }
         }
     }
 
     async fn abort(&self, transfers: &mut Transfers) {
         transfers.now = None;
+        self.meter.end();
         let aborted = self.on_disk(|versions| {
             versions.abort();
             Ok(())
@@ -235,17 +244,27 @@ impl Receiver {
         let bytes = files
             .iter()
             .try_fold(0u64, |sum, file| sum.checked_add(file.bytes));
-        let room = self.on_disk(|versions| versions.free_bytes()).await? / FREE_SPACE_DIVISOR;
+        let names = files.clone();
+        let begin = move |versions: &dyn DatabaseVersions| {
+            Ok((versions.receive(from, &names)?, versions.free_bytes()?))
+        };
+        let (kept, free) = self.on_disk(begin).await?;
+        let room = (free + kept) / FREE_SPACE_DIVISOR;
         let Some(bytes) = bytes.filter(|bytes| *bytes <= room) else {
+            self.abort(transfers).await;
             return Err(format!(
                 "there is no space for the snapshot: a snapshot may use at most {room} bytes of this disk"
             ));
         };
         let height = certified.header().height;
-        tracing::info!(from, height, bytes, "receiving a snapshot of the state");
-        let names = files.clone();
-        let begun = self.on_disk(move |versions| versions.receive(&names));
-        begun.await?;
+        tracing::info!(
+            from,
+            height,
+            bytes,
+            kept,
+            "receiving a snapshot of the state"
+        );
+        self.meter.begin("copying the snapshot", kept, bytes);
         transfers.last += 1;
         let mut incoming = Incoming {
             transfer: transfers.last,
@@ -255,7 +274,7 @@ impl Receiver {
             certificate,
             files,
             file: 0,
-            offset: 0,
+            offset: kept,
             checking: None,
         };
         incoming.skip_complete_files();
@@ -320,6 +339,7 @@ impl Receiver {
         let name = target.name.clone();
         self.on_disk(move |versions| versions.write_file(&name, offset, &bytes))
             .await?;
+        self.meter.add(end - offset);
         now.offset = end;
         now.skip_complete_files();
         Ok(now.go())
@@ -343,10 +363,13 @@ impl Receiver {
                 transfers.now = Some(now);
                 return Ok(Answer::Checking);
             }
-            Ok(ended) => ended.map_err(text)?.map_err(|error| {
-                tracing::error!(from = now.from, %error, "a received snapshot failed verification");
-                error.to_string()
-            })?,
+            Ok(ended) => {
+                if let Err(error) = ended.map_err(text)? {
+                    tracing::error!(from = now.from, %error, "a received snapshot failed verification");
+                    self.on_disk(|versions| versions.discard()).await?;
+                    return Err(error.to_string());
+                }
+            }
         }
         let checked = Checked {
             certificate: now.certificate,
@@ -362,8 +385,9 @@ impl Receiver {
     fn check(&self, now: &Incoming) -> Result<AbortOnDropHandle<io::Result<()>>, String> {
         let certified = self.certify(now.from, &now.certificate)?;
         let (versions, chain) = (self.versions.clone(), self.chain.clone());
-        let (store, meta) = (self.store.clone(), now.meta.clone());
-        let work = move |disk| verify::check(&chain, &disk, &certified, &meta, &store);
+        let (store, meta, meter) = (self.store.clone(), now.meta.clone(), self.meter.clone());
+        meter.begin("opening the snapshot", 0, 1);
+        let work = move |disk| verify::check(&chain, &disk, &certified, &meta, &store, &meter);
         Ok(cancellable::spawn(
             self.io,
             move || versions.received(),
@@ -385,7 +409,12 @@ async fn watch(receiver: Weak<Receiver>, transfer: u64) {
         let Some(now) = now.filter(|now| now.transfer == transfer) else {
             return;
         };
-        until = now.last_request + STALLED_AFTER;
+        until = now.last_request
+            + if now.checking.is_some() {
+                PATIENCE
+            } else {
+                STALLED_AFTER
+            };
         if until <= Instant::now() {
             tracing::warn!(
                 from = now.from,

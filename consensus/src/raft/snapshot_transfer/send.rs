@@ -1,12 +1,13 @@
 //! Sends a snapshot to a member that is behind.
 //!
 //! It is sent in small frames on its own lane, a few at a time. Each is acknowledged once it is on
-//! the receiver's disk. An interrupted transfer continues where it stopped, if the receiver still
-//! has its part. The receiver verifies the snapshot, within a time limit, because this node must
-//! keep the snapshot and the Raft log after it until then.
+//! the receiver's disk. An interrupted transfer continues with the same snapshot. This node keeps that
+//! snapshot and the Raft log after it meanwhile, so it gives up without progress, and for an erasure. The
+//! receiver then still has the tables that the next snapshot shares with it.
 
 use std::future::Future;
-use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,10 +15,14 @@ use futures::stream::{FuturesOrdered, StreamExt};
 use openraft::errors::{ReplicationClosed, StreamingError, Unreachable};
 use openraft::raft::SnapshotResponse;
 use prost::Message as _;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
 
-use super::{Answer, Request};
-use crate::network::{Lane, Network};
+use super::{Answer, PATIENCE, Request};
+use crate::locked;
+use crate::network::{Lane, Network, NetworkError};
 use crate::raft::erasure_guard::ErasureGuard;
+use crate::snapshot::erasures::ErasureStep;
 use crate::snapshot::{RaftSnapshot, SnapshotData, StoredSnapshot};
 use crate::threads::{Io, run_blocking};
 use crate::types::{Payload, Types, Vote, from_bytes, to_bytes};
@@ -29,10 +34,14 @@ pub const CHUNK_BYTES: usize = 1 << 20;
 const CHUNKS_IN_FLIGHT: usize = 4;
 /// How often the receiver is asked while it verifies the snapshot.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// The least bytes per second that a receiver verifies: a tenth of the speed of a slow disk.
+/// A receiver that verifies fewer bytes per second has to show its progress. Release 0.1.1 cannot.
 const MIN_VERIFY_BYTES_PER_SECOND: u64 = 4 << 20;
-/// The time that a receiver may need in addition. If it takes longer, the transfer is abandoned.
+/// The time that a receiver may need in addition.
 const VERIFY_GRACE_PERIOD: Duration = Duration::from_secs(60);
+/// The pause after an interruption.
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+/// So many refusals without progress end a transfer. A node that has just started refuses a few times.
+const MAX_REFUSALS: u32 = 20;
 
 /// The member that a snapshot is sent to, and what sending needs.
 pub(crate) struct Destination {
@@ -62,22 +71,50 @@ pub(crate) async fn send(
         }
     };
     // Raft tries again every second while a member is away. A new snapshot for each attempt would
-    // cost disk space and shorten the log, which the member may need when it returns.
+    // cost disk space and time.
     if !peer.network.connected(peer.target) {
         return Err(unreachable("not connected"));
     }
     peer.guard.check_snapshot(&snapshot)?;
     // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
     // with the log. Raft's is held until the end, so that the log after it is kept.
+    let unwanted = &snapshot.unwanted;
     let sent = async {
         let fresh = peer.guard.snapshots.fresh(&snapshot, peer.io).await;
         let snapshot = &fresh.map_err(unreachable)?;
         // An erasure may have come during the wait.
         peer.guard.check_snapshot(snapshot)?;
-        Sending { peer, snapshot }.run().await?;
+        let sending = Sending {
+            peer,
+            snapshot,
+            progress: Mutex::default(),
+            sent: AtomicU64::new(0),
+        };
+        sending.run(unwanted).await?;
+        tracing::info!(
+            to = peer.target,
+            sent = sending.sent.into_inner(),
+            "a snapshot transfer is complete"
+        );
         Ok(SnapshotResponse::new(vote))
     };
+    let erasure_waits = async {
+        unwanted.cancelled().await;
+        while peer
+            .guard
+            .snapshots
+            .erasures
+            .time_at(ErasureStep::Transfer)
+            .is_zero()
+        {
+            sleep(POLL_INTERVAL).await;
+        }
+    };
     tokio::select! {
+        () = erasure_waits => {
+            tracing::info!(to = peer.target, "the transfer continues with a snapshot that lacks the erased bodies");
+            Err(unreachable("the snapshot has erased bodies"))
+        }
         sent = sent => {
             if let Err(error) = &sent {
                 tracing::warn!(to = peer.target, %error, "a snapshot of the state was not sent");
@@ -91,6 +128,18 @@ pub(crate) async fn send(
 struct Sending<'a> {
     peer: &'a Destination,
     snapshot: &'a StoredSnapshot,
+    /// `None` before the receiver has accepted the offer.
+    progress: Mutex<Option<Progress>>,
+    /// Bytes of files, also those that were sent again.
+    sent: AtomicU64,
+}
+
+struct Progress {
+    /// The furthest file and offset that the receiver has taken. Verification counts as the last file.
+    reached: (u32, u64),
+    /// The transfer ends here, unless it gets further.
+    deadline: Instant,
+    refusals: u32,
 }
 
 impl Sending<'_> {
@@ -102,10 +151,49 @@ impl Sending<'_> {
     async fn call(&self, request: Bytes) -> Result<Answer, Failure> {
         let (network, to) = (&self.peer.network, self.peer.target);
         let answer = network.call(to, Lane::Snapshot, request).await;
+        if let (Err(NetworkError::Rejected { .. }), Some(progress)) =
+            (&answer, &mut *locked(&self.progress))
+        {
+            progress.refusals += 1;
+        }
         from_bytes(&answer.map_err(unreachable)?).map_err(unreachable)
     }
 
-    async fn run(&self) -> Result<(), Failure> {
+    /// Notes how far the receiver is. If that is further than before, it gets so much more time.
+    fn reached(&self, reached: (u32, u64), time: Duration) {
+        let progress = &mut *locked(&self.progress);
+        if progress
+            .as_ref()
+            .is_none_or(|before| before.reached < reached)
+        {
+            *progress = Some(Progress {
+                reached,
+                deadline: Instant::now() + time,
+                refusals: 0,
+            });
+        }
+    }
+
+    fn may_go_on(&self) -> bool {
+        locked(&self.progress)
+            .as_ref()
+            .is_some_and(|it| Instant::now() < it.deadline && it.refusals < MAX_REFUSALS)
+    }
+
+    /// Sends the snapshot, and goes on after interruptions. An interrupted transfer keeps nothing `unwanted`.
+    async fn run(&self, unwanted: &CancellationToken) -> Result<(), Failure> {
+        loop {
+            match self.attempt().await {
+                Err(error) if self.may_go_on() && !unwanted.is_cancelled() => {
+                    tracing::debug!(to = self.peer.target, %error, "a snapshot transfer was interrupted");
+                    sleep(RETRY_INTERVAL).await;
+                }
+                ended => return ended,
+            }
+        }
+    }
+
+    async fn attempt(&self) -> Result<(), Failure> {
         let versions = self.peer.guard.snapshots.versions();
         let files = versions.files(self.snapshot.height).map_err(unreachable)?;
         let files: Vec<(String, u64)> = files.into_iter().map(|f| (f.name, f.bytes)).collect();
@@ -121,7 +209,7 @@ impl Sending<'_> {
                 offset,
             } => (transfer, file, offset),
             Answer::Done => return Ok(()),
-            Answer::Checking => {
+            Answer::Checking | Answer::Verified { .. } => {
                 return Err(unreachable(
                     "the receiver is verifying a snapshot that was not sent completely",
                 ));
@@ -136,22 +224,29 @@ impl Sending<'_> {
             offset,
             "sending a snapshot of the state"
         );
+        self.reached((0, 0), PATIENCE);
         self.chunks(transfer, &files, file, offset).await?;
         let most = VERIFY_GRACE_PERIOD + Duration::from_secs(bytes / MIN_VERIFY_BYTES_PER_SECOND);
-        match tokio::time::timeout(most, self.checked(transfer)).await {
-            Ok(checked) => checked,
-            Err(_) => Err(unreachable(format!(
-                "the receiver is still verifying the snapshot after {most:?}"
-            ))),
-        }
+        self.reached((u32::MAX, 0), most);
+        self.checked(transfer).await
     }
 
     async fn checked(&self, transfer: u64) -> Result<(), Failure> {
         loop {
             match self.ask(&Request::Finish { transfer }).await? {
                 Answer::Done => return Ok(()),
-                Answer::Checking => tokio::time::sleep(POLL_INTERVAL).await,
-                Answer::Go { .. } => {
+                Answer::Checking if self.may_go_on() => sleep(POLL_INTERVAL).await,
+                Answer::Checking => {
+                    if let Answer::Verified { per_mille } =
+                        self.ask(&Request::Progress { transfer }).await?
+                    {
+                        self.reached((u32::MAX, 1 + u64::from(per_mille.min(1_000))), PATIENCE);
+                    }
+                    if !self.may_go_on() {
+                        return Err(unreachable("the receiver's verification makes no progress"));
+                    }
+                }
+                Answer::Go { .. } | Answer::Verified { .. } => {
                     return Err(unreachable(
                         "the receiver lacks a part of the snapshot that was sent",
                     ));
@@ -181,9 +276,11 @@ impl Sending<'_> {
                     bytes: Payload(chunk.clone()),
                 });
                 offset += chunk.len() as u64;
+                self.sent.fetch_add(chunk.len() as u64, Ordering::Relaxed);
                 waiting.push_back(self.call(request.map_err(unreachable)?));
                 if waiting.len() >= CHUNKS_IN_FLIGHT {
                     acknowledged(waiting.next().await)?;
+                    self.reached((file, offset), PATIENCE);
                 }
             }
             offset = 0;

@@ -12,20 +12,54 @@ use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
 
-/// Values read at a time: some hundred kilobytes.
-const READ_BATCH: usize = 1024;
+/// Values read at a time: some ten kilobytes.
+const READ_BATCH: usize = 256;
 
 /// Verifies every page and value of the map with this `root`, and returns the number of keys.
 pub fn check(state: &dyn StateRead, root: &Hash) -> Result<u64, StateError> {
-    let mut values = Values::new(state);
-    if *root != Hash::ZERO {
-        check_page(state, &Place::ROOT, root, &mut values)?;
+    Subtree(Place::ROOT, *root).check(state)
+}
+
+/// A part of the map, with the hash that it must have.
+#[derive(Debug)]
+pub(crate) struct Subtree(Place, Hash);
+
+/// Verifies the first pages of a map, and returns up to 256 subtrees below them, which cover all keys.
+pub(crate) fn subtrees(state: &dyn StateRead, root: &Hash) -> Result<Vec<Subtree>, StateError> {
+    let (mut open, mut found) = (vec![Subtree(Place::ROOT, *root)], Vec::new());
+    while let Some(Subtree(place, hash)) = open.pop() {
+        match state
+            .get(&place.state_key())?
+            .filter(|_| place.depth < 8 && hash != Hash::ZERO)
+        {
+            None => found.push(Subtree(place, hash)),
+            Some(stored) => {
+                let branch = Branch::read(&place, stored, &hash)?;
+                open.extend(
+                    (0..WIDTH)
+                        .rev()
+                        .map(|slot| Subtree(place.child(slot), branch.slot(slot))),
+                );
+            }
+        }
     }
-    match values.next_if(|_| true)? {
-        None => Ok(values.taken),
-        Some(leaf) => {
-            let detail = "a value that the map does not have";
-            Err(corrupt(leaf.key.as_bytes(), detail))
+    Ok(found)
+}
+
+impl Subtree {
+    /// Verifies its pages and values, and returns the number of its keys.
+    pub(crate) fn check(&self, state: &dyn StateRead) -> Result<u64, StateError> {
+        let Subtree(place, hash) = self;
+        let mut values = Values::new(state, place.first_byte());
+        if *hash != Hash::ZERO {
+            check_page(state, place, hash, &mut values)?;
+        }
+        match values.next_if(|key| place.holds(key))? {
+            None => Ok(values.taken),
+            Some(leaf) => Err(corrupt(
+                leaf.key.as_bytes(),
+                "a value that the map does not have",
+            )),
         }
     }
 }
@@ -66,11 +100,12 @@ struct Values<'a> {
 }
 
 impl<'a> Values<'a> {
-    fn new(state: &'a dyn StateRead) -> Self {
+    fn new(state: &'a dyn StateRead, first_byte: u8) -> Self {
+        let first = (first_byte > 0).then_some(first_byte);
         Self {
             state,
             batch: Vec::new().into_iter().peekable(),
-            from: Some(vec![keyspace::MAP_VALUE]),
+            from: Some(keyspace::key(keyspace::MAP_VALUE, &[first.as_slice()])),
             taken: 0,
         }
     }

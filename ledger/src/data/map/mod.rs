@@ -24,6 +24,7 @@ mod upper;
 
 pub use cache::MapCache;
 pub use check::check;
+pub(crate) use check::{Subtree, subtrees};
 pub use proof::{ProofError, implied_root, prove, verify};
 pub(crate) use read::decode;
 pub(crate) use read::in_order;

@@ -1,9 +1,11 @@
 //! The records that blocks write into the state, and functions to read them: tip, blocks, entries
-//! and outcomes. `prove` makes the inclusion proofs of entries.
+//! and outcomes. `prove` makes the inclusion proofs of entries, and `scan` reads many entries.
 
 mod prove;
+mod scan;
 
 pub use prove::{prove_entries, prove_entry};
+pub(crate) use scan::scan_accepted;
 
 use std::collections::BTreeSet;
 use std::ops::Range;

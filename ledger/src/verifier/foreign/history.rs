@@ -7,16 +7,16 @@
 use bytes::Bytes;
 use cairn_proto::v1;
 
-use super::{Cursor, corrupt, ensure};
+use super::cursor::{Cursor, corrupt, ensure};
 use crate::apps::health_codes::code::history;
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical;
 
-/// Checks the history of every code. The map itself is verified elsewhere.
-pub(super) fn check(state: &dyn StateRead) -> Result<(), StateError> {
-    let mut replaced = Cursor::new(state, keyspace::HISTORY);
-    let mut values = Cursor::new(state, keyspace::MAP_VALUE);
+/// Checks the history of every code whose key begins with one of these `bytes`. The map itself is verified elsewhere.
+pub(super) fn check(state: &dyn StateRead, bytes: [u8; 2]) -> Result<(), StateError> {
+    let mut replaced = Cursor::of_hashes(state, keyspace::HISTORY, bytes);
+    let mut values = Cursor::of_hashes(state, keyspace::MAP_VALUE, bytes);
     while let Some((key, value)) = values.next()? {
         if let Some(current) = with_history(&value) {
             check_code(&key[1..], &current, &mut replaced)?;

@@ -2,7 +2,15 @@
 //! or added it is rejected.
 #![allow(clippy::unwrap_used)]
 
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use cairn_proto::v1;
+use prost::Message as _;
+
 use super::*;
+use crate::data::state::MemoryState;
+use crate::data::{checkpoint, keyspace};
 use crate::encoding::canonical;
 use crate::testing::*;
 
@@ -90,6 +98,37 @@ fn a_whole_state_is_taken_and_any_changed_missing_or_added_record_is_rejected() 
             check(&with(&more)).is_err(),
             "more in {}",
             char::from(record)
+        );
+    }
+}
+
+#[test]
+fn no_record_can_hide_between_the_parts() {
+    let (ledger, certified) = grown();
+    assert!(
+        Plan::new(&ledger.chain, &ledger.state, None, &SECRET)
+            .unwrap()
+            .costs()
+            .len()
+            > 30
+    );
+    let whole = ledger.state.pairs();
+    let ordered = whole
+        .keys()
+        .filter(|key| b"vebloh".contains(&key[0]))
+        .step_by(3);
+    let near = ordered.flat_map(|key| {
+        [1, 2, 8, 9]
+            .map(|len| key[..len].to_vec())
+            .into_iter()
+            .chain([[key, &[0][..]].concat()])
+    });
+    for key in std::collections::BTreeSet::from_iter(near.filter(|key| !whole.contains_key(key))) {
+        let mut more = crate::data::state::Overlay::new(&ledger.state);
+        more.put(key.clone(), "more");
+        assert!(
+            check(&ledger.chain, &more, &certified, &SECRET).is_err(),
+            "{key:02x?}"
         );
     }
 }

@@ -135,6 +135,7 @@ impl AdminService for AdminApi {
             prepared: status.prepared.is_some(),
             prepared_nodes: status.prepared.unwrap_or_default(),
             cosigners: status.cosigners.map(|cosigners| cosigners.0),
+            transfer: status.transfer.unwrap_or_default(),
             recovery: status.recovery.map(|it| it.to_string()).unwrap_or_default(),
             unanswered: status.unanswered,
             can_resume: status.can_resume,

@@ -140,6 +140,25 @@ fn entry(reader: &Reader, leaf: u64, bodies: Bodies) -> Result<v1::Entry, Status
     entry.ok_or_else(|| missing_leaf(leaf))
 }
 
+/// The entries at the first of these leaves, as many as fit into an answer.
+pub(super) async fn entries(
+    reader: &Reader,
+    leaves: Vec<u64>,
+    bodies: Bodies,
+) -> Result<Vec<v1::Entry>, Status> {
+    let (mut entries, mut budget) = (Vec::new(), ByteBudget::new(MAX_LIST_BYTES));
+    for leaf in leaves {
+        let entry = entry(reader, leaf, bodies)?;
+        if !budget.try_take(entry.encoded_len()) {
+            break;
+        }
+        entries.push(entry);
+        // Reading is synchronous; without this, one page would delay all other calls.
+        tokio::task::yield_now().await;
+    }
+    Ok(entries)
+}
+
 fn missing_leaf(leaf: u64) -> Status {
     errors::unreadable(&format!(
         "leaf {leaf} is certified but missing from the state"
@@ -211,7 +230,7 @@ fn consistency(reader: &Reader, old: u64, new: u64) -> Result<v1::ConsistencyPro
 }
 
 /// Returns an error if the client knows a larger tree than this node's view.
-fn check_size_reached(reader: &Reader, size: u64) -> Result<(), Status> {
+pub(super) fn check_size_reached(reader: &Reader, size: u64) -> Result<(), Status> {
     if size <= reader.header().tree_size {
         return Ok(());
     }
@@ -397,19 +416,13 @@ impl LedgerService for LedgerApi {
                 self.restricted.bodies()
             }
         };
-        let mut entries = Vec::new();
-        let mut budget = ByteBudget::new(MAX_LIST_BYTES);
-        let mut next = page.next;
-        while next < page.tree_size && entries.len() < size {
-            let entry = entry(&reader, next, bodies)?;
-            if !budget.try_take(entry.encoded_len()) {
-                break;
-            }
-            entries.push(entry);
-            next += 1;
-            // Reading is synchronous; without this, one page would delay all other calls.
-            tokio::task::yield_now().await;
-        }
+        let entries = entries(
+            &reader,
+            (page.next..page.tree_size).take(size).collect(),
+            bodies,
+        )
+        .await?;
+        let next = page.next + entries.len() as u64;
         let more = next < page.tree_size;
         Ok(Response::new(v1::ListEntriesResponse {
             entries,

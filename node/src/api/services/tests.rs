@@ -194,6 +194,12 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("ResumeResponse.unanswered", Times(MAX_MEMBERS)),
     ("GetNodeStatusResponse.wrong_setting", Bytes(KEY)),
     ("GetNodeStatusResponse.prepared_nodes", Times(MAX_MEMBERS)),
+    ("GetNodeStatusResponse.transfer", Bytes(200)),
+    (
+        "ListLeavesResponse.leaf_indexes",
+        Times(cairn_ledger::index::PAGE),
+    ),
+    ("BatchGetEntriesResponse.entries", Bytes(LIST)),
     ("PreparedNode.institution", Bytes(200)),
     // Keys and values of 256 KiB, as much again for their lengths, and one entry.
     ("StreamStateResponse.records", Bytes((512 << 10) + ENTRY)),

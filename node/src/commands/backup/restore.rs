@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_consensus::backup::{self, RestoredState};
+use cairn_consensus::backup::{self, Effort, RestoredState};
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::foreign::Checked;
@@ -129,7 +129,8 @@ pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Res
         make_private(&config.data)?;
         let _lock = backup_lock::acquire(&config.data)?;
         let part = TempFolder(config.data.join(RESTORE_FOLDER));
-        let RestoredState { checked, .. } = fetch(&store, &chain, &manifest, None, &part.0).await?;
+        let RestoredState { checked, .. } =
+            fetch(&store, &chain, &manifest, None, &part.0, config).await?;
         log::print(format_args!(
             "the backup of height {} is intact: {}",
             manifest.height,
@@ -254,7 +255,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let _lock = backup_lock::acquire(folder.path())?;
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
     let entry = restart.as_ref().map(|(entry, _)| entry);
-    let restored = fetch(&store, chain, &manifest, entry, &part.0).await?;
+    let restored = fetch(&store, chain, &manifest, entry, &part.0, &config).await?;
     adopt(&part, &folder)?;
     let (height, made) = (manifest.height, date(manifest.made_ms));
     log::print(format_args!(
@@ -296,6 +297,7 @@ pub async fn restore_if_empty(
     folder: &DataFolder,
     chain: &Chain,
     from: &str,
+    config: &Config,
 ) -> anyhow::Result<()> {
     let _lock = backup_lock::acquire(folder.path())?;
     let ledger = folder.path().join("ledger");
@@ -319,7 +321,8 @@ pub async fn restore_if_empty(
     found.backups.sort_by_key(|backup| backup.height);
     let manifest = source.choose(found, 0)?;
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
-    let RestoredState { checked, .. } = fetch(&store, chain, &manifest, None, &part.0).await?;
+    let RestoredState { checked, .. } =
+        fetch(&store, chain, &manifest, None, &part.0, config).await?;
     fs::remove_dir_all(&ledger).with_context(|| format!("cannot remove {}", ledger.display()))?;
     adopt(&part, folder)?;
     log::print(format_args!(
@@ -348,7 +351,8 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     found.backups.sort_by_key(|backup| backup.height);
     let manifest = source.choose(found, 0)?;
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
-    let RestoredState { checked, .. } = fetch(&store, &chain, &manifest, None, &part.0).await?;
+    let RestoredState { checked, .. } =
+        fetch(&store, &chain, &manifest, None, &part.0, config).await?;
     {
         let ledger = RocksDatabaseVersions::open(&part.0, &Memory::new())?;
         let state = StateStore::open(ledger.current()?, &chain.id)?;
@@ -395,6 +399,7 @@ async fn fetch(
     manifest: &Manifest,
     restart: Option<&v1::SignedEntry>,
     folder: &Path,
+    config: &Config,
 ) -> anyhow::Result<RestoredState> {
     let files = RocksDatabaseVersions::begin_with_files(folder)?;
     let free = disk::free(&files)?;
@@ -418,8 +423,12 @@ async fn fetch(
 
     log::print("verifying the backup against its certificate");
     let certificate = manifest.certificate()?;
-    let ledger = RocksDatabaseVersions::open(folder, &Memory::new())?;
-    let restored = backup::restore_state(chain, &ledger, &certificate, restart);
+    let ledger = RocksDatabaseVersions::open(folder, &Memory::within(config.memory.databases()))?;
+    let effort = Effort {
+        map_cache_bytes: config.memory.map_cache(),
+        meter: log::meter(),
+    };
+    let restored = backup::restore_state(chain, &ledger, &certificate, restart, &effort);
     drop(ledger);
     if wait_until_closed(CLOSE_TIMEOUT) > 0 {
         bail!("the database in {} was not closed", folder.display());

@@ -5,7 +5,6 @@ use std::fs;
 use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
-use cairn_ledger::hash;
 use cairn_ledger::policy::default_threshold;
 
 use super::resources::check_memory;
@@ -51,7 +50,7 @@ impl Rounds {
         rng: &Rng,
     ) -> anyhow::Result<()> {
         // Recorded first, so that the monitor has its body before it is erased.
-        let private = self.record_restricted().await?;
+        let private = self.scene.record_restricted(self.done).await?;
         self.draw().await?;
         let mut guest = self.admit_guest().await?;
         self.kill(cluster, rng).await?;
@@ -60,19 +59,6 @@ impl Rounds {
         self.back_up(cluster, rng).await?;
         self.done += 1;
         Ok(())
-    }
-
-    /// Records a document with a restricted title, and returns the entry's id.
-    async fn record_restricted(&self) -> anyhow::Result<String> {
-        let (scene, hash) = (&self.scene, hash::plain(&self.done.to_be_bytes()));
-        let form =
-            format!("entry = \"evidence\"\nhash = \"{hash}\"\ntitle = \"A personal file\"\n");
-        let form = scene.document("personal.toml", &form)?;
-        let (draft, key) = (form.with_extension("draft"), &scene.commands.notary);
-        let mut make = args!["entry", "draft", form, "--restricted", "--yes"];
-        make.extend(args!["--key", key, "--out", draft]);
-        scene.cairn.run(make).await?;
-        Field(&scene.sign_and_submit(&draft, &[]).await?, "entry_id").text()
     }
 
     async fn draw(&mut self) -> anyhow::Result<()> {

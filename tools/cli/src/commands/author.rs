@@ -14,14 +14,19 @@ use crate::progress;
 /// `cairn author …`
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List all authors that were ever registered, with a proof that the list is complete
+    /// List all authors that were ever registered, and say what shows that the list is complete
     #[command(after_help = "\
-An author's id is its first key, and stays the same when the key is replaced. All blocks are read and verified.
+An author's id is its first key, and stays the same when the key is replaced.
+If the nodes of two institutions are named, their indexes are united. Otherwise all blocks are read and verified.
 
 Examples:
   cairn author list --genesis genesis.bin
   cairn entry list --kind author-register,author-rekey,author-revoke --genesis genesis.bin")]
-    List,
+    List {
+        /// Read all blocks, which proves that the list is complete, instead of relying on one of two indexes
+        #[arg(long)]
+        no_index: bool,
+    },
 }
 
 /// An author, as it is listed.
@@ -43,10 +48,10 @@ struct AuthorView {
 }
 
 /// Runs a command.
-pub async fn run(global: &Global, Command::List: Command) -> Result<(), Failure> {
+pub async fn run(global: &Global, Command::List { no_index }: Command) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "blocks");
-    let all = authors::list(&session, &bar).await?;
+    let all = authors::list_with(&session, !no_index, &bar).await?;
     bar.finish();
     let mut views: Vec<AuthorView> = all.authors.iter().map(AuthorView::of).collect();
     views.sort_by(|a, b| (&a.role, &a.name).cmp(&(&b.role, &b.name)));
@@ -55,8 +60,9 @@ pub async fn run(global: &Global, Command::List: Command) -> Result<(), Failure>
     let as_of_ms = all.checkpoint.latest_as_of_ms();
     output::note_age("this list is", as_of_ms);
     output::note(format_args!(
-        "{}: the list is proven to be complete up to block {}, which was the newest at {}",
+        "{}: {} up to block {}, which was the newest at {}",
         many(views.len() as u64, "author"),
+        output::completeness(&all.indexes),
         count(all.checkpoint.header().height),
         timestamp(as_of_ms)
     ));

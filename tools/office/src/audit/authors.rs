@@ -1,17 +1,18 @@
 //! Lists all authors that were ever registered.
 //!
 //! The map cannot list its keys. Authors come from the genesis, from the governance keys of later members,
-//! and from registrations, which a scan of all blocks finds.
+//! and from registrations, which two indexes or a scan of all blocks find.
 
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::index::{IndexSearch, Needs};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::members;
 use cairn_ledger::signers::NAMESPACE;
+use cairn_ledger::{canonical, members};
 use cairn_proto::v1::{self, EntryKind};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
@@ -29,6 +30,9 @@ pub struct Authors {
     pub authors: Vec<Registered>,
     /// The checkpoint.
     pub checkpoint: CertifiedCheckpoint,
+    /// The institutions whose indexes were united. Empty: all blocks were read.
+    #[doc(hidden)]
+    pub indexes: Vec<String>,
 }
 
 /// An author.
@@ -56,19 +60,66 @@ pub enum Origin {
 
 /// Lists the authors. The progress counts blocks.
 pub async fn list(session: &Session, progress: &dyn Progress) -> Result<Authors, Failure> {
-    let genesis = session.chain.genesis.authors.iter();
-    let genesis = genesis.map(|author| (author.public_key.clone(), Origin::Genesis));
+    list_with(session, false, progress).await
+}
+
+/// Like [`list`]. With `uses_indexes`, blocks are read only if fewer than two institutions answer.
+#[doc(hidden)]
+pub async fn list_with(
+    session: &Session,
+    uses_indexes: bool,
+    progress: &dyn Progress,
+) -> Result<Authors, Failure> {
     let filter = Filter {
         kinds: vec![EntryKind::AuthorRegister],
         ..Filter::default()
     };
     let mut scan = Scan::new(session, filter, progress).await?;
+    if uses_indexes && let Some(all) = in_indexes(session, scan.newest(), progress).await? {
+        return Ok(all);
+    }
     let mut registered = Vec::new();
     while let Some(found) = scan.next().await? {
         let id = Bytes::copy_from_slice(&found.envelope.subject);
         registered.extend(found.outcome.map(|leaf| (id, Origin::Leaf(leaf))));
     }
-    let of_members = governance_keys(session, scan.newest()).await?;
+    with_registered(session, scan.newest(), registered).await
+}
+
+/// The authors up to a checkpoint, if the indexes of two institutions answer.
+pub(super) async fn in_indexes(
+    session: &Session,
+    checkpoint: &CertifiedCheckpoint,
+    progress: &dyn Progress,
+) -> Result<Option<Authors>, Failure> {
+    let request = v1::ListLeavesRequest {
+        kinds: vec![EntryKind::AuthorRegister.into()],
+        ..Default::default()
+    };
+    let mut search = IndexSearch::new(session, checkpoint, request, Needs::Two);
+    let Some(entries) = search.entries(false, progress).await else {
+        return Ok(None);
+    };
+    let registered = entries.into_iter().map(|found| {
+        let envelope: v1::Envelope =
+            canonical::decode(&found.entry.unwrap_or_default().envelope).unwrap_or_default();
+        (envelope.subject, Origin::Leaf(found.leaf_index))
+    });
+    let all = with_registered(session, checkpoint, registered.collect()).await?;
+    Ok(Some(Authors {
+        indexes: search.institutions,
+        ..all
+    }))
+}
+
+async fn with_registered(
+    session: &Session,
+    checkpoint: &CertifiedCheckpoint,
+    registered: Vec<(Bytes, Origin)>,
+) -> Result<Authors, Failure> {
+    let genesis = session.chain.genesis.authors.iter();
+    let genesis = genesis.map(|author| (author.public_key.clone(), Origin::Genesis));
+    let of_members = governance_keys(session, checkpoint).await?;
     // A member may take the key of a registered author as its governance key.
     let mut known: BTreeSet<Bytes> = registered.iter().map(|(id, _)| id.clone()).collect();
     let first = genesis.chain(of_members);
@@ -77,7 +128,8 @@ pub async fn list(session: &Session, progress: &dyn Progress) -> Result<Authors,
     let fetched = stream::iter(ids).map(|(id, origin)| fetch(session, id, origin));
     Ok(Authors {
         authors: fetched.buffered(IN_FLIGHT).try_collect().await?,
-        checkpoint: scan.newest().clone(),
+        checkpoint: checkpoint.clone(),
+        indexes: Vec::new(),
     })
 }
 

@@ -31,6 +31,9 @@ pub struct Filter {
     pub subject: Option<Hash>,
     /// Whether the rules accepted the entry.
     pub outcomes: Outcomes,
+    /// Whether blocks are skipped in which the indexes of two institutions have nothing.
+    #[doc(hidden)]
+    pub uses_indexes: bool,
 }
 
 /// Which outcomes are wanted.

@@ -1,13 +1,13 @@
 //! Reads consecutive blocks, and returns the entries that pass a filter once a certificate proves them.
 //!
-//! Nodes have no index by author or kind, and could not prove that one is complete. So all blocks of the
-//! period are read and verified (`cairn_ledger::blocks`). Only the entries between two certificates are
-//! kept in memory.
+//! All blocks of the period are read and verified (`cairn_ledger::blocks`), or only those around the leaves
+//! that indexes name. Only the entries between two certificates are kept in memory.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
 use cairn_client::failure::Failure;
+use cairn_client::index::{IndexSearch, Needs};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
@@ -19,6 +19,11 @@ use cairn_proto::v1::{self, SignaturePurpose};
 use super::filter::{Filter, Found};
 use super::signers::Signers;
 
+/// Skipping takes three calls, so fewer leaves than these are read instead.
+const MIN_SKIPPED: u64 = 64;
+/// A stream has at first so many further blocks: nodes send ahead, and a search may skip or end soon.
+const FIRST_WINDOW: u64 = 3;
+
 /// A pass over the blocks up to the checkpoint that was the newest when it began.
 pub(super) struct Scan<'a> {
     plan: Plan<'a>,
@@ -27,6 +32,7 @@ pub(super) struct Scan<'a> {
     reader: Option<Reader<'a>>,
     ready: VecDeque<Found>,
     is_done: bool,
+    indexes: Option<IndexSearch<'a>>,
 }
 
 /// What stays the same during a scan.
@@ -35,6 +41,8 @@ struct Plan<'a> {
     filter: Filter,
     newest: CertifiedCheckpoint,
     progress: &'a dyn Progress,
+    /// The next leaf that the indexes name. None: all blocks are read.
+    target: Option<u64>,
 }
 
 /// An open stream of blocks.
@@ -57,6 +65,7 @@ impl<'a> Scan<'a> {
             session,
             filter,
             progress,
+            target: None,
         };
         Ok(Scan {
             plan,
@@ -64,6 +73,7 @@ impl<'a> Scan<'a> {
             reader: None,
             ready: VecDeque::new(),
             is_done: false,
+            indexes: None,
         })
     }
 
@@ -72,9 +82,62 @@ impl<'a> Scan<'a> {
         &self.plan.newest
     }
 
+    /// Skips what two indexes do not find with `request`, which must find all that passes the filter.
+    pub async fn use_indexes(&mut self, request: v1::ListLeavesRequest) {
+        let mut indexes =
+            IndexSearch::new(self.plan.session, &self.plan.newest, request, Needs::Two);
+        let are_ready = indexes
+            .leaves_from(self.plan.filter.from_leaf)
+            .await
+            .is_some();
+        // The first stretch only proves where the period begins.
+        (self.indexes, self.plan.target) = are_ready.then_some((indexes, 0)).unzip();
+    }
+
+    /// The institutions whose indexes were used.
+    pub fn indexes(&self) -> &[String] {
+        self.indexes
+            .as_ref()
+            .map_or(&[], |indexes| &indexes.institutions)
+    }
+
+    /// Asks the indexes where to go on. If they no longer answer, all further blocks are read.
+    async fn skip(&mut self) {
+        let (Some(indexes), Some(_)) = (&mut self.indexes, self.plan.target) else {
+            return;
+        };
+        let read = match &self.proven {
+            Some(cursor) => cursor.header().tree_size,
+            None if self.plan.filter.since_ms > 0 => return,
+            None => 0,
+        };
+        let leaves = indexes
+            .leaves_from(read.max(self.plan.filter.from_leaf))
+            .await;
+        self.is_done = leaves.as_ref().is_some_and(Vec::is_empty);
+        self.plan.target = leaves.and_then(|leaves| leaves.first().copied());
+        if let Some(target) = self
+            .plan
+            .target
+            .filter(|target| *target >= read + MIN_SKIPPED)
+        {
+            // What was read is in the period or after it, so its beginning need not be searched again.
+            let has_begun =
+                |cursor: Cursor| cursor.header().timestamp_ms >= self.plan.filter.since_ms;
+            if self.proven.take().is_some_and(has_begun) {
+                self.plan.filter.since_ms = 0;
+            }
+            (self.plan.filter.from_leaf, self.reader) = (target, None);
+        }
+    }
+
     /// The next entry in the order of the blocks. None: there is no further one.
     pub async fn next(&mut self) -> Result<Option<Found>, Failure> {
         while self.ready.is_empty() && !self.is_done {
+            self.skip().await;
+            if self.is_done {
+                break;
+            }
             let (plan, proven) = (&self.plan, self.proven.as_ref());
             let open = Mutex::new(self.reader.take());
             let work = || async {
@@ -92,6 +155,10 @@ impl<'a> Scan<'a> {
             self.proven = Some(reader.cursor.clone());
             // Nodes serve only a few streams of blocks to one address.
             self.reader = (!self.is_done).then_some(reader);
+            if let Some(indexes) = &self.indexes {
+                let leaves = found.iter().flat_map(|found| found.outcome);
+                leaves.for_each(|leaf| indexes.note_omission(leaf, plan.progress));
+            }
             self.ready = found.into();
         }
         Ok(self.ready.pop_front())
@@ -113,10 +180,16 @@ impl<'a> Plan<'a> {
         Failure::InvalidProof(format!("{node} did not prove block {height}: {why}"))
     }
 
+    /// A stream from `first` on, for a reader that has read so many blocks.
+    fn blocks(&self, first: u64, read: u64) -> Blocks<'a> {
+        let last = first + FIRST_WINDOW + 2 * read;
+        Blocks::new(self.session, first, last.min(self.last_height()))
+    }
+
     fn reader_after(&self, cursor: Cursor) -> Reader<'a> {
         let first_height = cursor.header().height + 1;
         Reader {
-            blocks: Blocks::new(self.session, first_height, self.last_height()),
+            blocks: self.blocks(first_height, 0),
             cursor,
             first_height,
             signers: Signers::new(self.session),
@@ -126,7 +199,7 @@ impl<'a> Plan<'a> {
     /// Begins after a block that is too early for the filter, like all before it.
     async fn first_reader(&self) -> Result<Reader<'a>, Failure> {
         let (chain_id, height) = (&self.session.chain.id, self.height_before().await?);
-        let mut blocks = Blocks::new(self.session, height, self.last_height());
+        let mut blocks = self.blocks(height, 0);
         let block = blocks.next().await?.and_then(|message| message.block);
         let bytes = block.unwrap_or_default().header;
         let header = header::read(chain_id, &bytes).map_err(|why| self.unproven(height, why))?;
@@ -202,13 +275,16 @@ impl<'a> Plan<'a> {
     }
 }
 
-impl Reader<'_> {
-    /// Reads up to the first certificate that proves a wanted entry, or the end of the scan.
-    async fn read(&mut self, plan: &Plan<'_>) -> Result<Vec<Found>, Failure> {
+impl<'a> Reader<'a> {
+    /// Reads up to the first certificate that proves a wanted entry or the target, or the end of the scan.
+    async fn read(&mut self, plan: &Plan<'a>) -> Result<Vec<Found>, Failure> {
         let (mut found, mut certified) = (Vec::new(), None);
         while certified.is_none() && self.cursor.header().height < plan.last_height() {
             let height = self.cursor.header().height + 1;
-            let message = self.blocks.next().await?.unwrap_or_default();
+            let Some(message) = self.blocks.next().await? else {
+                self.blocks = plan.blocks(height, height - self.first_height);
+                continue;
+            };
             let mut leaves_before = self.cursor.header().tree_size;
             let entries = self.cursor.advance(&message.block.unwrap_or_default());
             for entry in entries.map_err(|why| plan.unproven(height, why))? {
@@ -221,7 +297,10 @@ impl Reader<'_> {
             }
             let done = |height: u64| (height + 1).saturating_sub(self.first_height);
             plan.progress.at(done(height), done(plan.last_height()));
-            let is_needed = !found.is_empty() || plan.ends_with(self.cursor.header());
+            let has_target = plan
+                .target
+                .is_some_and(|leaf| leaf < self.cursor.header().tree_size);
+            let is_needed = !found.is_empty() || has_target || plan.ends_with(self.cursor.header());
             if let Some(checkpoint) = message.checkpoint.filter(|_| is_needed) {
                 certified = Some(plan.session.certify(&checkpoint).await?);
             }

@@ -3,6 +3,7 @@
 //! An empty result is an answer, so a filter that cannot match by mistake is an error: an empty period, or
 //! an id or a name that no author has.
 
+use bytes::Bytes;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
@@ -10,6 +11,8 @@ use cairn_client::session::Session;
 use cairn_client::text::{nearest, timestamp};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::index::MAX_SIGNERS;
+use cairn_proto::v1;
 
 use super::authors;
 use super::filter::is_same_name;
@@ -24,6 +27,7 @@ pub struct Search<'a> {
     scan: Scan<'a>,
     /// Names in the filter that are not known yet to be an author's.
     unconfirmed: Vec<String>,
+    uses_indexes: bool,
 }
 
 impl<'a> Search<'a> {
@@ -49,13 +53,75 @@ impl<'a> Search<'a> {
         let mut search = Search {
             session,
             progress,
-            scan: Scan::new(session, filter, progress).await?,
+            scan: Scan::new(session, filter.clone(), progress).await?,
             unconfirmed,
+            uses_indexes: filter.uses_indexes,
         };
         for author in &session.chain.genesis.authors {
             search.confirm(&author.name);
         }
+        if let Some(request) = search.index_request(&filter).await? {
+            search.scan.use_indexes(request).await;
+        }
         Ok(search)
+    }
+
+    /// A request that finds at least the entries of `filter`, if indexes can save work. They have no rejected entries.
+    async fn index_request(
+        &self,
+        filter: &Filter,
+    ) -> Result<Option<v1::ListLeavesRequest>, Failure> {
+        if !filter.uses_indexes || filter.outcomes != Outcomes::Accepted {
+            return Ok(None);
+        }
+        let mut request = v1::ListLeavesRequest {
+            kinds: filter.kinds.iter().copied().map(i32::from).collect(),
+            subject: filter.subject.map(Hash::to_bytes).unwrap_or_default(),
+            ..Default::default()
+        };
+        let named = [&filter.authors, &filter.approvers, &filter.signers]
+            .into_iter()
+            .find(|list| !list.is_empty());
+        if let (Some(named), None) = (named, filter.subject) {
+            request.signers = self.ids_of(named).await?;
+            if request.signers.len() > MAX_SIGNERS {
+                request.signers.clear();
+            }
+        }
+        Ok((request != Default::default()).then_some(request))
+    }
+
+    /// The ids of all these authors. Empty if finding them would take a scan of all blocks.
+    async fn ids_of(&self, named: &[AuthorKey]) -> Result<Vec<Bytes>, Failure> {
+        let (mut ids, mut names) = (Vec::new(), Vec::new());
+        for author in named {
+            match author {
+                AuthorKey::Id(id) => ids.push(id.to_bytes()),
+                AuthorKey::Name(name) => names.push(name),
+            }
+        }
+        if !names.is_empty() {
+            let Some(all) =
+                authors::in_indexes(self.session, self.checkpoint(), self.progress).await?
+            else {
+                return Ok(Vec::new());
+            };
+            let is_named = |one: &authors::Registered| {
+                names
+                    .iter()
+                    .any(|name| is_same_name(name, &one.author.name))
+            };
+            ids.extend(all.authors.into_iter().filter(is_named).map(|one| one.id));
+            // A mistyped name finds nothing, and is reported at the end.
+            ids.extend(ids.is_empty().then(|| Hash::ZERO.to_bytes()));
+        }
+        Ok(ids)
+    }
+
+    /// The institutions whose indexes were united. Empty: all blocks of the period were read.
+    #[doc(hidden)]
+    pub fn indexes(&self) -> &[String] {
+        self.scan.indexes()
     }
 
     /// The checkpoint up to which the ledger is searched.
@@ -80,13 +146,13 @@ impl<'a> Search<'a> {
         self.unconfirmed.retain(|typed| !is_same_name(typed, name));
     }
 
-    /// Fails for a name that no author has. This reads all blocks, so it is left until it is needed.
+    /// Fails for a name that no author has. This may read all blocks, so it is left until it is needed.
     async fn check_names(&mut self) -> Result<(), Failure> {
         if self.unconfirmed.is_empty() {
             return Ok(());
         }
         self.progress.begin("blocks, for the list of authors");
-        let all = authors::list(self.session, self.progress).await?;
+        let all = authors::list_with(self.session, self.uses_indexes, self.progress).await?;
         let names = all.authors.iter().map(|one| one.author.name.as_str());
         names.clone().for_each(|name| self.confirm(name));
         let Some(typed) = self.unconfirmed.first() else {

@@ -6,7 +6,6 @@ use cairn_client::json::words;
 use cairn_client::session::{self, parse_hash};
 use cairn_client::submit::reject_reason;
 use cairn_client::text;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::export::{self, Csv};
 use cairn_office::audit::search::{Filter, Found, Outcomes, Search};
@@ -30,8 +29,9 @@ const DEFAULT_LIMIT: u64 = 20;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 An entry must pass all filters. If --author, --approver, --signer or --kind is repeated, one of its values is enough.
-All blocks of the period are read and verified, so a node cannot leave out an entry. The last line on stderr says
-whether the list is complete. In a large ledger, name a period, or query a copy: cairn audit follow.
+One node cannot leave out an entry. If the nodes of two institutions are named, their indexes are united. Otherwise,
+and for rejected entries, all blocks of the period are read and verified: in a large ledger, name a period. The last
+line on stderr says whether the list is complete, and what shows that.
 
 Examples:
   cairn entry list --from 1200 --limit 50 --genesis genesis.bin
@@ -81,6 +81,9 @@ pub struct List {
     /// With -o json: print one object with the entries, and whether they are complete
     #[arg(long, conflicts_with = "format")]
     as_object: bool,
+    /// Read all blocks of the period, which proves that the list is complete, instead of relying on one of two indexes
+    #[arg(long)]
+    no_index: bool,
 }
 
 /// A format for other programs.
@@ -143,8 +146,10 @@ struct Approver {
 #[derive(Debug, Serialize)]
 struct Whole {
     entries: Vec<Listed>,
-    /// Whether it is proven that no further entry up to the certificate passes the filters.
+    /// Whether no further entry up to the certificate passes the filters.
     complete: bool,
+    /// The institutions whose indexes say so. Empty: it is proven.
+    indexes: Vec<String>,
     /// Whether the limit has cut the list.
     truncated: bool,
     certificate: Certificate,
@@ -203,6 +208,7 @@ impl List {
             let whole = Whole {
                 entries: listed,
                 complete: !tally.is_truncated && filter.is_provable(),
+                indexes: search.indexes().to_vec(),
                 truncated: tally.is_truncated,
                 certificate: Certificate::of(search.checkpoint()),
             };
@@ -221,7 +227,7 @@ impl List {
             ));
         }
         output::note_age("this list is", search.checkpoint().latest_as_of_ms());
-        output::note(tally.statement(&filter, search.checkpoint()));
+        output::note(tally.statement(&filter, &search));
         Ok(())
     }
 
@@ -235,6 +241,7 @@ impl List {
         filter.signers = self.signer.clone();
         filter.kinds = self.kind.iter().flat_map(|kinds| kinds.0.clone()).collect();
         filter.subject = self.subject;
+        filter.uses_indexes = !self.no_index;
         filter.outcomes = match (self.rejected, self.only_rejected) {
             (_, true) => Outcomes::Rejected,
             (true, false) => Outcomes::All,
@@ -296,7 +303,8 @@ impl Tally {
     }
 
     /// Says whether the list is complete, and up to where.
-    fn statement(&self, filter: &Filter, checkpoint: &CertifiedCheckpoint) -> String {
+    fn statement(&self, filter: &Filter, search: &Search<'_>) -> String {
+        let (checkpoint, complete) = (search.checkpoint(), output::completeness(search.indexes()));
         let found = match filter.outcomes {
             Outcomes::Accepted => entries(self.entries),
             _ => format!(
@@ -327,7 +335,7 @@ impl Tally {
             false => ", except for approvals of rejected entries, which a node can leave out",
         };
         let since = since.unwrap_or_default();
-        format!("{found}: the list is proven to be complete{since} {end}{except}")
+        format!("{found}: {complete}{since} {end}{except}")
     }
 }
 

@@ -5,6 +5,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::audit_service_server::{AuditService, AuditServiceServer};
 use cairn_proto::v1::code_status_service_server::{CodeStatusService, CodeStatusServiceServer};
 use cairn_proto::v1::inbox_service_server::{InboxService, InboxServiceServer};
+use cairn_proto::v1::index_service_server::{IndexService, IndexServiceServer};
 use cairn_proto::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
 use cairn_proto::v1::lottery_service_server::{LotteryService, LotteryServiceServer};
 use futures::StreamExt as _;
@@ -19,6 +20,7 @@ impl Dispatcher {
         let services = Routes::new(LedgerServiceServer::new(self.clone()))
             .add_service(LotteryServiceServer::new(self.clone()))
             .add_service(AuditServiceServer::new(self.clone()))
+            .add_service(IndexServiceServer::new(self.clone()))
             .add_service(InboxServiceServer::new(self.clone()))
             .add_service(CodeStatusServiceServer::new(self.clone()));
         let pages = Pages(self.backend.clone());
@@ -117,4 +119,10 @@ service! {
         type StreamStateStream = Stream<v1::StreamStateResponse>;
     }
     stream_state: StreamStateRequest => Stream<v1::StreamStateResponse>,
+}
+
+service! {
+    IndexService {}
+    list_leaves: ListLeavesRequest => v1::ListLeavesResponse,
+    batch_get_entries: BatchGetEntriesRequest => v1::BatchGetEntriesResponse,
 }

@@ -252,3 +252,24 @@ impl Ledger {
             .into()
     }
 }
+
+impl Ledger {
+    /// Records unrelated documents of the last office, ten in each block, without moving the time.
+    pub fn grow(&mut self, blocks: u64) {
+        for _ in 0..blocks {
+            let first = self.header().tree_size;
+            let documents = (first..first + 10).map(|number| {
+                let hash = cairn_ledger::hash::plain(&number.to_be_bytes()).to_bytes();
+                let body = v1::Evidence {
+                    hash,
+                    ..Default::default()
+                };
+                let draft = self.draft(EntryKind::Evidence, &body.hash, &body);
+                self.sign(draft, &super::genesis::OFFICES[3..])
+            });
+            let documents = documents.collect();
+            self.block_at(self.now, documents);
+            assert_eq!(self.header().tree_size, first + 10);
+        }
+    }
+}

@@ -4,8 +4,9 @@
 //! - `ledger`: [`Ledger`] applies blocks by the rules of `cairn-ledger`, and cosigns them at once.
 //! - `node`: [`Node`] serves a copy of a ledger. [`Node::hook`] replaces the answer to one kind of
 //!   request by a false or failing one, and [`Node::requests`] shows what the node was asked.
-//! - `ledger_service`, `app_services`, `inbox_service`, `audit_service`, `pages`: the honest answers.
+//! - `ledger_service`, `app_services`, `inbox_service`, `index_service`, `audit_service`, `pages`: the honest answers.
 //! - `grpc`: the table that connects them to the gRPC services.
+//! - `traffic`: counts what nodes send.
 //!
 //! A new RPC needs a row in that table, and a method of [`node::Backend`] with the same name.
 
@@ -14,10 +15,13 @@ mod audit_service;
 pub mod genesis;
 mod grpc;
 mod inbox_service;
+mod index_service;
 mod ledger;
 mod ledger_service;
 mod node;
 mod pages;
+mod traffic;
 
 pub use ledger::Ledger;
 pub use node::{Node, dead_url, error, stream};
+pub use traffic::Traffic;

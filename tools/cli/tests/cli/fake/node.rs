@@ -44,6 +44,8 @@ pub struct Backend {
     /// The bodies that clients may read.
     pub bodies: Bodies,
     pub inbox: Messages,
+    /// The member whose key signs the answers of the index.
+    pub member: u8,
     requests: Vec<Box<dyn Any + Send>>,
 }
 
@@ -112,6 +114,7 @@ impl Node {
                 ledger: ledger.clone(),
                 bodies,
                 inbox: Vec::new(),
+                member: 1,
                 requests: Vec::new(),
             })),
             hooks: Arc::default(),
@@ -135,6 +138,19 @@ impl Node {
             dispatcher,
             _runtime: runtime,
         }
+    }
+
+    /// Makes this the node of another member than the first.
+    pub fn of_member(self, member: u8) -> Node {
+        self.dispatcher.backend.lock().unwrap().member = member;
+        self
+    }
+
+    /// Makes this a node of a release that has no index.
+    pub fn without_index(self) -> Node {
+        self.hook(|_, _: v1::ListLeavesRequest| Err(Status::unimplemented("")));
+        self.hook(|_, _: v1::BatchGetEntriesRequest| Err(Status::unimplemented("")));
+        self
     }
 
     /// A command's arguments, followed by the flags that name this node and pin its ledger.

@@ -8,6 +8,7 @@ mod codes;
 mod commands;
 mod coverage;
 mod files;
+mod growth;
 mod ledger;
 mod lotteries;
 mod names;

@@ -51,9 +51,18 @@ impl Live {
         .concat()
     }
 
-    /// Runs a command with the node, and returns its result.
+    /// Runs a command with the node, and returns its result. Only audits and lists may read through the log.
     pub fn run(&self, args: &[&str]) -> Value {
-        json(&self.args(args))
+        let scans = || {
+            self.node.requests::<v1::StreamBlocksRequest>().len()
+                + self.node.requests::<v1::ListEntriesRequest>().len()
+        };
+        let (before, result) = (scans(), json(&self.args(args)));
+        assert!(
+            scans() == before || matches!(args, ["audit", ..] | ["entry" | "author", "list", ..]),
+            "{args:?} reads the log"
+        );
+        result
     }
 
     /// Writes the rules of a closed lottery, in which `government-seed` and a second member contribute.

@@ -1,18 +1,20 @@
 //! Fetches the public record of a lottery from a node.
 //!
-//! Nothing is verified here: `record` verifies fetched records and files in the same way. The
+//! The record is not verified here: `record` verifies fetched records and files in the same way. The
 //! record ends at the block of its state. Which entries must be there is checked in `history`.
 
 use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::index::{IndexSearch, Needs};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
 use cairn_client::{authors, entries, form};
-use cairn_ledger::canonical;
+use cairn_ledger::disclosure::is_in_lottery_record;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
+use cairn_ledger::{canonical, kinds};
 use cairn_proto::v1;
 
 use super::list;
@@ -62,8 +64,37 @@ pub async fn fetch(
 /// An accepted entry of the lottery, and its leaf index.
 type Placed = (u64, v1::SignedEntry);
 
-/// The lottery's entries in the blocks from the opening to the state.
+/// The lottery's entries up to its state. One index is enough, because the state says what must be there.
 async fn entries_of(
+    session: &Session,
+    lottery: &Proven,
+    progress: &dyn Progress,
+) -> Result<Vec<Placed>, Failure> {
+    let kinds = kinds::all()
+        .map(|row| row.kind)
+        .filter(|kind| is_in_lottery_record(*kind));
+    let request = v1::ListLeavesRequest {
+        kinds: kinds.map(i32::from).collect(),
+        subject: lottery.id.to_bytes(),
+        ..Default::default()
+    };
+    let mut search = IndexSearch::new(session, &lottery.checkpoint, request, Needs::One);
+    let mut found = match search.entries(true, progress).await {
+        Some(entries) => entries
+            .into_iter()
+            .map(|it| (it.leaf_index, it.entry.unwrap_or_default()))
+            .collect(),
+        None => scan(session, lottery, progress).await?,
+    };
+    found.retain(|(_, signed)| kind_of(signed, &lottery.id).is_some());
+    found
+        .iter()
+        .try_for_each(|(leaf, signed)| check_not_withheld(*leaf, signed))?;
+    Ok(found)
+}
+
+/// The lottery's entries in the blocks from the opening to the state.
+async fn scan(
     session: &Session,
     lottery: &Proven,
     progress: &dyn Progress,
@@ -82,7 +113,6 @@ async fn entries_of(
         for (signed, outcome) in entries.into_iter().zip(block.outcomes) {
             let accepted = outcome.rejected() == v1::RejectReason::Unspecified;
             if accepted && kind_of(&signed, &lottery.id).is_some() {
-                check_not_withheld(outcome.leaf_index, &signed)?;
                 found.push((outcome.leaf_index, signed));
             }
         }

@@ -94,11 +94,9 @@ pub async fn object(
 /// Lists all objections of a lottery.
 pub async fn list(session: &Session, lottery_id: &Hash) -> Result<Listed, Failure> {
     let lottery = Proven::read(session, lottery_id).await?;
-    let entries = entries::of_kind(session, EntryKind::Objection).await?;
-    let about = |envelope: &v1::Envelope| envelope.subject == lottery_id.0[..];
-    let ours = entries.into_iter().filter(|(_, envelope)| about(envelope));
+    let mut search = entries::KindSearch::about(EntryKind::Objection, lottery_id);
     let mut found = Vec::new();
-    for (id, _) in ours {
+    for &(id, _) in search.update(session).await? {
         let state = read(session, &id).await?;
         found.extend(state.map(|state| Objection { id, state }));
     }

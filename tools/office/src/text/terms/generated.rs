@@ -23,6 +23,7 @@ pub static CAUSE: Group = Group(&[
     ("fork", Text { zh: "成员机构签署了两份互相矛盾的账本。请停止操作，立即联系运维人员。", en: "Members have signed two ledgers that contradict each other. Stop, and tell your operator at once." }),
     ("history-changed", Text { zh: "节点现在的账本里缺少一个已经认证的区块。请停止操作，立即联系运维人员。", en: "A certified block is not part of the ledger that nodes show now. Stop, and tell your operator at once." }),
     ("inbox-full", Text { zh: "节点上的收件箱已没有本单位的空间。请保存文件，用邮件发送。", en: "The inbox at the nodes has no room for this office. Save the file, and send it by mail." }),
+    ("index-not-ready", Text { zh: "节点还在建立记录的索引。", en: "The node is still building its index of entries." }),
     ("initialize-rejected", Text { zh: "集群已经建立，或无法建立。", en: "The cluster is formed already, or cannot be." }),
     ("invalid-proof", Text { zh: "节点的回答没有通过核对，请不要相信它。请联系运维人员。", en: "A node's answer did not pass verification. Do not trust it, and tell your operator." }),
     ("leader-unreachable", Text { zh: "主持账本的节点没有回答。请再试一次：同一条记录不会记两次。", en: "The leader did not answer. Try again: the same entry is not recorded twice." }),

@@ -1,9 +1,6 @@
 //! Measures a ledger with the health codes of a city, with the ordinary commands.
 //!
-//! Of more than three members, the last one starts at the end, with an empty folder. `usage` has the
-//! columns of the table.
-
-mod usage;
+//! Of more than three members, the last one starts at the end, with an empty folder.
 
 use std::cell::Cell;
 use std::ffi::OsString;
@@ -14,9 +11,9 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use serde_json::Value;
 
-use self::usage::{Step, Usage};
 use super::load::Load;
 use super::replica::{CATCH_UP, certified_height};
+use super::usage::{self, Step, Usage};
 use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::genesis::REGION;
@@ -105,6 +102,7 @@ pub async fn run(
             large.proofs[1] / small.proofs[1]
         );
     }
+    usage::print_tables(city.cluster)?;
     city.largest_order(replica).await?;
     city.restarts().await?;
     city.backups().await?;

@@ -111,6 +111,41 @@ pub(super) async fn print_header(cluster: &Cluster) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Prints the row of a command, of which only the time and the memory are known.
+pub(super) fn print_command(name: &str, seconds: f64, peak_mib: Option<u64>) {
+    let peak = peak_mib.map(thousands).unwrap_or_default();
+    print_row(
+        name,
+        [&format!("{seconds:.3}"), "", &peak, "", "", "", "", ""],
+        "",
+    );
+}
+
+/// Prints the number of the first node's tables, and the sizes of its databases.
+pub(super) fn print_tables(cluster: &Cluster) -> anyhow::Result<()> {
+    let data = cluster.layout().node_data(cluster.plan.nodes[0].raft_id);
+    let paths = std::fs::read_dir(data.join("ledger/0"))?
+        .flatten()
+        .map(|file| file.path());
+    let tables = paths.filter(|path| path.extension().is_some_and(|ending| ending == "sst"));
+    let sizes: Vec<u64> = tables
+        .flat_map(|path| path.metadata())
+        .map(|found| found.len())
+        .collect();
+    let small = sizes.iter().filter(|bytes| **bytes < 1 << 20).count();
+    let [state, raft, index] = [
+        sizes.iter().sum(),
+        bytes_below(&data.join("raft")),
+        bytes_below(&data.join("index")),
+    ]
+    .map(|bytes| thousands(bytes / 1_000_000));
+    println!(
+        "the state has {state} MB in {} tables, {small} of them below 1 MiB; the Raft log {raft} MB; the index {index} MB",
+        sizes.len()
+    );
+    Ok(())
+}
+
 fn print_row(name: &str, cells: [&str; 8], remark: &str) {
     let cells = cells.map(|cell| format!("{cell:>10}")).concat();
     println!("{name:<28}{cells}  {remark}");

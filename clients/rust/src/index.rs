@@ -1,0 +1,232 @@
+//! Finds entries in the members' indexes, so that the work does not grow with the ledger.
+//!
+//! No root covers an index. So all nodes are asked about the same certified log, and the signed answers of the
+//! first two institutions are united: one alone cannot hide an entry. Where too few answer, callers read the log.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::index::{self, PAGE};
+use cairn_proto::v1;
+use cairn_proto::v1::index_service_client::IndexServiceClient;
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
+use tokio::time::{Instant, sleep, timeout_at};
+use tonic_types::StatusExt as _;
+
+use crate::failure::Failure;
+use crate::inclusion;
+use crate::nodes::Link;
+use crate::progress::Progress;
+use crate::session::Session;
+
+/// How long answers that are needed may take. Reading the log instead can take hours.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a second answer is awaited if one is enough.
+const GRACE: Duration = Duration::from_millis(200);
+/// A node may get a certificate a moment after another one, or be busy. It is asked again after these pauses.
+const PAUSES_MS: [u64; 4] = [20, 80, 300, 1_000];
+
+/// How many institutions have to answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Needs {
+    /// The caller checks the result against the map, or does not call it complete.
+    One = 1,
+    /// Nothing else shows that the result is complete.
+    Two = 2,
+}
+
+/// A search of the log that one checkpoint certifies.
+pub struct IndexSearch<'a> {
+    session: &'a Session,
+    checkpoint: CertifiedCheckpoint,
+    /// The request for the next page.
+    request: v1::ListLeavesRequest,
+    needs: Needs,
+    /// The answers for the present page, by institution.
+    answers: BTreeMap<String, Vec<u64>>,
+    /// The institutions whose answers were used, sorted.
+    pub institutions: Vec<String>,
+}
+
+impl<'a> IndexSearch<'a> {
+    /// Searches with the conditions of `request`, from its first leaf on.
+    pub fn new(
+        session: &'a Session,
+        checkpoint: &CertifiedCheckpoint,
+        request: v1::ListLeavesRequest,
+        needs: Needs,
+    ) -> Self {
+        let tree_size = checkpoint.header().tree_size;
+        IndexSearch {
+            session,
+            checkpoint: checkpoint.clone(),
+            request: v1::ListLeavesRequest {
+                tree_size,
+                ..request
+            },
+            needs,
+            answers: BTreeMap::new(),
+            institutions: Vec::new(),
+        }
+    }
+
+    /// The next leaves from `first` on; empty at the end. A node may have added some that do not meet the
+    /// conditions. `None`: too few institutions answer.
+    pub async fn leaves_from(&mut self, first: u64) -> Option<Vec<u64>> {
+        let mut leaves = self.united(first);
+        self.request.start_leaf = self.request.start_leaf.max(first);
+        if leaves.is_empty() && self.request.start_leaf < self.request.tree_size {
+            self.answers = self.ask_all().await?;
+            self.institutions.extend(self.answers.keys().cloned());
+            self.institutions.sort_unstable();
+            self.institutions.dedup();
+            self.request.start_leaf = self.end_of_page();
+            leaves = self.united(first);
+        }
+        Some(leaves)
+    }
+
+    /// The leaf before which all answers claim to be complete.
+    fn end_of_page(&self) -> u64 {
+        let ends = self
+            .answers
+            .values()
+            .filter_map(|leaves| leaves.get(PAGE - 1));
+        ends.min().map_or(self.request.tree_size, |last| last + 1)
+    }
+
+    fn united(&self, first: u64) -> Vec<u64> {
+        let (all, within) = (
+            self.answers.values().flatten().copied(),
+            first..self.end_of_page(),
+        );
+        let mut leaves: Vec<u64> = all.filter(|leaf| within.contains(leaf)).collect();
+        leaves.sort_unstable();
+        leaves.dedup();
+        leaves.truncate(PAGE);
+        leaves
+    }
+
+    /// Names whoever has left out a leaf of the present page that is proven to meet the conditions.
+    pub fn note_omission(&self, leaf: u64, progress: &dyn Progress) {
+        let has_it = |leaves: &Vec<u64>| leaves.binary_search(&leaf).is_ok();
+        if leaf >= self.end_of_page() || !self.answers.values().any(has_it) {
+            return;
+        }
+        for (institution, _) in self.answers.iter().filter(|(_, leaves)| !has_it(leaves)) {
+            progress.note(&format!(
+                "warning: the index of {institution} leaves out the entry at leaf {leaf}, which this result includes; \
+                 tell the other members"
+            ));
+        }
+    }
+
+    /// All entries of a search by kinds and subject, each verified by its proof. `None`: read the log instead,
+    /// which also reports what is wrong with the nodes.
+    pub async fn entries(
+        &mut self,
+        with_bodies: bool,
+        progress: &dyn Progress,
+    ) -> Option<Vec<v1::Entry>> {
+        let (mut found, mut first, session) = (Vec::new(), 0, self.session);
+        loop {
+            let leaves = self.leaves_from(first).await?;
+            if leaves.is_empty() {
+                return Some(found);
+            }
+            let fetch = || async {
+                let entries = fetch(session, &leaves, with_bodies).await?;
+                Ok((inclusion::verify(session, &entries).await?, entries))
+            };
+            let (verified, entries) = session.with_each_node(fetch).await.ok()?;
+            let v1::ListLeavesRequest { kinds, subject, .. } = &self.request;
+            for (proven, entry) in verified.into_iter().zip(entries) {
+                first = entry.leaf_index + 1;
+                let is_about =
+                    [&[][..], &proven.id.0, &proven.envelope.subject].contains(&&subject[..]);
+                if is_about && kinds.contains(&proven.envelope.kind) {
+                    self.note_omission(entry.leaf_index, progress);
+                    found.push(entry);
+                }
+            }
+        }
+    }
+
+    async fn ask_all(&self) -> Option<BTreeMap<String, Vec<u64>>> {
+        let (nodes, chain_id) = (&self.session.choice().nodes, &self.session.chain.id);
+        let members = self.session.members_of(self.checkpoint.header().epoch)?;
+        let links = [vec![nodes.link()], nodes.other_links(nodes.link())].concat();
+        let mut calls: FuturesUnordered<_> = links.into_iter().map(|link| self.ask(link)).collect();
+        let (mut answers, mut until) = (
+            BTreeMap::new(),
+            Instant::now() + TIMEOUT.min(nodes.timeout() / 2),
+        );
+        while answers.len() < Needs::Two as usize
+            && let Ok(Some(answer)) = timeout_at(until, calls.next()).await
+        {
+            if let Some(answer) = answer
+                && let Some(member) = index::verify(
+                    &members,
+                    chain_id,
+                    self.checkpoint.log_root(),
+                    &self.request,
+                    &answer,
+                )
+            {
+                answers.insert(member.institution.clone(), answer.leaf_indexes);
+                if self.needs == Needs::One {
+                    until = Instant::now() + GRACE;
+                }
+            }
+        }
+        (answers.len() >= self.needs as usize).then_some(answers)
+    }
+
+    async fn ask(&self, link: Link) -> Option<v1::ListLeavesResponse> {
+        // A replica has no index, and need not learn what is searched for.
+        let node = self
+            .session
+            .choice()
+            .nodes
+            .member_channel(link)
+            .await
+            .ok()?;
+        let (mut client, mut pauses) =
+            (IndexServiceClient::new(node.channel), PAUSES_MS.into_iter());
+        loop {
+            match client.list_leaves(self.request.clone()).await {
+                Ok(answer) => return Some(answer.into_inner()),
+                Err(status) => status.get_details_retry_info()?,
+            };
+            sleep(Duration::from_millis(pauses.next()?)).await;
+        }
+    }
+}
+
+/// The entries at the first of these leaves: at least one.
+async fn fetch(
+    session: &Session,
+    leaves: &[u64],
+    with_bodies: bool,
+) -> Result<Vec<v1::Entry>, Failure> {
+    let request = v1::BatchGetEntriesRequest {
+        leaf_indexes: leaves.to_vec(),
+        without_bodies: !with_bodies,
+    };
+    let answer = session.retry("asking for entries", async |channel| {
+        IndexServiceClient::new(channel)
+            .batch_get_entries(request.clone())
+            .await
+    });
+    let entries = answer.await?.into_inner().entries;
+    let sent: Vec<u64> = entries.iter().map(|entry| entry.leaf_index).collect();
+    if sent.is_empty() || !leaves.starts_with(&sent) {
+        return Err(Failure::InvalidProof(format!(
+            "{} sent other entries than it was asked for",
+            session.node()
+        )));
+    }
+    Ok(entries)
+}

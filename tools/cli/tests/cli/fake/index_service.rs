@@ -1,0 +1,57 @@
+//! The honest answers of `IndexService`.
+
+use cairn_ledger::apply::{self, Bodies};
+use cairn_ledger::index::Index;
+use cairn_ledger::state::MemoryState;
+use cairn_proto::v1;
+use tonic::Code;
+
+use super::genesis::key;
+use super::node::{Answer, Backend, error};
+
+impl Backend {
+    fn reached(&self, size: u64) -> Answer<()> {
+        let is_reached = size <= self.ledger.header().tree_size;
+        is_reached
+            .then_some(())
+            .ok_or_else(|| error(Code::Unavailable, "SIZE_NOT_REACHED", "not yet"))
+    }
+
+    pub fn list_leaves(&self, request: v1::ListLeavesRequest) -> Answer<v1::ListLeavesResponse> {
+        self.reached(request.tree_size)?;
+        let index = Index {
+            records: &MemoryState::default(),
+            indexed: 0,
+            state: &self.ledger.state,
+        };
+        Ok(index
+            .answer(
+                &request,
+                request.tree_size,
+                &self.ledger.chain.id,
+                &key(self.member),
+            )
+            .unwrap())
+    }
+
+    pub fn batch_get_entries(
+        &self,
+        request: v1::BatchGetEntriesRequest,
+    ) -> Answer<v1::BatchGetEntriesResponse> {
+        self.reached(request.leaf_indexes.last().unwrap() + 1)?;
+        let bodies = if request.without_bodies {
+            Bodies::None
+        } else {
+            self.bodies
+        };
+        let read = |leaf| {
+            apply::read_entry(&self.ledger.state, leaf, bodies)
+                .unwrap()
+                .unwrap()
+        };
+        // Like a node whose entries are long.
+        Ok(v1::BatchGetEntriesResponse {
+            entries: request.leaf_indexes.into_iter().take(8).map(read).collect(),
+        })
+    }
+}
