@@ -3,7 +3,7 @@
 //!
 //! ```sh
 //! cargo run --profile dist -p cairn-storage --example orders                 # one million codes
-//! cargo run --profile dist -p cairn-storage --example orders 13 846 423      # millions, and MiB for map and database
+//! cargo run --profile dist -p cairn-storage --example orders 13 761 381      # millions, and MiB for map and database
 //! ```
 #![allow(clippy::print_stdout, missing_docs, clippy::unwrap_used)]
 

@@ -17,7 +17,7 @@ const MIN_MIB: u64 = 256;
 const MAX_DEFAULT_MIB: u64 = 8_192;
 /// The default if the system does not say how much memory there is.
 const FALLBACK_MIB: u64 = 512;
-/// The memory reserved for everything but caches: this much, plus a third of the rest, for large orders.
+/// The memory reserved for everything but caches: this much, plus two fifths of the rest, for large orders.
 const RESERVED_MIB: u64 = 144;
 /// The keys of two of the largest orders.
 const MAX_CHANGES_BYTES: usize = 64 << 20;
@@ -50,7 +50,7 @@ impl MemoryBudget {
     /// The smallest budget whose cache holds all leaves of a map with so many keys.
     pub fn needed_for(keys: u64) -> MemoryBudget {
         let caches = (MapCache::bytes_needed(keys).div_ceil(MIB) * 3).div_ceil(2) + 1;
-        let mib = RESERVED_MIB + (caches * 3).div_ceil(2);
+        let mib = RESERVED_MIB + (caches * 5).div_ceil(3);
         MemoryBudget {
             mib: mib.max(MIN_MIB),
         }
@@ -92,7 +92,7 @@ impl MemoryBudget {
     }
 
     fn caches(self) -> usize {
-        let mib = (self.mib - RESERVED_MIB) * 2 / 3;
+        let mib = (self.mib - RESERVED_MIB) * 3 / 5;
         usize::try_from(mib.saturating_mul(MIB)).unwrap_or(usize::MAX)
     }
 }

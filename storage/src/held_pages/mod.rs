@@ -3,10 +3,13 @@
 //! Every block changes these pages, and they would be most of what it writes. Instead, the first block
 //! that changes one stores a *mark* in its place: an empty value. The pages are stored before the
 //! database is copied or closed, and when they take too much memory. So snapshots, backups and all
-//! reads have every page. After a crash, the marked pages are computed from the values below them.
+//! reads have every page. After a crash, the marked pages are computed from a journal, and from what
+//! is below them.
 //!
-//! `tree` holds the pages, `reader` reads them together with the disk, and `recover` computes them.
+//! `tree` holds the pages, `reader` reads them together with the disk, `journal` notes their changes, and
+//! `recover` computes them.
 
+mod journal;
 mod reader;
 mod recover;
 mod tree;
@@ -19,6 +22,7 @@ use cairn_ledger::keyspace::MAP_PAGE;
 use cairn_ledger::map::UpperPage;
 use cairn_ledger::state::Writes;
 
+use self::journal::Journal;
 use self::reader::Reader;
 use self::tree::{PAGE_BYTES, Tree};
 use crate::disk::{Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
@@ -29,7 +33,13 @@ pub struct HeldPages<D: Disk> {
     /// The limit for all held pages, including the old ones that snapshots keep.
     max_bytes: usize,
     /// Locked during a write that changes pages. Reads of other keys do not wait for it.
-    pages: Mutex<Tree>,
+    pages: Mutex<Held>,
+}
+
+#[derive(Clone)]
+struct Held {
+    tree: Tree,
+    journal: Journal,
 }
 
 impl<D: Disk> std::fmt::Debug for HeldPages<D> {
@@ -42,8 +52,10 @@ impl<D: Disk> HeldPages<D> {
     /// Computes the pages that are marked on `disk`, and holds about `max_bytes` at most from now on.
     pub fn open(disk: D, max_bytes: usize) -> Result<Self, DiskError> {
         let disk = Arc::new(disk);
+        let (journal, subtrees) = Journal::read(&*disk)?;
+        let tree = recover::recover(disk.clone(), &subtrees)?;
         Ok(Self {
-            pages: Mutex::new(recover::recover(disk.clone())?),
+            pages: Mutex::new(Held { tree, journal }),
             disk,
             max_bytes,
         })
@@ -54,20 +66,26 @@ impl<D: Disk> HeldPages<D> {
         &self.disk
     }
 
-    fn pages(&self) -> MutexGuard<'_, Tree> {
+    fn pages(&self) -> MutexGuard<'_, Held> {
         self.pages.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Stores all held pages.
-    fn store(&self, pages: &mut Tree) -> Result<(), DiskError> {
+    fn store(&self, pages: &mut Held) -> Result<(), DiskError> {
         let mut batch = Batch::new();
-        for (place, page) in pages.pages() {
+        for (place, page) in pages.tree.pages() {
             batch.put(place.key(), &page[..]);
         }
         if !batch.ops().is_empty() {
             self.disk.write(&batch, Durability::Buffered)?;
         }
-        pages.clear();
+        pages.tree.clear();
+        // A batch of its own, so that the large one only sets keys.
+        let removal = pages.journal.removal();
+        if !removal.ops().is_empty() {
+            self.disk.write(&removal, Durability::Buffered)?;
+        }
+        pages.journal = Journal::default();
         Ok(())
     }
 
@@ -76,7 +94,7 @@ impl<D: Disk> HeldPages<D> {
             return read(&*self.disk);
         }
         let locked = self.pages();
-        let (disk, pages) = (self.disk.clone(), locked.clone());
+        let (disk, pages) = (self.disk.clone(), locked.tree.clone());
         read(&Reader { disk, pages })
     }
 }
@@ -140,8 +158,10 @@ impl<D: Disk> Disk for HeldPages<D> {
             .iter()
             .filter_map(|(key, _)| UpperPage::of(key))
             .count();
-        let fits =
-            |pages: &Tree| pages.bytes_with_clones() + changed * PAGE_BYTES <= self.max_bytes;
+        let fits = |pages: &Held| {
+            !pages.journal.is_full()
+                && pages.tree.bytes_with_clones() + changed * PAGE_BYTES <= self.max_bytes
+        };
         if !fits(&pages) {
             self.store(&mut pages)?;
             if !fits(&pages) {
@@ -152,12 +172,19 @@ impl<D: Disk> Disk for HeldPages<D> {
         // A copy, so that reads go on as before if the write fails.
         let mut after = pages.clone();
         for (key, value) in writes {
-            match UpperPage::of(key).map(|place| after.insert(place, value.clone())) {
-                None => batch.put(&key[..], &value[..]),
-                Some(true) => batch.put(&key[..], &[][..]),
-                Some(false) => {}
+            let Some(place) = UpperPage::of(key) else {
+                batch.put(&key[..], &value[..]);
+                continue;
+            };
+            let held = after.tree.insert(place, value.clone());
+            if held.is_none() {
+                batch.put(&key[..], &[][..]);
             }
+            after
+                .journal
+                .note(&mut batch, place, held.as_deref(), value);
         }
+        after.journal.close(&mut batch);
         self.disk.write(&batch, durability)?;
         *pages = after;
         Ok(())
@@ -169,7 +196,7 @@ impl<D: Disk> Disk for HeldPages<D> {
 
     fn snapshot(&self) -> Result<Arc<dyn DiskRead>, DiskError> {
         let locked = self.pages();
-        let (disk, pages) = (self.disk.snapshot()?, locked.clone());
+        let (disk, pages) = (self.disk.snapshot()?, locked.tree.clone());
         Ok(Arc::new(Reader { disk, pages }))
     }
 

@@ -10,6 +10,7 @@ use cairn_ledger::keyspace::MAP_PAGE;
 use cairn_ledger::map::UpperPage;
 use cairn_ledger::state::{StateError, StateRead};
 
+use super::journal::Subtrees;
 use super::reader::Reader;
 use super::tree::Tree;
 use crate::disk::{DiskError, DiskRead, Limit};
@@ -19,7 +20,7 @@ const DOING: &str = "computing the upper pages of the map";
 const READ_AT_ONCE: usize = 4_096;
 
 /// The pages that are marked on `disk`.
-pub(super) fn recover(disk: Arc<dyn DiskRead>) -> Result<Tree, DiskError> {
+pub(super) fn recover(disk: Arc<dyn DiskRead>, journal: &Subtrees) -> Result<Tree, DiskError> {
     let (marked, pages) = (marked(&*disk)?, Tree::default());
     if !marked.is_empty() {
         tracing::info!(
@@ -32,7 +33,7 @@ pub(super) fn recover(disk: Arc<dyn DiskRead>) -> Result<Tree, DiskError> {
         .chunk_by(|a, b| a.path().len() == b.path().len())
         .rev()
     {
-        let computed = compute(&state, level).map_err(|error| match error {
+        let computed = compute(&state, journal, level).map_err(|error| match error {
             StateError::Corrupt { place, detail } => DiskError::Corrupt { place, detail },
             StateError::Io(detail) => DiskError::Io {
                 doing: DOING,
@@ -64,9 +65,17 @@ fn marked(disk: &dyn DiskRead) -> Result<Vec<UpperPage>, DiskError> {
 }
 
 /// Computes pages of one depth on all cores.
-fn compute(state: &Reader, places: &[UpperPage]) -> Result<Vec<Bytes>, StateError> {
+fn compute(
+    state: &Reader,
+    journal: &Subtrees,
+    places: &[UpperPage],
+) -> Result<Vec<Bytes>, StateError> {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    let work = |part: &[UpperPage]| Vec::from_iter(part.iter().map(|place| place.compute(state)));
+    let one = |place: &UpperPage| match place.lowest().and_then(|number| journal.get(&number)) {
+        Some(hashes) => Ok(UpperPage::with_subtrees(*hashes)),
+        None => place.compute(state),
+    };
+    let work = |part: &[UpperPage]| Vec::from_iter(part.iter().map(one));
     thread::scope(|scope| {
         let parts = places.chunks(places.len().div_ceil(cores));
         let threads: Vec<_> = parts.map(|part| scope.spawn(move || work(part))).collect();

@@ -37,8 +37,8 @@ impl Tree {
         node.page.as_ref().map(|(_, page)| page.clone())
     }
 
-    /// Sets a page, and returns whether the tree had none at its place.
-    pub(super) fn insert(&mut self, place: UpperPage, page: Bytes) -> bool {
+    /// Sets a page, and returns the one that it replaces.
+    pub(super) fn insert(&mut self, place: UpperPage, page: Bytes) -> Option<Bytes> {
         let empty = || {
             Arc::new(Node {
                 page: None,
@@ -50,7 +50,7 @@ impl Tree {
         for slot in place.path() {
             node = Arc::make_mut(node.children[slot].get_or_insert_with(empty));
         }
-        node.page.replace((place, page)).is_none()
+        node.page.replace((place, page)).map(|(_, page)| page)
     }
 
     /// All pages in the order of their keys, which begin with the depth.

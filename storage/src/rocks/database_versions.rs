@@ -367,12 +367,8 @@ impl Open {
 }
 
 fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<Database, DiskError> {
-    // After a crash, a compaction would take half of the processors from computing the pages.
-    let path = folder.join(number.to_string());
-    let disk = RocksDisk::open_with(&path, Purpose::Ledger, memory, false)?;
-    let database = HeldPages::open(disk, memory.page_bytes)?;
-    database.below().start_compactions()?;
-    Ok(database)
+    let disk = RocksDisk::open(&folder.join(number.to_string()), Purpose::Ledger, memory)?;
+    HeldPages::open(disk, memory.page_bytes)
 }
 
 fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {

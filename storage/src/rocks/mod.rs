@@ -22,7 +22,8 @@
 //! (replacing a whole database), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
-//! `small_tables` (merging them), `files` (durable small files), `open` (closing before the process exits).
+//! `small_tables` (merging them), `priority` (of compactions),
+//! `files` (durable small files), `open` (closing before the process exits).
 
 #![expect(
     clippy::disallowed_methods,
@@ -38,6 +39,7 @@ mod latch;
 mod manifest;
 mod memory;
 mod open;
+mod priority;
 mod records;
 mod small_tables;
 mod tail_marker;
@@ -65,9 +67,7 @@ use crate::disk::{self, Activity, Batch, Disk, DiskError, DiskRead, Durability, 
 
 /// Bounds the table readers that stay open, and with them file handles and memory.
 const MAX_OPEN_FILES: i32 = 512;
-/// Parallel flushes and compactions. Two leave processor time for apply and for serving. They must
-/// keep the normal CPU priority: blocks and snapshots wait for them, and on a busy machine a lower
-/// one stops a node for many seconds.
+/// Parallel flushes and compactions. Two leave processor time for apply and for serving.
 const BACKGROUND_JOBS: i32 = 2;
 /// The flushed tables of the state that start a compaction; RocksDB's default is 4. Many keys are
 /// hashes, so each compaction rewrites the whole next level. More tables make reads slower.
@@ -212,15 +212,7 @@ impl RocksDisk {
     /// Opens or creates the database in `path`. The caller must make sure that no other process has
     /// it open: its files are read and repaired before RocksDB locks them.
     pub fn open(path: &Path, purpose: Purpose, memory: &Memory) -> Result<Self, DiskError> {
-        Self::open_with(path, purpose, memory, true)
-    }
-
-    fn open_with(
-        path: &Path,
-        purpose: Purpose,
-        memory: &Memory,
-        compacts: bool,
-    ) -> Result<Self, DiskError> {
+        priority::lower_for_compactions();
         make_folder(path)?;
         let latch = Latch::new(path.to_path_buf());
         // Must run before RocksDB replays its log and removes the files.
@@ -229,9 +221,8 @@ impl RocksDisk {
             Purpose::Ledger => None,
         };
         wal_gaps::mark_gaps(path)?;
-        let mut options = options(purpose, memory)
+        let options = options(purpose, memory)
             .map_err(|error| disk_error("setting the options of the database", path, &error))?;
-        options.set_disable_auto_compactions(!compacts);
         let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
         let db = DB::open_cf_descriptors(&options, path, [family]).map_err(|error| {
             if ["While lock file", "lock hold by current process"]
@@ -252,13 +243,6 @@ impl RocksDisk {
             marker,
             latch,
         })
-    }
-
-    fn start_compactions(&self) -> Result<(), DiskError> {
-        let started = self
-            .db
-            .set_options(&[("disable_auto_compactions", "false")]);
-        started.map_err(|error| disk_error("starting compactions", &self.path, &error))
     }
 
     /// The folder.

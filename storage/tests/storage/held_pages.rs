@@ -142,3 +142,21 @@ fn a_copy_has_all_pages_for_programs_that_know_no_marks() {
     disk.checkpoint(&folder.path().join("copy")).unwrap();
     assert!(model.is_on(&rocks("copy")));
 }
+
+#[test]
+fn a_start_takes_the_lowest_pages_from_the_journal_which_ends_when_they_are_stored() {
+    let (mut disk, mut model) = (SimDisk::new(), Model::default());
+    for numbers in [many(), vec![2], vec![402]] {
+        let store = open(&disk, 1 << 20);
+        model = model.after(&store, &numbers).unwrap();
+        disk = disk.crash(|unsynced| unsynced);
+    }
+    // Without the values below it, the page could not be computed.
+    let (mut batch, page) = (cairn_storage::Batch::new(), b"p\x10\0\0");
+    batch.delete_range(&b"v\0\0"[..], &b"v\0\x01"[..]);
+    disk.write(&batch, cairn_storage::Durability::Synced)
+        .unwrap();
+    drop(open(&disk, 1 << 20));
+    assert_eq!(disk.get(page).unwrap().unwrap(), model.1.pairs()[&page[..]]);
+    assert_eq!(disk.last(b"\0j"), Ok(None));
+}

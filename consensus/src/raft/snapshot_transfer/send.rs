@@ -27,9 +27,12 @@ use crate::snapshot::{RaftSnapshot, SnapshotData, StoredSnapshot};
 use crate::threads::{Io, run_blocking};
 use crate::types::{Payload, Types, Vote, from_bytes, to_bytes};
 
-/// Bytes of a file in one frame: an eighth of the lane's limit, so that a frame is acknowledged in
+/// The most bytes of a file in one frame: an eighth of the lane's limit, so that a frame is acknowledged in
 /// time over a slow link.
 pub const CHUNK_BYTES: usize = 1 << 20;
+/// An interruption loses the frames in flight, so a smaller snapshot has smaller ones, down to this size.
+const MIN_CHUNK_BYTES: usize = 64 << 10;
+const MIN_CHUNKS: u64 = 256;
 /// The most frames in flight: enough that disk and network work at the same time.
 const CHUNKS_IN_FLIGHT: usize = 4;
 /// How often the receiver is asked while it verifies the snapshot.
@@ -262,10 +265,12 @@ impl Sending<'_> {
         first: u32,
         mut offset: u64,
     ) -> Result<(), Failure> {
+        let share = files.iter().map(|(_, bytes)| bytes).sum::<u64>() / MIN_CHUNKS;
+        let most = (share as usize).clamp(MIN_CHUNK_BYTES, CHUNK_BYTES);
         let mut waiting = FuturesOrdered::new();
         for (file, (name, bytes)) in (0u32..).zip(files).skip(first as usize) {
             while offset < *bytes {
-                let chunk = self.read(name.clone(), offset).await?;
+                let chunk = self.read(name.clone(), offset, most).await?;
                 if chunk.is_empty() {
                     return Err(unreachable(format!("{name} has become shorter")));
                 }
@@ -291,12 +296,12 @@ impl Sending<'_> {
         Ok(())
     }
 
-    async fn read(&self, name: String, offset: u64) -> Result<Bytes, Failure> {
+    async fn read(&self, name: String, offset: u64, most: usize) -> Result<Bytes, Failure> {
         let versions = self.peer.guard.snapshots.versions().clone();
         let height = self.snapshot.height;
         run_blocking(self.peer.io, move || {
             versions
-                .read_file(height, &name, offset, CHUNK_BYTES)
+                .read_file(height, &name, offset, most)
                 .map_err(std::io::Error::other)
         })
         .await

@@ -4,6 +4,7 @@
 //! value are the leaf's *details*. They save a read, and the cache drops them first. Inner hashes are
 //! computed when they are needed: about 18 for 12 leaves.
 
+use super::common::{HINTS, hint_of};
 use super::leaf::{Leaf, PREFIX, root_of_leaves};
 use crate::crypto::hash::Hash;
 
@@ -11,7 +12,8 @@ use crate::crypto::hash::Hash;
 const MAX_VALUE: usize = 1 << 10;
 /// The bucket's hash, and the number of its leaves.
 const HEAD: usize = Hash::LEN + 1;
-/// The prefix of the key, the length of the details (2), and the leaf's hash.
+/// The prefix of the key, the length of the details (2), and the leaf's hash. In place of the length, a lean
+/// leaf has its hint plus [`HINTS`].
 const LEAF: usize = PREFIX + 2 + Hash::LEN;
 const REST_OF_KEY: usize = Hash::LEN - PREFIX;
 
@@ -40,7 +42,12 @@ impl Bucket {
         bytes.push(leaves.len() as u8);
         for leaf in leaves {
             bytes.extend_from_slice(&leaf.key.0[..PREFIX]);
-            bytes.extend_from_slice(&(len(leaf) as u16).to_le_bytes());
+            let len = if leaf.is_lean {
+                HINTS + leaf.hint
+            } else {
+                len(leaf) as u16
+            };
+            bytes.extend_from_slice(&len.to_le_bytes());
             bytes.extend_from_slice(&leaf.hash.0);
         }
         for [rest_of_key, value] in leaves.iter().filter(|leaf| !leaf.is_lean).map(details) {
@@ -64,7 +71,8 @@ impl Bucket {
                 key: Hash::ZERO,
                 hash: Hash::from_slice(&bytes[PREFIX + 2..]).unwrap_or_default(),
                 value: &[],
-                is_lean: len == 0,
+                is_lean: len >= HINTS,
+                hint: len.saturating_sub(HINTS),
             };
             leaf.key.0[..PREFIX].copy_from_slice(&bytes[..PREFIX]);
             if !leaf.is_lean {
@@ -92,12 +100,19 @@ impl Bucket {
 
     /// The same bucket without details. `None` if two keys have the same prefix.
     pub(super) fn lean(mut self) -> Option<Bucket> {
-        self.0.truncate(self.0.len() - Bucket::details_len(&self.0));
-        let (leaves, _) = self.0[HEAD..].as_chunks_mut::<LEAF>();
+        let lean_len = self.0.len() - Bucket::details_len(&self.0);
+        let (lean, rest) = self.0.split_at_mut(lean_len);
+        let (leaves, mut rest) = (lean[HEAD..].as_chunks_mut::<LEAF>().0, &*rest);
         for leaf in &mut *leaves {
-            leaf[PREFIX..PREFIX + 2].fill(0);
+            if let len @ ..HINTS = u16::from_le_bytes([leaf[PREFIX], leaf[PREFIX + 1]]) {
+                let details;
+                (details, rest) = rest.split_at(len.into());
+                leaf[PREFIX..PREFIX + 2]
+                    .copy_from_slice(&(HINTS + hint_of(&details[REST_OF_KEY..])).to_le_bytes());
+            }
         }
         let differ = leaves.is_sorted_by(|a, b| a[..PREFIX] != b[..PREFIX]);
+        self.0.truncate(lean_len);
         differ.then_some(self)
     }
 

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::bucket::Bucket;
+use super::common::CommonValues;
 use super::leaf::{Leaf, leaves_of};
 use super::page::{Branch, Place};
 use super::shard::{self, Page, Shard};
@@ -31,6 +32,7 @@ pub struct MapCache {
     shards: Vec<Mutex<Shard>>,
     /// Whether a large update uses the memory of the buckets.
     is_lent: AtomicBool,
+    pub(super) common: CommonValues,
 }
 
 impl MapCache {
@@ -42,6 +44,7 @@ impl MapCache {
             share,
             shards: (0..shards).map(|_| Mutex::default()).collect(),
             is_lent: AtomicBool::new(false),
+            common: CommonValues::new(bytes),
         }
     }
 
@@ -92,7 +95,13 @@ impl MapCache {
         }
         let page = match state.get(&place.state_key())? {
             Some(stored) => Page::Branch(Branch::read(place, stored, hash)?),
-            None => Page::Bucket(Bucket::new(&leaves_of(&place.bucket(state)?), place.depth)),
+            None => {
+                let pairs = place.bucket(state)?;
+                // A sample is enough to find the common values again after a start.
+                self.common
+                    .note(pairs.iter().take(1).map(|(_, value)| &value[..]));
+                Page::Bucket(Bucket::new(&leaves_of(&pairs), place.depth))
+            }
         };
         place.expect(hash, &page.hash())?;
         if let Some((mut shard, at)) = self.shard_for(place, &page) {

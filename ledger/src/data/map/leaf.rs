@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::common::CommonValues;
 use super::{bit, leaf_hash, node_hash, value_hash, value_key};
 use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
@@ -19,6 +20,8 @@ pub(super) struct Leaf<'v> {
     pub(super) value: &'v [u8],
     /// Whether `key` has zeros after its prefix. No other key of the map has that prefix.
     pub(super) is_lean: bool,
+    /// Of a lean leaf: the hint for its value.
+    pub(super) hint: u16,
 }
 
 impl<'v> Leaf<'v> {
@@ -28,6 +31,7 @@ impl<'v> Leaf<'v> {
             hash: leaf_hash(&key, &value_hash(value)),
             value,
             is_lean: false,
+            hint: 0,
         }
     }
 
@@ -43,7 +47,14 @@ impl<'v> Leaf<'v> {
             hash: self.hash,
             value,
             is_lean: false,
+            hint: 0,
         }
+    }
+
+    /// The value, if this is the lean leaf of `key` and of a common value.
+    pub(super) fn guess(&self, common: &CommonValues, key: &Hash) -> Option<Bytes> {
+        let value = self.is_lean.then(|| common.guess(self.hint))??;
+        (Leaf::new(*key, &value).hash == self.hash).then_some(value)
     }
 
     /// Reads and verifies the whole key and the value. It is fastest if the key is `likely`.

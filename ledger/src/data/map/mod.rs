@@ -13,6 +13,7 @@
 mod bucket;
 mod cache;
 mod check;
+mod common;
 mod leaf;
 mod page;
 mod proof;

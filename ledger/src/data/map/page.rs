@@ -278,3 +278,20 @@ impl Branch {
         join(&self.at(2 * at), &self.at(2 * at + 1))
     }
 }
+
+/// The hashes of the subtrees in the stored form of a branch. They are its last ones.
+pub(super) fn subtrees(stored: &[u8]) -> [Hash; WIDTH] {
+    let bitmap = stored
+        .first_chunk()
+        .map_or(0, |head| u32::from_be_bytes(*head));
+    let (held, mut hashes) = (
+        (0..WIDTH)
+            .rev()
+            .filter(|slot| bitmap & (0x8000 >> slot) != 0),
+        [Hash::ZERO; WIDTH],
+    );
+    for (slot, hash) in held.zip(stored.as_rchunks().1.iter().rev()) {
+        hashes[slot] = Hash(*hash);
+    }
+    hashes
+}

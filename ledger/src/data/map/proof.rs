@@ -154,6 +154,9 @@ impl Path {
             if !leaf.value.is_empty() {
                 return Ok(Some((leaf.key, Bytes::copy_from_slice(leaf.value))));
             }
+            if let Some(value) = leaf.guess(&cache.common, key) {
+                return Ok(Some((*key, value)));
+            }
             let (found, value) = leaf.read(state, key)?;
             // The next proof is for somebody else, so these details are worth no others.
             if leaf.is_lean && cache.has_room(&place) {

@@ -154,7 +154,10 @@ impl Search<'_> {
                     match bucket.leaves().find(|leaf| leaf.matches(&keys[at])) {
                         None => {}
                         Some(leaf @ Leaf { value: [], .. }) => {
-                            self.unread.push((at, *place, Leaf { value: &[], ..leaf }));
+                            self.values[at] = leaf.guess(&self.cache.common, &keys[at]);
+                            if self.values[at].is_none() {
+                                self.unread.push((at, *place, Leaf { value: &[], ..leaf }));
+                            }
                         }
                         Some(leaf) => self.values[at] = Some(Bytes::copy_from_slice(leaf.value)),
                     }

@@ -34,6 +34,7 @@ pub fn update(
             Leaf::new(*key, value)
         })
         .collect();
+    cache.common.note(leaves.iter().map(|leaf| leaf.value));
     let mut pages = Pages {
         state,
         cache,
@@ -122,7 +123,11 @@ impl Pages<'_> {
             while let Some(change) = changes.peek() {
                 // Only the whole key says whether the change replaces this leaf.
                 if leaf.is_lean && leaf.matches(&change.key) {
-                    leaf = leaf.with(leaf.read(self.state, &change.key)?.0, &[]);
+                    let key = match leaf.guess(&self.cache.common, &change.key) {
+                        Some(_) => change.key,
+                        None => leaf.read(self.state, &change.key)?.0,
+                    };
+                    leaf = leaf.with(key, &[]);
                 }
                 match changes.next_if(|change| change.key < leaf.key) {
                     Some(earlier) => merged.push(*earlier),

@@ -3,7 +3,8 @@
 use bytes::Bytes;
 
 use super::leaf::{leaves_of, root_of_leaves};
-use super::page::{Branch, MAX_LEAVES, Place, SPAN, WIDTH};
+use super::page::{self, Branch, MAX_LEAVES, Place, SPAN, WIDTH};
+use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
 
@@ -72,6 +73,23 @@ impl UpperPage {
             }
         }
         Ok(Branch::empty().with(slots).stored())
+    }
+
+    /// Its number, if it is at depth 16. Computing all those pages would read the whole map.
+    pub fn lowest(self) -> Option<u16> {
+        (self.depth == 16).then_some(self.prefix)
+    }
+
+    /// The hashes of the subtrees in the stored form of a page.
+    pub fn subtrees(stored: &[u8]) -> [Hash; WIDTH] {
+        page::subtrees(stored)
+    }
+
+    /// The stored form of the page with these subtrees.
+    pub fn with_subtrees(hashes: [Hash; WIDTH]) -> Bytes {
+        Branch::empty()
+            .with(hashes.into_iter().enumerate())
+            .stored()
     }
 
     fn place(self) -> Place {

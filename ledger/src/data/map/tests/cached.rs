@@ -199,3 +199,36 @@ fn damage_below_a_cache_is_an_error_and_is_not_kept() {
         }
     }
 }
+
+#[test]
+fn a_value_that_many_keys_have_is_not_read_and_is_taken_for_no_other() {
+    // Its table has so few slots that unique values get guesses, too.
+    let cache = MapCache::new(1 << 20);
+    let value =
+        |number: u32| Bytes::from(if number < 900 { number % 3 } else { number }.to_string());
+    let key = |number: u32| map_key("test", &number.to_be_bytes());
+    let all: Pairs = (0..1_000)
+        .map(|number| (key(number), value(number)))
+        .collect();
+    let mut state = Counted(MemoryState::default(), 0.into(), 0.into());
+    let (root, writes) = update(&state, &cache, &Hash::ZERO, all.clone()).unwrap();
+    state.0.commit(writes);
+    make_lean(&cache);
+    for number in 850..1_000 {
+        assert_eq!(
+            cache.prove(&state, &root, &key(number)),
+            Ok(naive_proof(&all, &key(number)))
+        );
+        assert_eq!(
+            cache.get_many(&state, &root, &[key(number)]),
+            Ok(vec![Some(value(number))])
+        );
+        assert_eq!(state.1.take(), usize::from(number >= 900), "{number}");
+    }
+    let changes: Pairs = (0..100).map(|number| (key(number), "new".into())).collect();
+    let (root, _) = update(&state, &cache, &root, changes.clone()).unwrap();
+    assert_eq!(
+        (root, state.1.take()),
+        (naive(&all.into_iter().chain(changes).collect()), 0)
+    );
+}
