@@ -98,9 +98,14 @@ pub(crate) fn check_all(
     if let Some((height, _)) = newest.filter(|(height, _)| *height > last) {
         return Err(of_another_block(height));
     }
+    // Under load, few blocks have a certificate. One page shows how many.
+    let sample = state
+        .checkpoints_from(last / 2, PAGE_SIZE)
+        .map_err(invalid_data)?;
+    let in_a_page = sample.partition_point(|(height, _)| *height < last / 2 + PAGE_SIZE as u64);
     let pages = (0..=last)
         .step_by(PAGE_SIZE)
-        .map(|_| PAGE_SIZE as u64 * CERTIFICATE_COST);
+        .map(|_| in_a_page as u64 * CERTIFICATE_COST);
     let (costs, all) = (
         Vec::from_iter(plan.costs().chain(pages)),
         Mutex::new(Tally::default()),
