@@ -108,9 +108,12 @@ impl LedgerApi {
                 let id = hash("entry_id", &id)?;
                 let status = self.core()?.entry_status(&id).map_err(errors::state)?;
                 match status.state() {
-                    v1::EntryState::Committed | v1::EntryState::Certified => {
-                        covered(status.leaf_index, format!("entry {id}"))
+                    // The view can lag behind the certificate, for example while its state is rebuilt.
+                    v1::EntryState::Certified => {
+                        check_size_reached(reader, status.leaf_index + 1)?;
+                        Ok(status.leaf_index)
                     }
+                    v1::EntryState::Committed => covered(status.leaf_index, format!("entry {id}")),
                     _ => covered(u64::MAX, format!("entry {id}")),
                 }
             }
