@@ -98,14 +98,7 @@ impl History<'_> {
     async fn lottery(&mut self) -> anyhow::Result<String> {
         let scene = &mut self.scene;
         let rules = scene.rules("An early lottery", APPLICANTS, 100).await?;
-        let id = scene.open(&rules).await?;
-        scene.invent(APPLICANTS, &[])?;
-        scene
-            .enrol(&id, APPLICANTS, scene.commands.register(&id))
-            .await?;
-        scene.contribute(&id, |_| true).await?;
-        scene.beacon(&id).await?;
-        scene.publish(&id).await?;
+        let id = scene.draw(&rules, APPLICANTS).await?;
         scene.certify(&id).await?;
         Ok(id)
     }

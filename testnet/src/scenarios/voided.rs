@@ -14,14 +14,7 @@ const WINNERS: u32 = 200;
 pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let title = "Places in a school, drawn twice";
     let rules = scene.rules(title, APPLICANTS, WINNERS).await?;
-    let id = scene.open(&rules).await?;
-    scene.invent(APPLICANTS, &[])?;
-    scene
-        .enrol(&id, APPLICANTS, scene.commands.register(&id))
-        .await?;
-    scene.contribute(&id, |_| true).await?;
-    scene.beacon(&id).await?;
-    scene.publish(&id).await?;
+    let id = scene.draw(&rules, APPLICANTS).await?;
     let first = results(scene, &id, 1).await?;
 
     let began = Instant::now();

@@ -141,6 +141,17 @@ impl Scene {
         Ok(registered)
     }
 
+    /// Holds a lottery among `count` invented people, up to its published result. Returns its id.
+    pub async fn draw(&mut self, rules: &LotteryRules, count: u32) -> anyhow::Result<String> {
+        let id = self.open(rules).await?;
+        self.invent(count, &[])?;
+        self.enrol(&id, count, self.commands.register(&id)).await?;
+        self.contribute(&id, |_| true).await?;
+        self.beacon(&id).await?;
+        self.publish(&id).await?;
+        Ok(id)
+    }
+
     /// Registers `count` people by the command `register`, freezes and rolls the dice.
     pub async fn enrol(
         &mut self,

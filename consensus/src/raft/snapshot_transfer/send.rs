@@ -79,10 +79,10 @@ pub(crate) async fn send(
         return Err(unreachable("not connected"));
     }
     peer.guard.check_snapshot(&snapshot)?;
-    // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
-    // with the log. Raft's is held until the end, so that the log after it is kept.
     let unwanted = &snapshot.unwanted;
     let sent = async {
+        // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
+        // with the log. Raft's is held until the end, so that the log after it is kept.
         let fresh = peer.guard.snapshots.fresh(&snapshot, peer.io).await;
         let snapshot = &fresh.map_err(unreachable)?;
         // An erasure may have come during the wait.

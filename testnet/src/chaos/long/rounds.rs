@@ -70,14 +70,7 @@ impl Rounds {
         let mut rules = scene.rules(&title, APPLICANTS, WINNERS).await?;
         rules.contribution_window_ms = CONTRIBUTION_WINDOW_MS;
         rules.beacon_margin_ms = BEACON_MARGIN_MS;
-        let id = scene.open(&rules).await?;
-        scene.invent(APPLICANTS, &[])?;
-        scene
-            .enrol(&id, APPLICANTS, scene.commands.register(&id))
-            .await?;
-        scene.contribute(&id, |_| true).await?;
-        scene.beacon(&id).await?;
-        scene.publish(&id).await?;
+        let id = scene.draw(&rules, APPLICANTS).await?;
         scene.certify(&id).await?;
         Field(&scene.recompute(&id).await?, "winners").is(WINNERS)
     }

@@ -121,7 +121,7 @@ impl<'a> Scan<'a> {
             .target
             .filter(|target| *target >= read + MIN_SKIPPED)
         {
-            // What was read is in the period or after it, so its beginning need not be searched again.
+            // Once the scan has reached the period, the next reader need not search for its beginning.
             let has_begun =
                 |cursor: Cursor| cursor.header().timestamp_ms >= self.plan.filter.since_ms;
             if self.proven.take().is_some_and(has_begun) {
