@@ -34,8 +34,8 @@ fn blocks_of_the_state_in_use_never_answer_for_a_received_one() {
         }
         versions.write_file(&file.name, 0, &bytes).unwrap();
     }
-    let received = versions.received().unwrap();
-    let read = received.get(KEY);
+    // Opening looks for a journal of pages, and so may already read the block.
+    let read = versions.received().and_then(|received| received.get(KEY));
     assert!(matches!(read, Err(DiskError::Corrupt { .. })), "{read:?}");
     assert_eq!(ours.get(KEY).unwrap().unwrap(), &noise[..]);
 }
