@@ -25,6 +25,12 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let data = config.data.display();
     if !config.data.join("raft").is_dir() {
+        if config.data.join("ledger").is_dir() {
+            bail!(
+                "{data} has a state, but no Raft log. If it was just restored, cairn-node restore has verified it: \
+                 start the node. If the node has run, see docs/emergencies.md, The disk is lost or damaged"
+            );
+        }
         bail!("{data} contains no node data: name its folder with --data");
     }
     let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)

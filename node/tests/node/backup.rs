@@ -158,6 +158,8 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     let five = cluster.newcomer();
     let text = succeeds(&cluster, "restore", 5, place, &[]).await;
     assert!(text.contains("cairn-node run --joining"), "{text}");
+    let (_, text) = cluster.run("fsck", 5, &[]).await;
+    assert!(text.contains("If it was just restored"), "{text}");
     cluster.start(5).await;
     cluster.caught_up(5, *height).await;
     cluster.receipt_verifies(5, &first.entry_id).await;

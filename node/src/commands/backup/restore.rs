@@ -228,7 +228,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         );
         ensure!(
             !config.data.join(used).exists(),
-            "{data} is the folder of a node that has run: it contains {used}/. If that is intact, start the \
+            "{data} is the folder of a node that has run or was restored: it contains {used}/. If that is intact, start the \
              node. If not, keep it, and use a new folder for cairn-node recover, or have the members replace \
              this node under a new raft_id (docs/emergencies.md, The disk is lost or damaged)"
         );

@@ -335,7 +335,12 @@ impl Tally {
             false => ", except for approvals of rejected entries, which a node can leave out",
         };
         let since = since.unwrap_or_default();
-        format!("{found}: {complete}{since} {end}{except}")
+        let from = match filter.from_leaf {
+            0 => String::new(),
+            leaf if since.is_empty() => format!(" from leaf {leaf}"),
+            leaf => format!(" and from leaf {leaf}"),
+        };
+        format!("{found}: {complete}{since}{from} {end}{except}")
     }
 }
 

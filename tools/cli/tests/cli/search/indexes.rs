@@ -88,14 +88,20 @@ fn two_indexes_find_what_a_scan_finds_and_the_one_that_hides_an_entry_is_named()
         (&["entry", "list", "--subject", &order], true),
         (&["entry", "list", "--kind", "evidence"], true),
     ] {
-        let (scanned, notes) = run([&liar, &other], &[search, &["--no-index"]].concat());
-        assert!(
-            notes.contains("proven to be complete") && scanned[1].is_object(),
-            "{search:?}: {notes}"
-        );
         for (first, is_named) in [(&honest, false), (&liar, is_hidden)] {
+            // Each fake node has its own newest certificate, whose time is in the list.
+            let (scanned, notes) = run([first, &other], &[search, &["--no-index"]].concat());
+            assert!(
+                notes.contains("proven to be complete") && scanned[1].is_object(),
+                "{search:?}: {notes}"
+            );
             let (found, notes) = run([first, &other], search);
             assert_eq!(found, scanned, "{search:?}");
+            assert_eq!(
+                notes.contains("from leaf 4"),
+                search.contains(&"--from"),
+                "{notes}"
+            );
             assert!(
                 notes.contains("by the indexes of Institution 1 and Institution 2"),
                 "{notes}"
