@@ -190,8 +190,8 @@ struct File {
     timing: FileTiming,
     /// Table: the node makes a snapshot of its state for members that are behind after `every_blocks` (5000) blocks
     /// or `every_mib` (64) MiB of proposals. It keeps its Raft log since the previous snapshot, and up to `log_mib` (4096;
-    /// 0 if one of the other two is set) MiB in all, if four times as much is free on the disk. A member that has
-    /// missed no more than that needs no snapshot.
+    /// 0 if one of the other two is set) MiB in all, if four times as much is free on the disk. Older entries take
+    /// space until the next compaction. A member that has missed no more than that needs no snapshot.
     /// `after_erasure_seconds` (1800) after an erasure, the node begins to remove the erased
     /// bodies from its files, together with those of later erasures.
     /// Default: the numbers in brackets.
