@@ -30,6 +30,7 @@
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
 //! | `pending` | entries without an outcome: the leader's queue, waiting clients, rejections |
+//! | `damage` | [`is_damage`]: whether an error shows damaged data |
 //! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
 //! | `snapshot` | making, keeping and verifying snapshots of the state; pending erasures |
 //! | `peers` | checks of other members' messages; links, quorum, clocks |
@@ -45,6 +46,7 @@
 mod apply;
 mod core;
 mod cosign;
+mod damage;
 mod leadership;
 mod ledger_state;
 mod map_changes;
@@ -66,6 +68,7 @@ pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
+pub use crate::damage::is_damage;
 pub use crate::leadership::leadership_transfer::TransferError;
 pub use crate::map_changes::MapChanges;
 pub use crate::meter::Meter;

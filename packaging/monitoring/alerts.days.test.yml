@@ -183,6 +183,32 @@ tests:
           - labels: '{alertname="CairnBackupMissing", severity="warning", instance="one"}'
             value: 1
 
+  - name: data are damaged, and neither they nor the backups are checked any more
+    interval: 5m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x2400
+      - series: cairn_last_backup_timestamp_seconds{job="cairn", ledger="housing", instance="one"}
+        values: 1+300x2400
+      - series: cairn_last_backup_verification_timestamp_seconds{job="cairn", ledger="housing", instance="one"}
+        values: 1x2400
+      - series: cairn_last_scrub_timestamp_seconds{job="cairn", ledger="housing", instance="one"}
+        values: 1x2400
+      - series: cairn_damaged_files{job="cairn", ledger="housing", instance="one"}
+        values: 0x2200 1x200
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 160h
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 195h
+        exp_samples:
+          - labels: '{alertname="CairnDataDamaged", severity="critical", instance="one"}'
+            value: 1
+          - labels: '{alertname="CairnDataUnchecked", severity="warning", instance="one"}'
+            value: 1
+          - labels: '{alertname="CairnBackupUnverified", severity="warning", instance="one"}'
+            value: 1
+
   - name: a prepared change is forgotten
     interval: 5m
     input_series:

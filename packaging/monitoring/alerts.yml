@@ -221,8 +221,6 @@ groups:
             restart. If they are there already, its log says why it does not take them.
           runbook: docs/emergencies.md#the-tls-certificate-has-expired
 
-      # A quiet ledger syncs rarely, and then one slow sync is the slowest in a hundred: it has to happen again
-      # and again for longer than the ten minutes that one stays in the rate.
       - alert: CairnMemoryTooSmall
         expr: cairn_memory_needed_bytes > cairn_memory_budget_bytes
         for: 10m
@@ -235,6 +233,28 @@ groups:
             to grow, and restart the node.
           runbook: docs/operations.md#memory
 
+      - alert: CairnDataDamaged
+        expr: cairn_damaged_files > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Files of node {{ $labels.instance }} are damaged.
+          description: >-
+            They do not match their checksums. The node may stop when it needs them, and its backups may fail.
+            cairn-node status names the files. Repair the node today, and have its disk examined.
+          runbook: docs/emergencies.md#a-file-is-damaged
+      - alert: CairnDataUnchecked
+        expr: cairn_last_scrub_timestamp_seconds and time() - max_over_time(cairn_last_scrub_timestamp_seconds[7d]) > 7 * 86400 and cairn_last_scrub_timestamp_seconds offset 7d
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} has not read all its files for a week.
+          description: >-
+            Damage may go unnoticed. Search its log for "a file could not be checked", and read dmesg.
+          runbook: docs/emergencies.md#a-file-is-damaged
+
+      # A quiet ledger syncs rarely, and then one slow sync is the slowest in a hundred: it has to happen again
+      # and again for longer than the ten minutes that one stays in the rate.
       - alert: CairnDiskSlow
         expr: histogram_quantile(0.99, rate(cairn_raft_sync_duration_seconds_bucket[10m])) > 0.1
         for: 20m
@@ -260,7 +280,7 @@ groups:
           description: >-
             If too many members lose their disks, the ledger can only continue from a backup. Have one made every day:
             systemctl enable --now cairn-backup.timer
-          runbook: docs/operations.md#backup
+          runbook: docs/backups.md#make-backups
       # With one a day, one may fail.
       - alert: CairnBackupOld
         expr: time() - (cairn_last_backup_timestamp_seconds > 0) > 2 * 86400
@@ -271,7 +291,20 @@ groups:
           description: >-
             Backups were made, and are not made any more. Look at the log of the timer or cron job that makes them, make
             one by hand, and see that its target has space.
-          runbook: docs/operations.md#backup
+          runbook: docs/backups.md#make-backups
+      # With one a week, the first failure is reported.
+      - alert: CairnBackupUnverified
+        expr: >-
+          time() - cairn_last_backup_verification_timestamp_seconds > 8 * 86400
+          and cairn_last_backup_timestamp_seconds offset 8d > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: No backup of node {{ $labels.instance }} was verified for more than a week.
+          description: >-
+            The verification has failed, or does not run. Read journalctl -u cairn-verify-backup. If it names a
+            damaged file, make a new backup, and verify that one.
+          runbook: docs/backups.md#verify-a-backup
 
       # With the default delay of 30 minutes, the promised hour is then over.
       - alert: CairnErasureSlow

@@ -18,7 +18,10 @@ use crate::disk::{Disk, DiskError};
 /// The folder of the snapshot for a backup.
 pub const BACKUP_FOLDER: &str = "aside";
 
-/// The file in the data folder that a backup locks while it uses [`BACKUP_FOLDER`].
+/// The folder in the data folder where a backup is put together and verified.
+pub const RESTORE_FOLDER: &str = "restoring";
+
+/// The file in the data folder that a command locks while it uses one of these folders.
 pub const BACKUP_LOCK: &str = "backup.lock";
 
 /// The versions of the ledger's database, and the snapshots kept for other nodes.

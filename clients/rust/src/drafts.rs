@@ -9,6 +9,8 @@ use bytes::Bytes;
 use cairn_ledger::admission;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::{self, Signer};
+use cairn_ledger::epochs::RestartBase;
+use cairn_ledger::file as text_form;
 use cairn_ledger::hash::Hash;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
@@ -81,7 +83,7 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
     let locked = file::lock(path)?;
     // A file that cannot be read may have signatures; a damaged one has none to keep.
     let bytes = path.is_file().then(|| file::read(path)).transpose()?;
-    if let Some(Ok(found)) = bytes.map(|bytes| decode(path, &bytes)) {
+    if let Some(Ok(found)) = bytes.as_ref().map(|bytes| decode(path, bytes)) {
         if found.envelope != entry.envelope {
             return Err(Failure::Failed(format!(
                 "{} was replaced by another draft, and is left as it is; read it again before you \
@@ -94,7 +96,13 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
         entry.signatures.sort_by_key(signer_of);
         entry.signatures.dedup_by_key(|found| signer_of(found));
     }
-    file::update(&locked, &entry::write_draft(&entry))?;
+    let base =
+        bytes.and_then(|bytes| text_form::read::<v1::EpochChange>(RestartBase::LABEL, &bytes).ok());
+    let base = base.map(|base| text_form::write(RestartBase::LABEL, &base));
+    file::update(
+        &locked,
+        &[entry::write_draft(&entry), base.unwrap_or_default()].concat(),
+    )?;
     Ok(entry)
 }
 

@@ -1,6 +1,6 @@
 //! Reads and writes the files that people name. A full disk or a crash never damages what was there.
 
-use std::fs::{self, File, OpenOptions, Permissions};
+use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Result, Write as _};
 use std::path::{Path, PathBuf};
 
@@ -65,8 +65,8 @@ fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
 /// Replaces the content of a file, or creates it.
 ///
 /// The bytes are written to a temporary file beside it, synced, and renamed. Until then the old
-/// content stays. Permissions and symbolic links stay, too. Only devices, pipes, and files in a
-/// folder where no other can be created are written in place.
+/// content stays. Owner, permissions and symbolic links stay, too. Only devices, pipes, and files in whose
+/// place no equal one can be created are written in place.
 #[expect(
     clippy::disallowed_methods,
     reason = "implements the writes that others use"
@@ -90,8 +90,8 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
         OpenOptions::new().write(true).open(&target)?;
     }
     let partial = partial_name(&target);
-    let written = write_synced(&partial, found.map(|found| found.permissions()), bytes)
-        .and_then(|()| fs::rename(&partial, &target));
+    let written =
+        write_synced(&partial, &target, bytes).and_then(|()| fs::rename(&partial, &target));
     let Err(error) = written else {
         return sync_folder(&target);
     };
@@ -114,14 +114,15 @@ pub fn create(path: &Path, bytes: &[u8]) -> Result<()> {
     written
 }
 
-fn write_synced(path: &Path, permissions: Option<Permissions>, bytes: &[u8]) -> Result<()> {
+fn write_synced(path: &Path, old: &Path, bytes: &[u8]) -> Result<()> {
     #[expect(
         clippy::disallowed_methods,
         reason = "implements the writes that others use"
     )]
     let mut file = File::options().write(true).create_new(true).open(path)?;
-    if let Some(permissions) = permissions {
-        file.set_permissions(permissions)?;
+    if let Ok(found) = old.metadata() {
+        file.set_permissions(found.permissions())?;
+        cairn_platform::owner::keep(&file, old)?;
     }
     file.write_all(bytes)?;
     file.sync_all()
@@ -158,7 +159,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let [path, link] = ["a", "link"].map(|name| folder.path().join(name));
         replace(&path, b"old").unwrap();
-        fs::set_permissions(&path, Permissions::from_mode(0o640)).unwrap();
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o640)).unwrap();
         symlink("a", &link).unwrap();
         // Writing in place would change what is read here.
         let mut old = File::open(&path).unwrap();

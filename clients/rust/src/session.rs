@@ -466,24 +466,73 @@ impl Session {
         header: &[u8],
         with: &[v1::EpochChange],
     ) -> Result<(), CallError> {
+        let stated = canonical::decode::<v1::Header>(header).ok();
+        let ask = |pinned: &Pinned| pinned.ask_before(header, with);
+        let learned = self.learn_into(&self.pinned, link, ask).await?;
+        if learned.is_ok() && !self.pinned().epochs().differs_from(stated.as_ref(), with) {
+            return Ok(());
+        }
+        // A restart may have dropped changes that this session knows.
+        let theirs = Mutex::new(Pinned::new(self.chain.clone()));
+        self.learn_into(&theirs, link, |pinned| Some(pinned.ask_newer()))
+            .await??;
+        let (theirs, mut ours) = (lock(&theirs), self.pinned());
+        if theirs.epochs().abandons(ours.epochs()).is_some() {
+            ours.clone_from(&theirs);
+            self.tree_size.store(0, Ordering::Relaxed);
+            return Ok(());
+        }
+        if let Some((_, from)) = ours.epochs().abandons(theirs.epochs()) {
+            // The node is honest, but left over. Another one may answer.
+            let message = format!(
+                "it has a history that was abandoned: the ledger was restarted from block {from}"
+            );
+            return Err(Status::unavailable(message).into());
+        }
+        // Another call may have found the restart meanwhile.
+        match ours
+            .epochs()
+            .differs_from(None, theirs.epochs().changes_after(0))
+            || ask(&ours).is_some()
+        {
+            true => Ok(learned?),
+            false => Ok(()),
+        }
+    }
+
+    /// Fetches membership changes while there is a question, and the node has more. The inner failure is that of
+    /// an invalid change.
+    async fn learn_into(
+        &self,
+        pinned: &Mutex<Pinned>,
+        link: Link,
+        ask: impl Fn(&Pinned) -> Option<v1::GetEpochChangesRequest>,
+    ) -> Result<Result<(), Failure>, Status> {
         let nodes = &self.choice.nodes;
         loop {
-            let Some(question) = self.pinned().ask_before(header, with) else {
-                return Ok(());
+            let Some(question) = ask(&lock(pinned)) else {
+                return Ok(Ok(()));
             };
             let mut client = ledger_client(nodes.channel(link));
             let answer = client.get_epoch_changes(question).await?.into_inner();
-            let learned = self.pinned().learn(&answer);
-            let learned = learned.map_err(|e| invalid_epoch_change(&e).during(nodes.url(link)))?;
-            // Another call may have learned the same changes meanwhile.
-            if !learned && self.pinned().ask_newer() == question {
-                return Ok(());
+            let mut pinned = lock(pinned);
+            match pinned.learn(&answer) {
+                Err(error) => return Ok(Err(invalid_epoch_change(&error).during(nodes.url(link)))),
+                // Another call may have learned the same changes meanwhile.
+                Ok(_) if pinned.ask_newer() == question => return Ok(Ok(())),
+                Ok(_) => {}
             }
         }
     }
 
+    /// The newest restart that this session has verified.
+    #[doc(hidden)]
+    pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
+        self.pinned().epochs().last_restart()
+    }
+
     fn pinned(&self) -> MutexGuard<'_, Pinned> {
-        self.pinned.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.pinned)
     }
 
     /// The verified value of a key in the map, or its proven absence, as of the node's newest
@@ -615,6 +664,10 @@ impl Session {
         }
         Ok((receipt, entry))
     }
+}
+
+fn lock(pinned: &Mutex<Pinned>) -> MutexGuard<'_, Pinned> {
+    pinned.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Whether a node did not prove its answer.

@@ -15,7 +15,7 @@ use std::time::Duration;
 use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs;
+use cairn_ledger::epochs::{self, Epochs};
 use cairn_ledger::equivocation;
 use cairn_ledger::foreign::Checked;
 use cairn_ledger::hash::Hash;
@@ -133,6 +133,22 @@ fn certificate_of(
     Ok(((!passed).then_some(height), None))
 }
 
+/// Checks that a staged state ends with the block of its certificate, and returns its members.
+pub fn check_staged(
+    chain: &Chain,
+    state: &StateStore,
+    certificate: &v1::Checkpoint,
+) -> io::Result<Epochs> {
+    let epochs = cosign::stored_epochs(chain, state).map_err(io::Error::other)?;
+    let certified = epochs.certify(certificate).map_err(invalid_data)?;
+    match apply::tip(state).map_err(io::Error::other)? {
+        Some(tip) if tip.header_hash == certified.header_hash() => Ok(epochs),
+        _ => Err(invalid_data(
+            "the state does not end with its certified block",
+        )),
+    }
+}
+
 /// What preparing a backup may use, and where it reports.
 pub struct Effort {
     /// The memory for the map, while a restart computes the state again.
@@ -182,8 +198,8 @@ pub fn restore_state(
     effort: &Effort,
 ) -> io::Result<RestoredState> {
     let disk = versions.current().map_err(io::Error::other)?;
-    let state = StateStore::open(disk, &chain.id).map_err(invalid_data)?;
-    let epochs = cosign::stored_epochs(chain, &state).map_err(invalid_data)?;
+    let state = StateStore::open(disk, &chain.id).map_err(io::Error::other)?;
+    let epochs = cosign::stored_epochs(chain, &state).map_err(io::Error::other)?;
     let certified = epochs.certify(certificate).map_err(invalid_data)?;
     let (checked, has_erased) = check_state(chain, &state, &certified, &effort.meter)?;
     let height = certified.header().height;
@@ -192,8 +208,8 @@ pub fn restore_state(
         .map_err(io::Error::other)?;
 
     // The certificate of the last block may add an epoch.
-    let epochs = cosign::stored_epochs(chain, &state).map_err(invalid_data)?;
-    let position = position_of(&state).map_err(invalid_data)?;
+    let epochs = cosign::stored_epochs(chain, &state).map_err(io::Error::other)?;
+    let position = position_of(&state)?;
     let place = apply::Place::of(certified.header());
     let at = position.last_applied.map(|last| place_of(&last));
     if at.unwrap_or_default().index < place.index {
@@ -212,7 +228,7 @@ pub fn restore_state(
             "Raft's configuration is {membership}, which matches no membership change"
         )));
     }
-    let mut evidence = state.list_equivocations().map_err(invalid_data)?;
+    let mut evidence = state.list_equivocations().map_err(io::Error::other)?;
     evidence.retain(|(_, proof)| equivocation::verify(&chain.id, &epochs, proof).is_ok());
     state
         .replace_equivocations(&evidence)

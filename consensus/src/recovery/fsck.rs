@@ -71,8 +71,8 @@ pub fn ledger(
 ) -> io::Result<LedgerReport> {
     let (checked, _) = check_all(chain, state, None, meter)?;
     check_consistent(raft, state)?;
-    let tip = apply::tip(state).map_err(invalid_data)?;
-    let certified = state.latest_checkpoint().map_err(invalid_data)?;
+    let tip = apply::tip(state).map_err(io::Error::other)?;
+    let certified = state.latest_checkpoint().map_err(io::Error::other)?;
     Ok(LedgerReport {
         checked,
         height: tip.map_or(0, |tip| tip.header.height),
@@ -93,7 +93,7 @@ pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> io::Result<()>
     let Some(signed) = raft.guard else {
         return Ok(());
     };
-    let ours = apply::header_at(state, signed.height).map_err(invalid_data)?;
+    let ours = apply::header_at(state, signed.height).map_err(io::Error::other)?;
     let ours = ours.map(|header| checkpoint::header_hash(&header));
     if ours.is_some_and(|ours| ours != signed.hash) {
         return Err(invalid_data(format!(

@@ -38,8 +38,8 @@ pub(crate) fn check(
     own: &StateStore,
     meter: &Meter,
 ) -> io::Result<()> {
-    let state = StateStore::open(disk.clone(), &chain.id).map_err(invalid_data)?;
-    let position: Option<Position> = match state.applied().map_err(invalid_data)? {
+    let state = StateStore::open(disk.clone(), &chain.id).map_err(io::Error::other)?;
+    let position: Option<Position> = match state.applied().map_err(io::Error::other)? {
         Some(bytes) => Some(from_bytes(&bytes)?),
         None => None,
     };
@@ -92,16 +92,16 @@ pub(crate) fn check_all(
     certified: Option<&CertifiedCheckpoint>,
     meter: &Meter,
 ) -> io::Result<(Checked, bool)> {
-    let plan = Plan::new(chain, state, certified, &secret()).map_err(invalid_data)?;
+    let plan = Plan::new(chain, state, certified, &secret()).map_err(io::Error::other)?;
     let (last, parts) = (plan.header.height, plan.costs().len());
-    let newest = state.latest_checkpoint().map_err(invalid_data)?;
+    let newest = state.latest_checkpoint().map_err(io::Error::other)?;
     if let Some((height, _)) = newest.filter(|(height, _)| *height > last) {
         return Err(of_another_block(height));
     }
     // Under load, few blocks have a certificate. One page shows how many.
     let sample = state
         .checkpoints_from(last / 2, PAGE_SIZE)
-        .map_err(invalid_data)?;
+        .map_err(io::Error::other)?;
     let in_a_page = sample.partition_point(|(height, _)| *height < last / 2 + PAGE_SIZE as u64);
     let pages = (0..=last)
         .step_by(PAGE_SIZE)
@@ -116,10 +116,10 @@ pub(crate) fn check_all(
         None => plan
             .run(state, task)
             .map(|tally| locked(&all).add(&tally))
-            .map_err(invalid_data),
+            .map_err(io::Error::other),
     })?;
     let all = locked(&all);
-    Ok((plan.finish(&all).map_err(invalid_data)?, all.has_erased))
+    Ok((plan.finish(&all).map_err(io::Error::other)?, all.has_erased))
 }
 
 /// Verifies the certificates of one page of heights, and that each belongs to the block at its height.
@@ -131,7 +131,7 @@ fn check_certificates(
 ) -> io::Result<()> {
     let page = state
         .checkpoints_from(first, PAGE_SIZE)
-        .map_err(invalid_data)?;
+        .map_err(io::Error::other)?;
     for (height, proto) in page
         .into_iter()
         .take_while(|(height, _)| *height < first + PAGE_SIZE as u64)
@@ -140,7 +140,7 @@ fn check_certificates(
             .certify_once(chain, &proto)
             .map_err(invalid_data)?
             .header_hash();
-        let ours = apply::header_at(state, height).map_err(invalid_data)?;
+        let ours = apply::header_at(state, height).map_err(io::Error::other)?;
         if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
             return Err(of_another_block(height));
         }

@@ -128,6 +128,14 @@ impl AdminClient {
             match self.0.set_snapshot_aside(request).await {
                 Ok(answer) => break answer,
                 Err(status) if is_preparing(&status) && began.elapsed() < STAGE_TIMEOUT => {
+                    let stopped = self.status().await?.stopped;
+                    let is_erasing = status
+                        .get_details_error_info()
+                        .is_some_and(|it| it.reason == reason::ERASURE_PENDING);
+                    anyhow::ensure!(
+                        stopped.is_empty() || !is_erasing,
+                        "no backup was made, because the node has stopped before it removed erased bodies: {stopped}"
+                    );
                     if !std::mem::replace(&mut is_noted, true) {
                         log::print(format_args!("waiting    {}", status.message()));
                     }

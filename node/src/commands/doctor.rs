@@ -230,6 +230,10 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
             mount_point.display()
         );
     }
+    data.join("identity")
+        .try_exists()
+        .with_context(|| format!("cannot read {at}; run this as the node's user"))?;
+    disk::owners::check_files(data)?;
     if mount::is_unused(data) {
         return Ok(format!(
             "{}. A new node gets its data at the first start",

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 use cairn_consensus::fsck::{self, RaftReport};
 use cairn_storage::{
-    DatabaseVersions as _, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
+    DatabaseVersions as _, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore, rocks,
     wait_until_closed,
 };
 
@@ -33,8 +33,7 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
         }
         bail!("{data} contains no node data: name its folder with --data");
     }
-    let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)
-        .context("stop the node first: fsck cannot check the data of a running node")?;
+    let folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
     let raft = read_raft_log(&folder)?;
     log::print(match &raft.records {
         None => "raft       no entries".to_owned(),
@@ -54,11 +53,12 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
         &Memory::within(config.memory.databases()),
     );
     let report = ledger.map_err(anyhow::Error::from).and_then(|ledger| {
+        check_files()?;
         let state = StateStore::open(ledger.current()?, &chain.id)?;
         Ok(fsck::ledger(&chain, &raft, &state, &log::meter())?)
     });
     wait_until_closed(CLOSE_TIMEOUT);
-    let found = report.context(REPAIR_ADVICE)?;
+    let found = report.map_err(|error| verdict(error, "the state", REPAIR_ADVICE))?;
     log::print(format_args!(
         "ledger     {} blocks, {} entries and {} keys are intact; certified up to block {}",
         found.height + 1,
@@ -74,14 +74,38 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
 pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
     let path = folder.path().join("raft");
     let open = || Ok(RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?);
-    let read = open().and_then(|disk| anyhow::Ok(fsck::raft(Arc::new(disk), &log::meter())?));
+    let read = open().and_then(|disk| {
+        check_files()?;
+        anyhow::Ok(fsck::raft(Arc::new(disk), &log::meter())?)
+    });
     wait_until_closed(CLOSE_TIMEOUT);
-    read.with_context(|| {
-        format!(
+    read.map_err(|error| {
+        let advice = format!(
             "the Raft log or the sign guard is damaged in {}: keep the folder, never start a node from it, \
              and use cairn-node recover, or have the members replace this node (docs/emergencies.md, The disk is \
              lost or damaged)",
             path.display()
-        )
+        );
+        verdict(error, "the Raft log", &advice)
     })
+}
+
+/// Checks the files of the open database, of which reading all records skips some parts.
+fn check_files() -> anyhow::Result<()> {
+    for path in rocks::files_in_use() {
+        match rocks::check_file(&path, &mut |_| {}) {
+            // A compaction may have replaced it.
+            Err(error) if rocks::files_in_use().contains(&path) => return Err(error.into()),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Gives the advice for damage only if the failed check of `what` shows damage.
+pub fn verdict(error: anyhow::Error, what: &str, if_damaged: &str) -> anyhow::Error {
+    if error.chain().any(cairn_consensus::is_damage) {
+        return error.context(if_damaged.to_owned());
+    }
+    error.context(format!("{what} could not be checked, and may be intact. Remove this cause, and run the command again"))
 }

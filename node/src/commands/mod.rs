@@ -25,10 +25,11 @@ mod rehearse;
 mod replica_status;
 mod status;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
+use anyhow::Context as _;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use self::admin_client::AdminClient;
@@ -164,9 +165,12 @@ enum Command {
         flags: Flags,
         #[command(flatten)]
         source: backup::Source,
-        /// Read the whole backup and verify it; needs as much disk space as the backup
+        /// Read the whole backup and verify it; needs twice its size in free disk space
         #[arg(long)]
         verify: bool,
+        /// Say whether this restart has its backup here, and which certified blocks it drops; exit code 1 if it drops any
+        #[arg(long, value_name = "DRAFT", conflicts_with = "at")]
+        restart: Option<PathBuf>,
     },
     /// Restore the ledger from a backup into the empty folder of a new member
     #[command(after_help = BACKUP_HELP)]
@@ -254,7 +258,7 @@ node's user or as root.";
 
 const BACKUP_HELP: &str = "\
 Examples:
-  cairn-node backup --config node.toml --to /mnt/backup --keep 30
+  cairn-node backup --config node.toml --to /mnt/backup --keep-days 30
   cairn-node backups --config node.toml --from /mnt/backup
   cairn-node backups --config node.toml --from /mnt/backup --verify
   cairn-node restore --config node.toml --from /mnt/backup
@@ -322,16 +326,17 @@ pub fn main() -> ExitCode {
             flags,
             source,
             verify,
-        } => backups(flags, &source, verify),
+            restart,
+        } => backups(flags, &source, verify, restart.as_deref()),
         Command::Restore {
             flags,
             source,
             restart,
         } => restore(flags, &source, &restart),
-        Command::Fsck(flags) => load_member(flags).and_then(|config| fsck::run(&config)),
+        Command::Fsck(flags) => load_for_data(flags).and_then(|config| fsck::run(&config)),
         Command::Repair { flags, source } => repair(flags, &source),
         Command::Recover { flags, args } => {
-            load_member(flags).and_then(|config| recover::run(config, &args))
+            load_for_data(flags).and_then(|config| recover::run(config, &args))
         }
         Command::Resume { flags, .. } => load_member(flags)
             .and_then(|config| process::runtime()?.block_on(maintenance::resume(&config))),
@@ -388,6 +393,15 @@ fn without_empty_variables(command: clap::Command) -> clap::Command {
 fn load_member(flags: Flags) -> anyhow::Result<Config> {
     let config = Config::load(flags)?;
     config.member()?;
+    Ok(config)
+}
+
+/// The settings, for a command that works in the data folder. To another user, that would look empty.
+fn load_for_data(flags: Flags) -> anyhow::Result<Config> {
+    let config = load_member(flags)?;
+    let usable = crate::disk::owners::check(&config.data);
+    usable.with_context(|| format!("cannot use the data folder {}", config.data.display()))?;
+    process::set_limits();
     Ok(config)
 }
 
@@ -494,30 +508,35 @@ fn rehearse(flags: Flags, range: &rehearse::Range) -> anyhow::Result<()> {
 }
 
 fn run_backup(flags: Flags, destination: &backup::Destination) -> anyhow::Result<()> {
-    let config = load_member(flags)?;
-    process::set_limits();
+    let config = load_for_data(flags)?;
     process::runtime()?.block_on(backup::backup(&config, destination))
 }
 
-fn backups(flags: Flags, source: &backup::Source, verify: bool) -> anyhow::Result<()> {
-    let config = load_member(flags)?;
-    process::set_limits();
-    process::runtime()?.block_on(backup::show(&config, source, verify))
+fn backups(
+    flags: Flags,
+    source: &backup::Source,
+    verify: bool,
+    restart: Option<&Path>,
+) -> anyhow::Result<()> {
+    let config = if verify {
+        load_for_data(flags)?
+    } else {
+        load_member(flags)?
+    };
+    process::runtime()?.block_on(backup::show(&config, source, verify, restart))
 }
 
 fn repair(flags: Flags, source: &backup::Source) -> anyhow::Result<()> {
-    let config = load_member(flags)?;
-    process::set_limits();
+    let config = load_for_data(flags)?;
     process::runtime()?.block_on(backup::repair(&config, source))
 }
 
 fn uncertified(flags: Flags, args: &backup::UncertifiedArgs) -> anyhow::Result<()> {
-    let config = load_member(flags)?;
+    let config = load_for_data(flags)?;
     backup::uncertified(&config, args)
 }
 
 fn restore(flags: Flags, source: &backup::Source, restart: &backup::Restart) -> anyhow::Result<()> {
-    let config = load_member(flags)?;
-    process::set_limits();
+    let config = load_for_data(flags)?;
     process::runtime()?.block_on(backup::restore(config, source, restart))
 }

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use cairn_storage::database_versions::RESTORE_FOLDER;
 
 use super::admin_client::AdminClient;
 use crate::config::Config;
@@ -30,7 +31,8 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
         let is_confirmed = confirmed_ago.is_some_and(|ms| Duration::from_millis(ms) < waited)
             || status.standing != standing::MEMBER;
         let is_behind = !is_confirmed || status.comparing || status.missing_blocks > 0;
-        if status.pending_erasures == 0 && !is_behind {
+        let has_copy = config.data.join(RESTORE_FOLDER).exists();
+        if status.pending_erasures == 0 && !is_behind && !has_copy {
             let (height, took) = (status.applied_height, began.elapsed());
             log::print(format_args!(
                 "finished   {most} pending erasures, in {took:.1?}"
@@ -52,6 +54,9 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
             );
         }
         let step = match status.pending_erasures {
+            0 if has_copy => {
+                "waiting for the verification of a backup, which has a copy".to_owned()
+            }
             0 => "waiting for the other members, because this node may lack blocks".to_owned(),
             _ => status.erasure_step,
         };

@@ -51,7 +51,6 @@ pub fn run(mut config: Config, args: &RecoverArgs) -> anyhow::Result<()> {
         "warn,openraft=off,cairn_consensus::raft::handle=off,cairn_consensus::recovery=off",
     )
     .map_err(anyhow::Error::msg)?;
-    process::set_limits();
     mount::check(&config.data)?;
     let setup = Setup::load(&config)?;
     let me = setup.settings.raft_id;

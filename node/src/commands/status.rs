@@ -56,7 +56,17 @@ async fn ask(config: &Config) -> anyhow::Result<(Vec<String>, Value, Vec<v1::Fau
     let mut status = node.status().await?;
     // Users other than the node's may not be able to read the folder.
     status.faults = faults::all(&status, disk::free(&config.data).ok());
-    Ok((lines(&status), to_json(&status), status.faults))
+    let mut lines = lines(&status);
+    let newest = disk::data_folder::recorded_epochs(&config.data).pop();
+    if let Some(restart) =
+        newest.and_then(|change| cairn_ledger::epochs::restart_of(&change.restart?).ok())
+    {
+        lines.insert(
+            1,
+            format!("restart    {}", super::backup::consequences(&restart)),
+        );
+    }
+    Ok((lines, to_json(&status), status.faults))
 }
 
 /// The status for programs, with the names of `GetNodeStatusResponse`.

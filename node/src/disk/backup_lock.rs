@@ -1,24 +1,17 @@
 //! The lock that lets one backup or restore at a time work in a data folder.
 
-use std::fs::{self, File, TryLockError};
-use std::os::unix::fs::MetadataExt as _;
-use std::path::Path;
+use std::fs::{File, TryLockError};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use cairn_platform::own_file;
-use cairn_storage::database_versions::BACKUP_LOCK;
-use rustix::process::geteuid;
+use cairn_storage::database_versions::{BACKUP_LOCK, RESTORE_FOLDER};
+use cairn_storage::rocks;
 
 /// Takes the lock. No other backup or restore can run in this data folder while it is held.
 pub fn acquire(data: &Path) -> anyhow::Result<File> {
-    let (owner, me) = (fs::metadata(data)?.uid(), geteuid().as_raw());
-    if owner != me {
-        bail!(
-            "{} belongs to user {owner}, and the node could not use what user {me} writes there; run this as \
-             its user: runuser -u cairn-node -- cairn-node …",
-            data.display()
-        );
-    }
+    super::owners::check(data)?;
     let path = data.join(BACKUP_LOCK);
     let cannot = || format!("cannot use {}", path.display());
     #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
@@ -28,7 +21,13 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
         .truncate(false)
         .open(&path)
         .with_context(cannot)?;
-    match file.try_lock() {
+    remove_leftovers(data)?;
+    // The node holds the lock while it removes them.
+    let locked = file.try_lock().or_else(|_| {
+        std::thread::sleep(Duration::from_secs(1));
+        file.try_lock()
+    });
+    match locked {
         Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => bail!(
             "another backup or restore is running in {}: wait until it has finished",
@@ -51,5 +50,24 @@ pub fn wait(data: &Path) -> anyhow::Result<bool> {
             Ok(true)
         }
         Err(TryLockError::Error(error)) => Err(error.into()),
+    }
+}
+
+/// Removes an interrupted command's copy of a backup, which may have erased bodies. Returns false if it is in use.
+pub fn remove_leftovers(data: &Path) -> anyhow::Result<bool> {
+    Ok(rocks::remove_leftover(
+        &data.join(RESTORE_FOLDER),
+        &data.join(BACKUP_LOCK),
+    )?)
+}
+
+/// Does so for as long as this is polled. A copy of an old backup can appear after an erasure has finished.
+pub async fn keep_removing_leftovers(data: PathBuf) {
+    loop {
+        let data = data.clone();
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || remove_leftovers(&data)).await {
+            tracing::warn!("cannot remove what an interrupted command has left: {error}");
+        }
+        tokio::time::sleep(Duration::from_secs(60)).await;
     }
 }

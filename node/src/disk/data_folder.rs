@@ -9,10 +9,14 @@ use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use cairn_ledger::epochs::Epochs;
+use cairn_ledger::file;
 use cairn_ledger::hash::Hash;
 use cairn_platform::folder_format::{self, FormatError};
 use cairn_platform::own_file;
 use cairn_proto::v1;
+
+use super::owners;
 
 /// The mode of a data folder.
 const OWNER_ONLY: u32 = 0o700;
@@ -57,6 +61,19 @@ impl DataFolder {
         Self::open_as(path, format!("member {raft_id} of chain {chain_id}"))
     }
 
+    /// Like [`Self::open`], for a command that works only on the data of a stopped node.
+    pub fn of_stopped(path: &Path, chain_id: &Hash, raft_id: u64) -> anyhow::Result<DataFolder> {
+        match Self::open(path, chain_id, raft_id) {
+            Err(DataError::InUse { path }) => {
+                anyhow::bail!(
+                    "stop the node first: it or another command uses {}",
+                    path.display()
+                )
+            }
+            opened => Ok(opened?),
+        }
+    }
+
     /// Locks `path` for a replica of the chain, and creates it if needed.
     pub fn open_for_replica(path: &Path, chain_id: &Hash) -> Result<DataFolder, DataError> {
         Self::open_as(path, format!("a replica of chain {chain_id}"))
@@ -67,7 +84,9 @@ impl DataFolder {
             let path = at.to_owned();
             move |error| DataError::Io { path, error }
         };
-        make_private(path).map_err(failed(path))?;
+        owners::check(path)
+            .and_then(|()| make_private(path))
+            .map_err(failed(path))?;
         let lock_path = path.join("lock");
         #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
         let lock = File::options()
@@ -85,8 +104,12 @@ impl DataFolder {
             }
             Err(TryLockError::Error(error)) => return Err(failed(&lock_path)(error)),
         }
-        folder_format::check_and_record(path)?;
         let identity = path.join("identity");
+        if folder_format::check_and_record(path)? && identity.exists() {
+            tracing::warn!(
+                "the data folder now has the format of this version; earlier versions cannot use it"
+            );
+        }
         match own_file::read_to_string(&identity) {
             Ok(found) if found.trim_end() == wanted => {}
             Ok(found) => {
@@ -142,6 +165,44 @@ pub fn recorded_members(data: &Path) -> Option<BTreeSet<u64>> {
     line.split_whitespace().map(|id| id.parse().ok()).collect()
 }
 
+/// The file with the changes of members, in the data folder and beside a member's backups. It shows which backups
+/// a restart has abandoned.
+pub const EPOCHS: &str = "epochs";
+const EPOCHS_LABEL: &str = "CAIRN CHANGES OF MEMBERS";
+
+/// The content of the file [`EPOCHS`].
+pub fn encode_epochs(epochs: &Epochs) -> bytes::Bytes {
+    let epoch_changes = epochs.changes_after(0).to_vec();
+    file::write(
+        EPOCHS_LABEL,
+        &v1::TrustedLedger {
+            epoch_changes,
+            ..Default::default()
+        },
+    )
+}
+
+/// The changes in such a file, which are not verified. A damaged one has none.
+pub fn decode_epochs(bytes: &[u8]) -> Vec<v1::EpochChange> {
+    file::read::<v1::TrustedLedger>(EPOCHS_LABEL, bytes)
+        .unwrap_or_default()
+        .epoch_changes
+}
+
+/// Records the changes of members.
+pub fn record_epochs(data: &Path, epochs: &Epochs) -> io::Result<()> {
+    write_durably(
+        data,
+        &data.join(EPOCHS),
+        String::from_utf8_lossy(&encode_epochs(epochs)).trim_end(),
+    )
+}
+
+/// The changes of members when the node last ran.
+pub fn recorded_epochs(data: &Path) -> Vec<v1::EpochChange> {
+    decode_epochs(&own_file::read(data.join(EPOCHS)).unwrap_or_default())
+}
+
 /// Creates the folder with access for its owner only, because it holds restricted bodies and this
 /// member's vote. If it exists, access by others is removed.
 pub fn make_private(path: &Path) -> io::Result<()> {
@@ -162,10 +223,11 @@ pub fn make_private(path: &Path) -> io::Result<()> {
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
     // Commands write some of these files beside a running node, and share the temporary name.
-    let folder = own_file::open(folder)?;
+    let (identity, folder) = (folder.join("identity"), own_file::open(folder)?);
     folder.lock()?;
     let part = path.with_extension("part");
     let mut file = File::create(&part)?;
+    cairn_platform::owner::keep(&file, &identity)?;
     writeln!(file, "{line}")?;
     file.sync_all()?;
     fs::rename(&part, path)?;

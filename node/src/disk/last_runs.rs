@@ -1,6 +1,7 @@
-//! The results of the last backup and the last rehearsal. Commands write them into the data folder, and
+//! The results of the last backup, verification and rehearsal. Commands write them into the data folder, and
 //! the running node reports them.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::Context as _;
@@ -14,15 +15,56 @@ const BACKUP: &str = "backup";
 /// The file with the rate that the last rehearsal measured.
 const REHEARSAL: &str = "rehearsal";
 
-/// When the last backup was finished, in Unix milliseconds.
-pub fn backup_ms(data: &Path) -> Option<u64> {
-    let text = own_file::read_to_string(data.join(BACKUP)).ok()?;
-    text.split_whitespace().next()?.parse().ok()
+/// The file with time and height of the last backup that was verified completely.
+const VERIFICATION: &str = "verification";
+
+/// The file with the hashes of stored files that were found damaged.
+const DAMAGED: &str = "damaged-in-backup";
+
+/// A finished backup or verification.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Run {
+    /// In Unix milliseconds.
+    pub at_ms: u64,
+    /// The backup's last block.
+    pub height: u64,
 }
 
-/// Records a finished backup.
-pub fn record_backup(data: &Path, made_ms: u64, height: u64) -> anyhow::Result<()> {
-    write(data, BACKUP, &format!("{made_ms} {height}"))
+fn run(data: &Path, name: &str) -> Option<Run> {
+    let text = own_file::read_to_string(data.join(name)).ok()?;
+    let mut numbers = text.split_whitespace().map_while(|it| it.parse().ok());
+    Some(Run {
+        at_ms: numbers.next()?,
+        height: numbers.next().unwrap_or(0),
+    })
+}
+
+pub fn backup(data: &Path) -> Option<Run> {
+    run(data, BACKUP)
+}
+
+pub fn record_backup(data: &Path, at_ms: u64, height: u64) -> anyhow::Result<()> {
+    write(data, BACKUP, &format!("{at_ms} {height}"))
+}
+
+pub fn verification(data: &Path) -> Option<Run> {
+    run(data, VERIFICATION)
+}
+
+pub fn record_verification(data: &Path, at_ms: u64, height: u64) -> anyhow::Result<()> {
+    write(data, VERIFICATION, &format!("{at_ms} {height}"))
+}
+
+/// The stored files that were ever found damaged. The next backup reads them before it uses them again.
+pub fn damaged(data: &Path) -> BTreeSet<String> {
+    let text = own_file::read_to_string(data.join(DAMAGED)).unwrap_or_default();
+    text.split_whitespace().map(str::to_owned).collect()
+}
+
+pub fn record_damaged(data: &Path, hashes: impl Iterator<Item = String>) -> anyhow::Result<()> {
+    let mut all = damaged(data);
+    all.extend(hashes);
+    write(data, DAMAGED, &Vec::from_iter(all).join("\n"))
 }
 
 /// The reads per second that the last rehearsal measured.

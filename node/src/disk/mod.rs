@@ -3,7 +3,9 @@
 //!
 //! - `data_folder`: who owns the data folder, and its lock.
 //! - `backup_lock`: the lock that backups and restores hold.
-//! - `last_runs`: the results of the last backup and the last rehearsal.
+//! - `last_runs`: the results of the last backup, verification and rehearsal.
+//! - `owners`: files of other users.
+//! - `scrubber`: looks for damage in the background.
 //! - `usage`: the size of its parts.
 //! - `mount`, `full_disk`, `integrity`: detect a missing disk, a full disk and missing blocks.
 
@@ -13,6 +15,8 @@ pub mod full_disk;
 pub mod integrity;
 pub mod last_runs;
 pub mod mount;
+pub mod owners;
+pub mod scrubber;
 pub mod usage;
 
 use std::fs::File;

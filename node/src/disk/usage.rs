@@ -57,7 +57,8 @@ fn uncounted(path: &Path, counted: &mut HashSet<u64>) -> u64 {
     }
 }
 
-fn children(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+/// What is in a folder, as far as it can be read.
+pub(super) fn children(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     entries.map(|entry| entry.path())
 }

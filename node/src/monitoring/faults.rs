@@ -112,6 +112,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         // Everything else follows from this, and other advice would mislead.
         return faults;
     }
+    faults.extend_from_slice(&status.data_faults);
     let mut add = |zh: String, en: String| faults.push(fault(zh, en));
     if full_disk::is_cause(&status.stopped) {
         add(

@@ -9,13 +9,15 @@ use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
 use super::{faults, memory};
 use crate::config::{Config, TlsFiles};
-use crate::disk::{self, last_runs};
+use crate::disk::{self, last_runs, scrubber};
 use crate::tls::{ClientCertificates, Tls};
 
 /// A certificate that expires within this time should be renewed.
 const RENEW_BEFORE: Duration = Duration::from_secs(21 * 86_400);
 /// The age at which a backup is reported as old. Backups are expected daily.
 const OLD_BACKUP_DAYS: u64 = 2;
+/// The log names all damaged files.
+const MAX_NAMED_FILES: usize = 10;
 
 /// What is wrong with the node that gave this answer, for its operator.
 pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
@@ -23,7 +25,7 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
-    let last = last_runs::backup_ms(&config.data).map(Duration::from_millis);
+    let last = last_runs::backup(&config.data).map(|it| Duration::from_millis(it.at_ms));
     let age = last.map(|last| now.saturating_sub(last));
     match age.map(|age| age.as_secs() / 86_400) {
         None => faults.push(Fault {
@@ -39,9 +41,25 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
         }),
         Some(_) => {}
     }
-    faults.extend(memory::fault(config.memory));
     faults.extend(certificate_faults(config));
     faults
+}
+
+/// What this process has found out about its data.
+pub fn data_faults(config: &Config) -> Vec<Fault> {
+    let damaged = scrubber::findings().damaged.into_iter().map(|path| {
+        let path = path.display();
+        Fault {
+            text: format!("the file {path} is damaged: see docs/emergencies.md, A file is damaged"),
+            text_zh: format!(
+                "文件 {path} 已损坏。处理方法见 docs/emergencies.md 的 A file is damaged 一节。"
+            ),
+        }
+    });
+    damaged
+        .take(MAX_NAMED_FILES)
+        .chain(memory::fault(config.memory))
+        .collect()
 }
 
 /// The resident memory of this process, in bytes.

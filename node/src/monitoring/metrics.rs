@@ -131,6 +131,10 @@ pub struct Metrics {
     listener_certificate_expiry: Family<Listener, Gauge>,
     prepared_change: Gauge,
     last_backup: Gauge,
+    last_backup_height: Gauge,
+    last_verification: Gauge,
+    last_scrub: Gauge,
+    damaged_files: Gauge,
     pending_erasures: Gauge,
     erasure_running: Seconds,
     clock_offset: Seconds,
@@ -203,6 +207,16 @@ impl Metrics {
             "memory_budget_bytes",
             "The setting memory_mib",
             &self.memory_budget,
+        );
+        gauge(
+            "damaged_files",
+            "Files in the data folder that do not match their checksums",
+            &self.damaged_files,
+        );
+        gauge(
+            "last_scrub_timestamp_seconds",
+            "When all files had last been checked; 0: not since the start",
+            &self.last_scrub,
         );
         gauge(
             "memory_needed_bytes",
@@ -329,6 +343,16 @@ impl Metrics {
             &self.last_backup,
         );
         gauge(
+            "last_backup_height",
+            "The last block of the last backup",
+            &self.last_backup_height,
+        );
+        gauge(
+            "last_backup_verification_timestamp_seconds",
+            "When a backup was last verified completely; 0: never",
+            &self.last_verification,
+        );
+        gauge(
             "pending_erasures",
             "Erasures whose bodies may still be in the data folder",
             &self.pending_erasures,
@@ -394,6 +418,9 @@ impl Metrics {
             &self.rehearsed,
             last_runs::rehearsed_rate(data).unwrap_or(0),
         );
+        let found = disk::scrubber::findings();
+        set(&self.damaged_files, found.damaged.len() as u64);
+        set(&self.last_scrub, found.finished_ms / 1000);
         set(&self.disk_free, disk::free(data).unwrap_or(0));
         let ends = certificates.iter().map(|(listener, tls)| {
             let expires_at = tls.expires_at_s().unwrap_or(0);
@@ -467,9 +494,12 @@ impl Metrics {
         set(&self.leader, u64::from(status.raft_state == "leader"));
         set(&self.stopped, u64::from(status.stopped.is_some()));
         set(&self.unknown_rules, u64::from(status.rules.is_unknown()));
+        let backup = last_runs::backup(data).unwrap_or_default();
+        set(&self.last_backup, backup.at_ms / 1000);
+        set(&self.last_backup_height, backup.height);
         set(
-            &self.last_backup,
-            last_runs::backup_ms(data).unwrap_or(0) / 1000,
+            &self.last_verification,
+            last_runs::verification(data).unwrap_or_default().at_ms / 1000,
         );
         set(&self.members, status.peers.len() as u64);
         set(&self.prepared_change, u64::from(status.prepared.is_some()));

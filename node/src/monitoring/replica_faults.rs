@@ -2,7 +2,7 @@
 
 use cairn_proto::v1::{Fault, GetReplicaStatusResponse};
 
-use super::{faults, machine, memory};
+use super::{faults, machine};
 use crate::config::Config;
 use crate::disk;
 
@@ -10,7 +10,7 @@ use crate::disk;
 pub fn all(config: &Config, status: &GetReplicaStatusResponse) -> Vec<Fault> {
     let mut faults = of_replica(status);
     faults.extend(disk::free(&config.data).ok().and_then(faults::low_space));
-    faults.extend(memory::fault(config.memory));
+    faults.extend(machine::data_faults(config));
     faults.extend(machine::certificate_faults(config));
     faults
 }

@@ -23,6 +23,9 @@ pub enum StepError {
     /// The source sent invalid data. Another source may work.
     #[error("it sent an invalid update: {0}")]
     Invalid(String),
+    /// The source is left over from before a restart.
+    #[error("it has a history that was abandoned: the ledger was restarted from block {0}")]
+    Abandoned(u64),
     /// Only a full copy can continue from here.
     #[error("the whole map has to be copied, because {0}")]
     NeedsCopy(String),

@@ -95,7 +95,8 @@ impl Mirror {
                 height: view.height(),
                 tree_size: view.checkpoint().header().tree_size,
             }),
-            known_epoch: self.replica.epochs().newest().epoch,
+            // A restart can give other members the number of a known epoch.
+            known_epoch: 0,
         }
     }
 
@@ -168,31 +169,45 @@ impl Mirror {
             return Ok(());
         }
         let mut epochs = Epochs::clone(&self.replica.epochs());
+        if epochs.differs_from(None, changes) {
+            let theirs = Epochs::follow(&self.replica.chain, changes).map_err(invalid)?;
+            return match (theirs.abandons(&epochs), epochs.abandons(&theirs)) {
+                (Some((_, from)), _) => self.abandon(theirs, from),
+                (_, Some((_, from))) => Err(StepError::Abandoned(from)),
+                _ => Err(invalid("it has other members, and no restart")),
+            };
+        }
         if !epochs.extend_all(changes).map_err(invalid)? {
             return Ok(());
         }
         let epoch = epochs.newest().epoch;
         tracing::info!(epoch, "member set updated");
         let checkpoint = self.replica.view().map(|view| view.checkpoint().to_proto());
-        let is_abandoned = checkpoint.as_ref().is_some_and(|checkpoint| {
-            matches!(
-                epochs.certify(checkpoint),
-                Err(CertifyError::Abandoned { .. })
-            )
-        });
-        if is_abandoned {
-            self.replica.serve(None);
+        let kept = checkpoint.unwrap_or_default();
+        if let Err(CertifyError::Abandoned { from, .. }) = epochs.certify(&kept) {
+            return self.abandon(epochs, from);
         }
-        let kept = checkpoint.filter(|_| !is_abandoned).unwrap_or_default();
         self.store
             .commit_block(&epoch_writes(&epochs), &kept.encode_to_vec())?;
         self.store.sync()?;
         self.replica.set_epochs(epochs);
-        match is_abandoned && !self.is_copy {
-            true => Err(StepError::NeedsCopy(
-                "the ledger was restarted from an earlier block".to_owned(),
-            )),
-            false => Ok(()),
+        Ok(())
+    }
+
+    /// Begins again with only these `epochs`, after a restart from the block `from`.
+    fn abandon(&mut self, epochs: Epochs, from: u64) -> Result<(), StepError> {
+        let reason = format!("the ledger was restarted from block {from}");
+        tracing::warn!(
+            "{reason}, which dropped blocks that this replica had; it answers nothing until it has a new copy"
+        );
+        self.replica.serve(None);
+        let store = StateStore::open(self.versions.begin()?, &self.replica.chain.id)?;
+        store.commit_block(&epoch_writes(&epochs), &[])?;
+        self.store.replace(self.versions.adopt()?);
+        self.replica.set_epochs(epochs);
+        match self.is_copy {
+            true => Ok(()),
+            false => Err(StepError::NeedsCopy(reason)),
         }
     }
 
@@ -203,7 +218,10 @@ impl Mirror {
         let checkpoint = checkpoint.ok_or_else(|| invalid("it has no checkpoint"))?;
         let epochs = self.replica.epochs();
         let certified = epochs.certify_once(&self.replica.chain, checkpoint);
-        let certified = certified.map_err(invalid)?;
+        let certified = certified.map_err(|error| match error {
+            CertifyError::Abandoned { from, .. } => StepError::Abandoned(from),
+            error => invalid(error),
+        })?;
         let &v1::Header { height, epoch, .. } = certified.header();
         // Former members' keys must not be able to certify blocks after the end of their epoch.
         let end = epochs.changes_after(epoch).first();

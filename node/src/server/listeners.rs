@@ -25,7 +25,7 @@ use crate::api::{
 };
 use crate::backend::Backend;
 use crate::config::{Config, FollowConfig, Witness};
-use crate::disk::CLOSE_TIMEOUT;
+use crate::disk::{CLOSE_TIMEOUT, backup_lock, scrubber};
 use crate::monitoring::memory;
 use crate::monitoring::metrics::{self, Metrics};
 use crate::tls::{ClientCertificates, Tls};
@@ -177,6 +177,7 @@ impl Listeners {
                 ));
             }
             if let Some(member) = &services.member {
+                tokio::spawn(backup_lock::keep_removing_leftovers(config.data.clone()));
                 tokio::spawn(member.inbox.clone().run());
                 tokio::spawn(member.index.clone().follow(services.backend.clone()));
             }
@@ -184,6 +185,7 @@ impl Listeners {
                 tokio::spawn(publisher.run());
             }
             tokio::spawn(memory::watch(services.backend.clone(), config.memory));
+            scrubber::start(config.data.clone())?;
             tokio::spawn(reloader.follow(config));
             for (_, tls) in certificates {
                 tokio::spawn(tls.follow());

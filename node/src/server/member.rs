@@ -193,9 +193,11 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
             }
             // On another thread, because Raft's heartbeats must not wait for the disk.
             let data = data.clone();
-            let recorded =
-                tokio::task::spawn_blocking(move || data_folder::record_members(&data, &members))
-                    .await;
+            let recorded = tokio::task::spawn_blocking(move || {
+                data_folder::record_epochs(&data, &epochs)?;
+                data_folder::record_members(&data, &members)
+            })
+            .await;
             if let Ok(Err(error)) = recorded {
                 tracing::warn!(%error, "cannot record the members in the data folder");
             }

@@ -2095,6 +2095,9 @@ pub struct GetNodeStatusResponse {
     /// How far a snapshot is received or verified, and the time left, in words. Empty: none is arriving.
     #[prost(string, tag = "47")]
     pub transfer: ::prost::alloc::string::String,
+    /// Those of the faults that follow from no other field: damaged files, and a map that has outgrown its memory.
+    #[prost(message, repeated, tag = "48")]
+    pub data_faults: ::prost::alloc::vec::Vec<Fault>,
 }
 /// The members that can cosign, and what a certificate needs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

@@ -37,8 +37,8 @@ pub enum FormatError {
 }
 
 /// Refuses a folder with a newer format, and otherwise records this program's. Call it before anything else in
-/// the folder is read or changed.
-pub fn check_and_record(folder: &Path) -> Result<(), FormatError> {
+/// the folder is read or changed. Returns whether the format is new there.
+pub fn check_and_record(folder: &Path) -> Result<bool, FormatError> {
     let path = folder.join("format");
     let found = match fs::read(&path) {
         Ok(bytes) => String::from_utf8_lossy(&bytes).trim().parse(),
@@ -46,8 +46,10 @@ pub fn check_and_record(folder: &Path) -> Result<(), FormatError> {
         Err(error) => return Err(FormatError::Io(path, error)),
     };
     match found {
-        Ok(FORMAT) => Ok(()),
-        Ok(..FORMAT) => record(folder, &path).map_err(|error| FormatError::Io(path, error)),
+        Ok(FORMAT) => Ok(false),
+        Ok(..FORMAT) => record(folder, &path)
+            .map(|()| true)
+            .map_err(|error| FormatError::Io(path, error)),
         Ok(found) => {
             let folder = folder.to_owned();
             Err(FormatError::Newer { folder, found })

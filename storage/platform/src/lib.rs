@@ -5,11 +5,13 @@
 //!
 //! This file is the interface; `unix` and `windows` implement it. `locked` has the types through
 //! which a file is locked before it is read and changed. Files are read with [`text_file`] if people
-//! make or save them, and otherwise with [`own_file`]. [`folder_format`] keeps programs from newer data.
+//! make or save them, and otherwise with [`own_file`]. [`folder_format`] keeps programs from newer data,
+//! and [`owner`] from the files of other users.
 
 pub mod folder_format;
 mod locked;
 pub mod own_file;
+pub mod owner;
 pub mod text_file;
 #[cfg(unix)]
 mod unix;

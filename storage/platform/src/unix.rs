@@ -1,9 +1,9 @@
 //! Unix: files have modes and owners, and folders can be opened.
 
 use std::fs::{DirBuilder, File, OpenOptions};
-use std::io::Result;
-use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
-use std::path::Path;
+use std::io::{Error, ErrorKind, Result};
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _, fchown};
+use std::path::{Path, PathBuf};
 
 use super::Access;
 
@@ -48,4 +48,37 @@ pub(crate) fn sync_disk(folder: &Path) -> Result<()> {
 
 pub(crate) fn open_lock(folder: &Path) -> Result<File> {
     File::open(folder)
+}
+
+/// The other user who depends on what is written at `path`, and the file that shows it.
+pub(crate) fn other_owner(path: &Path) -> Option<(PathBuf, u32)> {
+    let path = std::path::absolute(path).ok()?;
+    let (at, found) = path
+        .ancestors()
+        .find_map(|at| Some((at, at.metadata().ok()?)))?;
+    // Something new is meant for the owner of its folder only if nobody else can use that folder.
+    let is_theirs = at == path || found.mode() & 0o077 == 0;
+    // Root can use anybody's files.
+    let is_other = ![0, rustix::process::geteuid().as_raw()].contains(&found.uid());
+    (is_theirs && is_other).then(|| (at.to_owned(), found.uid()))
+}
+
+pub(crate) fn keep_owner(new: &File, old: &Path) -> Result<()> {
+    let (Ok(before), after) = (old.metadata(), new.metadata()?) else {
+        return Ok(());
+    };
+    let (uid, gid) = (before.uid(), before.gid());
+    if (uid, gid) == (after.uid(), after.gid()) || fchown(new, Some(uid), Some(gid)).is_ok() {
+        return Ok(());
+    }
+    let [owner, group, others] = [6, 3, 0].map(|shift| after.mode() >> shift & 0o6);
+    let left = fchown(new, None, Some(gid)).map_or(others, |()| group);
+    let needed = other_owner(old).map_or(group, |_| group | owner);
+    if needed & !left == 0 {
+        return Ok(());
+    }
+    let message = format!(
+        "user {uid} or group {gid} could no longer use it, so it was not changed; run this as its owner, or as root"
+    );
+    Err(Error::new(ErrorKind::PermissionDenied, message))
 }

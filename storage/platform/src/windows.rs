@@ -3,7 +3,7 @@
 use std::fs::{self, File, OpenOptions};
 use std::io::Result;
 use std::os::windows::fs::OpenOptionsExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::Access;
 
@@ -48,4 +48,12 @@ pub(crate) fn open_lock(folder: &Path) -> Result<File> {
     let mut options = File::options();
     let options = options.write(true).create(true).truncate(false);
     options.attributes(HIDDEN).open(folder.join(LOCK))
+}
+
+pub(crate) fn other_owner(_: &Path) -> Option<(PathBuf, u32)> {
+    None
+}
+
+pub(crate) fn keep_owner(_: &File, _: &Path) -> Result<()> {
+    Ok(())
 }

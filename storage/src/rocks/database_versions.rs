@@ -8,7 +8,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::Bytes;
 
-use crate::database_versions::{BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, SnapshotFile};
+use crate::database_versions::{
+    BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, RESTORE_FOLDER, SnapshotFile,
+};
 use crate::disk::{Disk, DiskError};
 use crate::held_pages::HeldPages;
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
@@ -97,6 +99,15 @@ impl RocksDatabaseVersions {
         make_folder(&first)?;
         write_pointer(folder, 0)?;
         Ok(first)
+    }
+
+    /// The files of the complete snapshots in the state's `folder`.
+    pub fn snapshot_files(folder: &Path) -> Vec<PathBuf> {
+        let kept = folder.join(KEPT);
+        let heights = versions(&kept).unwrap_or_default().into_iter();
+        let complete = heights.filter(|height| kept.join(format!("{height}{NOTE}")).exists());
+        let files = complete.flat_map(|height| fs::read_dir(kept.join(height.to_string())));
+        files.flatten().flatten().map(|file| file.path()).collect()
     }
 
     fn opened(&self) -> MutexGuard<'_, Open> {
@@ -211,13 +222,16 @@ impl DatabaseVersions for RocksDatabaseVersions {
     }
 
     fn remove_unused(&self) -> Result<bool, DiskError> {
-        let backup = self.folder.join(BACKUP_FOLDER);
-        if backup.exists() {
-            let lock = File::open(self.folder.with_file_name(BACKUP_LOCK));
-            if lock.as_ref().is_ok_and(|lock| lock.try_lock().is_err()) {
+        let staged = self.folder.join(BACKUP_FOLDER);
+        // The first is RocksDB's name for the second while it is written.
+        for copy in [
+            staged.with_extension("tmp"),
+            staged,
+            self.folder.with_file_name(RESTORE_FOLDER),
+        ] {
+            if !remove_leftover(&copy, &self.folder.with_file_name(BACKUP_LOCK))? {
                 return Ok(false);
             }
-            remove_folder(&backup)?;
         }
         let mut open = self.opened();
         self.remove_dropped(&mut open);
@@ -364,6 +378,18 @@ impl Open {
             _ => Err(not_begun()),
         }
     }
+}
+
+/// Removes a `copy` that an interrupted command has left. Returns false if a command holds the `lock`.
+pub fn remove_leftover(copy: &Path, lock: &Path) -> Result<bool, DiskError> {
+    if copy.exists() {
+        let lock = File::open(lock);
+        if lock.as_ref().is_ok_and(|lock| lock.try_lock().is_err()) {
+            return Ok(false);
+        }
+        remove_folder(copy)?;
+    }
+    Ok(true)
 }
 
 fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<Database, DiskError> {

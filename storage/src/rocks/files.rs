@@ -30,6 +30,10 @@ pub(crate) fn disk_error(doing: &'static str, path: &Path, error: &rocksdb::Erro
         return DiskError::Full { detail };
     }
     match error.kind() {
+        // RocksDB calls a table corrupt that it could not open, whatever the reason.
+        _ if detail.contains("IO error") && !detail.contains("No such file") => {
+            DiskError::Io { doing, detail }
+        }
         rocksdb::ErrorKind::Corruption => DiskError::Corrupt {
             place: path.display().to_string(),
             detail,

@@ -32,19 +32,24 @@ pub(crate) struct Flushed {
 /// Reads the manifest of the database in `folder`. None if the database is new, or if the manifest
 /// is missing or damaged, which RocksDB reports when it opens the database.
 pub(crate) fn flushed(folder: &Path) -> io::Result<Option<Flushed>> {
-    let current = read(&folder.join("CURRENT"))?.unwrap_or_default();
-    let name = std::str::from_utf8(&current).unwrap_or_default().trim_end();
-    // The files may come from another node, so no other path is followed.
-    let number = name.strip_prefix("MANIFEST-").unwrap_or_default();
-    if number.parse::<u64>().is_err() {
+    let Some(name) = name(folder)? else {
         return Ok(None);
-    }
+    };
     let Some(manifest) = read(&folder.join(name))? else {
         return Ok(None);
     };
     let mut flushed = Flushed::default();
     let end = records::read(&manifest, Checksums::Verify, |change| flushed.add(change));
     Ok((end == End::OfFile).then_some(flushed))
+}
+
+/// The name of the manifest that the database in `folder` uses.
+pub(super) fn name(folder: &Path) -> io::Result<Option<String>> {
+    let current = read(&folder.join("CURRENT"))?.unwrap_or_default();
+    let name = std::str::from_utf8(&current).unwrap_or_default().trim_end();
+    // The files may come from another node, so no other path is followed.
+    let number = name.strip_prefix("MANIFEST-").unwrap_or_default();
+    Ok(number.parse::<u64>().ok().map(|_| name.to_owned()))
 }
 
 fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {

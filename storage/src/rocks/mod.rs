@@ -22,7 +22,7 @@
 //! (replacing a whole database), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
-//! `small_tables` (merging them), `priority` (of compactions),
+//! `small_tables` (merging them), `priority` (of compactions), `checksums` (of whole files),
 //! `files` (durable small files), `open` (closing before the process exits).
 
 #![expect(
@@ -30,6 +30,7 @@
     reason = "only the node uses these files, under the lock of its data folder"
 )]
 
+mod checksums;
 mod compaction;
 mod database_versions;
 mod files;
@@ -56,12 +57,13 @@ use rocksdb::{
     WriteOptions,
 };
 
-pub use self::database_versions::RocksDatabaseVersions;
+pub use self::checksums::check_file;
+pub use self::database_versions::{RocksDatabaseVersions, remove_leftover};
 use self::files::{disk_error, make_folder};
 use self::latch::Latch;
 pub use self::memory::Memory;
 use self::open::OpenDb;
-pub use self::open::wait_until_closed;
+pub use self::open::{files_in_use, wait_until_closed};
 use self::tail_marker::TailMarker;
 use crate::disk::{self, Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
@@ -124,6 +126,7 @@ fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error>
     table.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
     table.set_cache_index_and_filter_blocks(true);
     table.set_pin_l0_filter_and_index_blocks_in_cache(true);
+    // `checksums` reads this format.
     table.set_format_version(6);
 
     // The binding has no setters for these.
@@ -237,11 +240,27 @@ impl RocksDisk {
         })?;
         ingest::clean(path)?;
         Ok(Self {
-            db: Arc::new(OpenDb::new(db)),
+            db: OpenDb::new(db),
             options,
             path: path.to_path_buf(),
             marker,
             latch,
+        })
+    }
+
+    /// Opens a snapshot of the state, and changes none of its files.
+    pub fn open_read_only(path: &Path, memory: &Memory) -> Result<Self, DiskError> {
+        let failed = |error| disk_error("opening the database", path, &error);
+        let options = options(Purpose::Ledger, memory).map_err(failed)?;
+        let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
+        let db =
+            DB::open_cf_descriptors_read_only(&options, path, [family], false).map_err(failed)?;
+        Ok(Self {
+            db: OpenDb::new(db),
+            options,
+            path: path.to_path_buf(),
+            marker: None,
+            latch: Latch::new(path.to_path_buf()),
         })
     }
 

@@ -1,5 +1,4 @@
-//! Counts the databases that this process has open, so that the process ends only after they are
-//! closed.
+//! The databases that this process has open: their files, and whether all are closed.
 //!
 //! RocksDB keeps state of its own for the whole process and tears it down when the process exits; a
 //! database that is still open then, because some thread has not dropped its last handle yet, ends
@@ -7,7 +6,7 @@
 
 use std::ops::Deref;
 use std::path::PathBuf;
-use std::sync::{Condvar, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError, Weak};
 use std::time::Duration;
 
 use rocksdb::DB;
@@ -16,6 +15,7 @@ use crate::rocks::files::remove_folder;
 
 static OPEN: Mutex<usize> = Mutex::new(0);
 static CLOSED: Condvar = Condvar::new();
+static DATABASES: Mutex<Vec<Weak<OpenDb>>> = Mutex::new(Vec::new());
 
 /// A database that is counted as open until it is closed.
 pub(crate) struct OpenDb {
@@ -26,13 +26,17 @@ pub(crate) struct OpenDb {
 }
 
 impl OpenDb {
-    pub(crate) fn new(db: DB) -> Self {
+    pub(crate) fn new(db: DB) -> Arc<Self> {
         *OPEN.lock().unwrap_or_else(PoisonError::into_inner) += 1;
-        Self {
+        let opened = Arc::new(Self {
             db,
             folder: OnceLock::new(),
             _counted: Counted,
-        }
+        });
+        let mut all = DATABASES.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|db| db.strong_count() > 0);
+        all.push(Arc::downgrade(&opened));
+        opened
     }
 
     pub(crate) fn remove_when_closed(&self, folder: TemporaryFolder) {
@@ -73,4 +77,23 @@ pub fn wait_until_closed(timeout: Duration) -> usize {
     let open = OPEN.lock().unwrap_or_else(PoisonError::into_inner);
     let waited = CLOSED.wait_timeout_while(open, timeout, |open| *open > 0);
     *waited.unwrap_or_else(PoisonError::into_inner).0
+}
+
+/// The tables and manifests that the open databases use. Tables that are being written are not among them.
+pub fn files_in_use() -> Vec<PathBuf> {
+    let all = DATABASES
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .clone();
+    let mut files = Vec::new();
+    for db in all.iter().filter_map(Weak::upgrade) {
+        let tables = db
+            .live_files()
+            .unwrap_or_default()
+            .into_iter()
+            .map(|table| table.name);
+        let names = tables.chain(super::manifest::name(db.path()).ok().flatten());
+        files.extend(names.map(|name| db.path().join(name.trim_start_matches('/'))));
+    }
+    files
 }

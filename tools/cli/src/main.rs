@@ -16,7 +16,7 @@
 //!   `overwrite` refuses an `--out` that names an input.
 //!   `period` has the flags for a period, and `held` reads a checkpoint from an earlier visit.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
-//!   bars, `certificate` formats certificates, `fields` bodies and values, `review` changes of
+//!   bars, `certificate` formats certificates, `fields` bodies and values, `restart` restarts, `review` changes of
 //!   members, `disclosure` what becomes public, and `age` warns of old answers.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
 
@@ -39,6 +39,7 @@ mod passphrase;
 mod period;
 mod profile;
 mod progress;
+mod restart;
 mod review;
 
 use std::process::ExitCode;

@@ -30,6 +30,8 @@ use crate::ui::widgets::{self, Tab};
 
 /// How long a page waits for a node. Jobs wait longer.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(8);
+/// The file with the certificate authority of the nodes.
+const AUTHORITY: &str = "authority.pem";
 
 /// The desk of one office.
 #[derive(Debug)]
@@ -70,6 +72,9 @@ impl Desk {
             read_genesis(genesis)?;
             let bytes = own_file::read(genesis).map_err(|error| file_error(genesis, &error))?;
             folder::write(&folder.genesis(), &bytes)?;
+        }
+        if let Some(authority) = &options.authority {
+            folder::write(&folder.path().join(AUTHORITY), &read_pem(authority)?)?;
         }
         if !options.nodes.is_empty() {
             settings.nodes.clone_from(&options.nodes);
@@ -157,7 +162,7 @@ impl Desk {
         } = self.settings();
         let mut settings =
             cairn_client::settings::Settings::new(chain.id, nodes).with_replicas(replicas);
-        let authority = self.folder.path().join("authority.pem");
+        let authority = self.folder.path().join(AUTHORITY);
         let authority = authority.exists().then(|| read_pem(&authority));
         settings.tls = Tls {
             authority: authority.transpose()?,
@@ -244,8 +249,9 @@ impl Desk {
             }
         };
         let session = self.session.lock().await.clone();
+        let restart = session.as_ref().and_then(|session| session.last_restart());
         let old_since_ms = session.and_then(|session| session.old_since_ms());
-        let body = html! { (widgets::old_answer(msg, old_since_ms)) (body) };
+        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (body) };
         let office = self.name().await;
         (
             status,

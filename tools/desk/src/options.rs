@@ -14,6 +14,8 @@ pub struct Options {
     pub folder: PathBuf,
     /// The ledger to trust, for the first start.
     pub genesis: Option<PathBuf>,
+    /// The certificate authority of the nodes, for the first start, or if it has changed.
+    pub authority: Option<PathBuf>,
     /// Addresses of nodes, for the first start, or if they have changed.
     pub nodes: Vec<String>,
     /// Addresses of read replicas, if they have changed.
@@ -28,6 +30,7 @@ impl Options {
         Options {
             folder,
             genesis: None,
+            authority: None,
             nodes: Vec::new(),
             replicas: Vec::new(),
             idle_timeout: IDLE_TIMEOUT,

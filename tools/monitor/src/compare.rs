@@ -74,34 +74,39 @@ fn epochs_of(context: &Context<'_>, view: &View<'_>) -> Result<Epochs, Failure> 
 async fn dropped_by_restart(context: &Context<'_>, view: &View<'_>) -> Result<bool, Failure> {
     let tip = context.tip.borrow().clone();
     let (epoch, node) = (view.checkpoint.header().epoch, &view.peer.address);
-    if let Some(from) = tip
-        .epochs
-        .restarted_from(epoch)
-        .filter(|from| *from < view.height())
-    {
+    let is_same = view.session.epoch_changes() == tip.epochs.changes_after(0);
+    let epochs = if is_same {
+        tip.epochs.clone()
+    } else {
+        epochs_of(context, view)?
+    };
+    let ended = tip.epochs.restarted_from(epoch).map(|from| (epoch, from));
+    let ended = ended.filter(|_| epochs.abandons(&tip.epochs).is_none());
+    let ended = tip.epochs.abandons(&epochs).or(ended);
+    if let Some((epoch, from)) = ended.filter(|(_, from)| *from < view.height()) {
         let dropped = (from, view.height(), view.checkpoint.to_proto());
         let consequence = format!("{node} still shows them, and the copy follows the new members");
         history_lost(context, (&tip.epochs, epoch), dropped, &consequence).await?;
         return Ok(true);
     }
-    if view.session.epoch_changes() == tip.epochs.changes_after(0) {
+    if is_same {
         return Ok(false);
     }
-    let epochs = epochs_of(context, view)?;
-    for epoch in 0..=tip.cursor.header().epoch {
-        let Some(from) = epochs
-            .restarted_from(epoch)
-            .filter(|from| *from < tip.height())
-        else {
+    let abandoned = epochs.abandons(&tip.epochs);
+    let restarts = (0..=tip.cursor.header().epoch)
+        .filter_map(|epoch| Some((epoch, epochs.restarted_from(epoch)?)));
+    for (epoch, from) in abandoned.into_iter().chain(restarts) {
+        if from >= tip.height() {
             continue;
-        };
+        }
         let last = tip.height();
         let read = move |db: &_| Ok((read::header(db, from + 1)?.0, read::branch(db, last)?));
         let (next, branch) = context.copy.with(read).await?;
-        if next.epoch == epoch {
+        if abandoned.is_some() || next.epoch == epoch {
             let dropped = (from, last, branch.certificate.unwrap_or_default());
             let consequence = "This copy has them, and cannot follow the new members: keep it as \
-                               evidence, and begin a new copy in another file";
+                               evidence, and begin a new copy in another file. cairn member diff with --copy \
+                               lists what has to be repeated";
             history_lost(context, (&epochs, epoch), dropped, consequence).await?;
             return Ok(true);
         }

@@ -53,6 +53,7 @@ pub use certified_state::certified_state;
 pub use config::Config;
 pub use context::Console;
 pub use copy::TemporaryState;
+pub use copy::dropped::{Dropped, DroppedEntry, dropped_by};
 pub use copy::gaps::Gap;
 pub use event::{Event, EventType, Severity};
 pub use monitor::{Monitor, Options, Summary};

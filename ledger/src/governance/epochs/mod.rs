@@ -10,6 +10,7 @@
 //! from their epoch on. Verifiers that have seen a later checkpoint detect this; verifiers that
 //! know only the genesis hash cannot.
 
+mod branches;
 mod restart;
 mod standing;
 
@@ -23,6 +24,8 @@ use crate::data::checkpoint::{self, CertifiedCheckpoint, CertifyError, VerifySig
 use crate::data::header;
 use crate::data::policy::{self, PolicyError};
 
+#[doc(hidden)]
+pub use restart::RestartBase;
 pub use restart::{RestartError, body as restart_of};
 pub use standing::{NodeKeys, Standing};
 

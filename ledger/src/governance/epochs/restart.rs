@@ -11,10 +11,10 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::Epochs;
-use crate::crypto::hash;
+use crate::crypto::hash::{self, Hash};
 use crate::data::admission::{self, AdmissionError};
 use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
-use crate::data::{header, map, policy};
+use crate::data::{chain, checkpoint, header, map, policy};
 use crate::encoding::canonical;
 use crate::runtime::signers;
 
@@ -121,10 +121,10 @@ fn base(epochs: &Epochs, checkpoint: &v1::Checkpoint) -> Result<CertifiedCheckpo
     Ok(epochs.certify(checkpoint)?)
 }
 
-/// The id of the author who had this key as of `base`.
-fn author(base: &CertifiedCheckpoint, key: &[u8], proof: Option<&v1::MapProof>) -> Option<Bytes> {
+/// The id of the author who had this key under the root of the base's map.
+fn author(root: &Hash, key: &[u8], proof: Option<&v1::MapProof>) -> Option<Bytes> {
     let map_key = map::map_key(signers::KEY_NAMESPACE, key);
-    let value = map::verify(base.map_root(), &map_key, proof?).ok()??;
+    let value = map::verify(root, &map_key, proof?).ok()??;
     let known: v1::AuthorKey = canonical::decode(&value).ok()?;
     Some(match known.ended {
         true => Bytes::new(),
@@ -144,7 +144,7 @@ fn signed_by_offices(
     let mut signers = Vec::with_capacity(signatures.len());
     for (number, signature) in signatures.iter().enumerate() {
         let name = || hex::encode(&signature.public_key);
-        let author = author(base, &signature.public_key, keys.get(number));
+        let author = author(base.map_root(), &signature.public_key, keys.get(number));
         let author = author.ok_or_else(|| RestartError::NoKey(name()))?;
         let mut members = set.members.iter();
         let member = members.find(|m| !author.is_empty() && m.office_key == author);
@@ -159,4 +159,44 @@ fn signed_by_offices(
         threshold: policy.threshold,
         min_roles: policy.min_roles,
     })
+}
+
+/// Who may sign a restart. It travels with the draft, so that a signature is checked without a node.
+#[derive(Debug, Clone)]
+pub struct RestartBase {
+    /// The members at the base.
+    pub members: v1::MemberSet,
+    root: Hash,
+    keys: Vec<v1::MapProof>,
+}
+
+impl RestartBase {
+    /// The label of its proof in a draft's file.
+    pub const LABEL: &str = "CAIRN RESTART BASE";
+
+    /// `proof` has the base, the members that it names as the next ones, and proofs of their offices' keys.
+    /// `None`: it is not of this restart.
+    pub fn verify(restart: &v1::MembershipRestart, proof: v1::EpochChange) -> Option<RestartBase> {
+        let (bytes, members) = (proof.checkpoint?.header, proof.next_members?);
+        let header: v1::Header = canonical::decode(&bytes).ok()?;
+        let fits = restart.base_hash == checkpoint::header_hash(&bytes).0[..]
+            && header.next_members_hash == chain::members_hash(&members).0[..];
+        fits.then_some(RestartBase {
+            members,
+            root: Hash::from_slice(&header.map_root)?,
+            keys: proof.offices,
+        })
+    }
+
+    /// The member whose office had this key at the base.
+    pub fn office(&self, key: &[u8]) -> Option<&v1::Member> {
+        let id = self
+            .keys
+            .iter()
+            .find_map(|proof| author(&self.root, key, Some(proof)))?;
+        self.members
+            .members
+            .iter()
+            .find(|member| !id.is_empty() && member.office_key == id)
+    }
 }

@@ -139,6 +139,7 @@ impl AdminService for AdminApi {
             recovery: status.recovery.map(|it| it.to_string()).unwrap_or_default(),
             unanswered: status.unanswered,
             can_resume: status.can_resume,
+            data_faults: machine::data_faults(&self.config),
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // This reads files, so it runs on a blocking thread. That fails only during shutdown.
@@ -202,6 +203,11 @@ impl MaintenanceService for AdminApi {
         // A draft in the inbox also contains the entry's body. If there is no certified state yet, the periodic
         // sweep removes it shortly.
         let _ = self.inbox.sweep().await;
+        // The command waits while there are any.
+        let data = self.config.data.clone();
+        let _ =
+            tokio::task::spawn_blocking(move || crate::disk::backup_lock::remove_leftovers(&data))
+                .await;
         let newest = self.core.certified().borrow().clone();
         let confirmed_ago_ms =
             newest.map(|newest| self.core.now_ms().saturating_sub(newest.latest_as_of_ms()));

@@ -1,7 +1,7 @@
-//! Checks that a backup is not lost together with the ledger.
+//! The folder of backups: that it is not lost together with the ledger, and who may use it.
 
 use std::fs;
-use std::os::unix::fs::MetadataExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
@@ -31,6 +31,33 @@ pub fn check(location: &str, ledger: &str, data: &Path) -> anyhow::Result<Option
              disk there, or name a folder on another machine's disk"
         )
     }))
+}
+
+/// Makes the folder of a `member` in that of its `ledger`. The first is private, because it has restricted bodies.
+/// The second is for all who may write to the `place`, because their nodes may have other user ids.
+pub fn make_folders(place: &Path, ledger: &str, member: &str) -> anyhow::Result<()> {
+    let (common, above) = (place.join(ledger), place.metadata()?);
+    let mut private = fs::DirBuilder::new();
+    if private.mode(0o700).create(&common).is_ok() {
+        // Some file systems have no owners or modes. If it matters, the next member gets the advice below.
+        let has_group = chown(&common, None, Some(above.gid())).is_ok();
+        let writers = match (
+            above.mode() & 0o002 != 0,
+            above.mode() & 0o020 != 0 && has_group,
+        ) {
+            (true, _) => 0o1077,
+            (_, true) => 0o1070,
+            _ => 0,
+        };
+        let _ = fs::set_permissions(&common, fs::Permissions::from_mode(0o700 | writers));
+    }
+    let own = common.join(member);
+    private.recursive(true).create(&own).with_context(|| {
+        format!(
+            "cannot make the folder {}. If nodes with other user ids use this place, see docs/backups.md, Share a place",
+            own.display()
+        )
+    })
 }
 
 /// The longest existing ancestor of `path` with symbolic links resolved, and the full path based on it.

@@ -65,6 +65,11 @@ impl Manifest {
         )?)
     }
 
+    /// The header in that certificate, which is not verified. It is empty if that is damaged.
+    pub fn header(&self) -> v1::Header {
+        v1::Header::decode(self.certificate().unwrap_or_default().header).unwrap_or_default()
+    }
+
     /// The size of all its files.
     pub fn bytes(&self) -> u64 {
         self.files.iter().map(|file| file.bytes).sum()

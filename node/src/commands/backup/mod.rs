@@ -1,47 +1,59 @@
 //! Backups of this node's ledger, whether the node runs or not.
 //!
 //! A certified snapshot is staged; its files are copied to the destination, and then a manifest.
-//! RocksDB never changes a table, so tables that are already there are neither read nor copied
+//! RocksDB never changes a table, so tables that are already there are not copied
 //! again. Votes and the sign guard are in no backup. Only one command at a time works in a data
 //! folder.
 //!
 //! - `store`: reads and writes backups in a folder or a `bucket`; `manifest`: what one consists of.
 //! - `behind`: whether the ledger may have blocks that a backup lacks.
 //! - `location`: checks that a backup is not lost together with the ledger.
-//! - `restore`: lists, verifies and restores backups, and repairs a node from one.
+//! - `upload`: checks and copies the files; `retention`: deletes old backups.
+//! - `history`: which backups a restart has abandoned; `source`: chooses one.
+//! - `verify`: lists and verifies backups.
+//! - `restore`: restores a backup, and repairs a node from one.
 //! - `uncertified`: saves the entries that a restart from a backup would lose.
 
 mod behind;
 mod bucket;
+mod history;
 mod location;
 mod manifest;
 mod restore;
+mod retention;
+mod source;
 mod store;
 mod uncertified;
+mod upload;
+mod verify;
 
-use std::collections::{BTreeMap, HashMap};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, bail};
 use cairn_consensus::stopped::Stopped;
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::Epochs;
 use cairn_ledger::header;
-use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::database_versions::BACKUP_FOLDER;
-use cairn_storage::{Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_closed};
-use futures::{StreamExt as _, TryStreamExt as _, stream};
+use cairn_storage::{
+    Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore, wait_until_closed,
+};
 use indicatif::{HumanBytes, HumanDuration, ProgressBar, ProgressStyle};
 use prost::Message as _;
 
-use self::manifest::{Manifest, StoredFile};
-pub use self::restore::{Restart, Source, repair, restore, restore_if_empty, show};
+use self::history::History;
+use self::manifest::Manifest;
+pub use self::restore::{Restart, repair, restore, restore_if_empty};
+use self::retention::Retention;
+pub use self::source::{Source, consequences};
 use self::store::Store;
 pub use self::uncertified::{UncertifiedArgs, uncertified};
+pub use self::verify::show;
 use super::admin_client::AdminClient;
 use crate::config::{Config, setup};
 use crate::disk::CLOSE_TIMEOUT;
@@ -53,8 +65,6 @@ use crate::log;
 const START_TIMEOUT: Duration = Duration::from_secs(10);
 /// The number of files copied in parallel, so that disk and network are busy at the same time.
 const PARALLEL_COPIES: usize = 4;
-/// The suffix of SST files, which are immutable.
-const TABLE: &str = ".sst";
 
 /// Where backups go.
 #[derive(Debug, clap::Args)]
@@ -62,9 +72,8 @@ pub struct Destination {
     /// A folder, or s3://bucket/prefix
     #[arg(long, value_name = "PLACE")]
     to: String,
-    /// Afterwards, delete all of this node's backups but the newest N
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
-    keep: Option<u32>,
+    #[command(flatten)]
+    retention: Retention,
 }
 
 /// Backs up the ledger of the node with this configuration.
@@ -82,11 +91,8 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         log::print_warning(&risk);
     }
     let _lock = backup_lock::acquire(&config.data)?;
-    let mut store = Store::open(&destination.to, &chain.id, true).await?;
     let member = config.member()?.raft_id;
-    let found = store.backups(Some(member)).await?;
-    let before = found.backups.iter();
-    let before = before.flat_map(|backup| backup.files.clone());
+    let mut store = Store::open(&destination.to, &chain.id, Some(member)).await?;
 
     let staged = TempFolder(config.data.join("ledger").join(BACKUP_FOLDER));
     let (certificate, status) = stage_backup(config, &chain).await?;
@@ -94,21 +100,20 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let height = header.height;
     let mut manifest = Manifest::new(&chain.id, member, height, SystemClock.now_ms());
     manifest.certificate = hex::encode(certificate.encode_to_vec());
-    let stored = store.files(member).await?;
-    let (known, new) = files_in(&staged.0, before, &stored)?;
-    let mut copied = copy(&store, member, &staged.0, new.clone()).await;
-    if let Err(error) = &copied
-        && let Some(with_checksums) = store.with_checksums(error).await?
-    {
-        store = with_checksums;
-        copied = copy(&store, member, &staged.0, new).await;
-    }
-    let copied = copied?;
-    let (files, bytes) = (copied.len(), copied.iter().map(|file| file.bytes).sum());
-    manifest.files = known.into_iter().chain(copied).collect();
+    let epochs = open_staged(&chain, &staged.0, &certificate).map_err(unusable_state)?;
+    let files = upload::upload(
+        &mut store,
+        member,
+        &staged.0,
+        &last_runs::damaged(&config.data),
+    )
+    .await?;
+    drop(staged);
+    manifest.files = [&files.reused[..], &files.copied].concat();
+    store.put_epochs(member, &epochs).await?;
     store.put_manifest(&manifest).await?;
 
-    let previous = last_runs::backup_ms(&config.data);
+    let previous = last_runs::backup(&config.data).map(|it| it.at_ms);
     last_runs::record_backup(&config.data, manifest.made_ms, height)?;
 
     if let Some(why) = behind::reason(status.as_ref()) {
@@ -120,8 +125,15 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     }
     log::print(format_args!("height     {height}"));
     log::print(format_args!(
-        "copied     {} in {files} files, read back and compared",
-        HumanBytes(bytes)
+        "copied     {} in {} files, checked, read back and compared",
+        HumanBytes(upload::bytes(&files.copied)),
+        files.copied.len()
+    ));
+    let reused = upload::bytes(&files.reused);
+    let read = HumanBytes(reused - files.unread_bytes);
+    log::print(format_args!(
+        "reused     {}, of which {read} were read again",
+        HumanBytes(reused)
     ));
     let (all, count) = (HumanBytes(manifest.bytes()), manifest.files.len());
     log::print(format_args!("in all     {all} in {count} files"));
@@ -131,15 +143,51 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         log::print(format_args!("the last   {} before", HumanDuration(since)));
     }
     log::print(format_args!("in         {}", destination.to));
-    if let Some(keep) = destination.keep {
-        let (backups, freed) = store.prune(member, keep as usize).await?;
-        let freed = HumanBytes(freed);
-        log::print(format_args!("removed    {backups} older backups, {freed}"));
+    if destination.retention.keeps_all() {
+        // The files of an interrupted backup may have erased bodies. But a store need not allow deleting.
+        if let Err(error) = store.prune(member, &[]).await {
+            log::print_warning(&format!("{error:#}"));
+        }
+        return Ok(());
     }
-    Ok(())
+    // A bucket may show a member only its own folder.
+    let found = match store.backups(None).await {
+        Ok(found) => found,
+        Err(_) => store.backups(Some(member)).await?,
+    };
+    // Unless all of the new backup was read, the last verified one is the newest that is known to be good.
+    let verified = last_runs::verification(&config.data).filter(|_| files.unread_bytes > 0);
+    let history = History::of(&chain, found, &config.data);
+    destination
+        .retention
+        .apply(&store, &history, &manifest, verified.map(|it| it.height))
+        .await
 }
 
-/// A folder that is removed when this is dropped or, after a crash, when the next one is created.
+/// Opens the staged state as a restore would, and returns its members.
+fn open_staged(
+    chain: &Chain,
+    folder: &Path,
+    certificate: &v1::Checkpoint,
+) -> anyhow::Result<Epochs> {
+    let state = StateStore::open(
+        Arc::new(RocksDisk::open_read_only(folder, &Memory::new())?),
+        &chain.id,
+    )?;
+    Ok(cairn_consensus::backup::check_staged(
+        chain,
+        &state,
+        certificate,
+    )?)
+}
+
+fn unusable_state(error: anyhow::Error) -> anyhow::Error {
+    let advice = "this node's state is damaged (docs/emergencies.md, A file is damaged)";
+    super::fsck::verdict(error, "this node's state", advice)
+        .context("no backup was made, and none was deleted")
+}
+
+/// A folder that is removed when this is dropped or, after a crash, by the node or the next command.
 struct TempFolder(PathBuf);
 
 impl Drop for TempFolder {
@@ -204,73 +252,6 @@ fn raft_disk(folder: &DataFolder, memory: &Memory) -> anyhow::Result<Arc<dyn Dis
     let disk = RocksDisk::open(&path, Purpose::RaftLog, memory);
     let disk = disk.with_context(|| format!("cannot open {}", path.display()))?;
     Ok(Arc::new(disk))
-}
-
-/// Identifies an SST file among all that this node has had.
-type Identity = (String, u64, u64);
-
-/// Splits the files in `folder` into those that an earlier backup has already `stored`, and the new ones.
-fn files_in(
-    folder: &Path,
-    before: impl Iterator<Item = StoredFile>,
-    stored: &BTreeMap<String, u64>,
-) -> anyhow::Result<(Vec<StoredFile>, Vec<StoredFile>)> {
-    let before: HashMap<Identity, String> = before
-        .filter(|file| stored.get(&file.hash) == Some(&file.bytes))
-        .map(|file| ((file.name, file.bytes, file.modified_ns), file.hash))
-        .collect();
-    let unreadable = || format!("cannot read {}", folder.display());
-    let (mut known, mut new) = (Vec::new(), Vec::new());
-    for entry in fs::read_dir(folder).with_context(unreadable)? {
-        let entry = entry.with_context(unreadable)?;
-        let metadata = entry.metadata().with_context(unreadable)?;
-        let modified = metadata.modified()?.duration_since(UNIX_EPOCH)?;
-        let mut file = StoredFile {
-            name: entry.file_name().to_string_lossy().into_owned(),
-            bytes: metadata.len(),
-            modified_ns: u64::try_from(modified.as_nanos())?,
-            hash: String::new(),
-        };
-        let identity = (file.name.clone(), file.bytes, file.modified_ns);
-        match before.get(&identity) {
-            Some(hash) if file.name.ends_with(TABLE) => {
-                file.hash.clone_from(hash);
-                known.push(file);
-            }
-            _ => new.push(file),
-        }
-    }
-    Ok((known, new))
-}
-
-/// Copies files of `folder` to the store, and returns them with their hashes.
-async fn copy(
-    store: &Store,
-    member: u64,
-    folder: &Path,
-    files: Vec<StoredFile>,
-) -> anyhow::Result<Vec<StoredFile>> {
-    let bar = progress("copying", files.iter().map(|file| file.bytes).sum());
-    let bar_ref = &bar;
-    let copied = stream::iter(files).map(|mut file| async move {
-        let path = folder.join(&file.name);
-        file.hash = hash_of(path.clone()).await?;
-        store.put_file(member, &path, &file.hash, bar_ref).await?;
-        anyhow::Ok(file)
-    });
-    let copied = copied.buffer_unordered(PARALLEL_COPIES).try_collect().await;
-    bar.finish_and_clear();
-    copied
-}
-
-async fn hash_of(path: PathBuf) -> anyhow::Result<String> {
-    let hash = tokio::task::spawn_blocking(move || {
-        let mut hasher = blake3::Hasher::new();
-        let read = own_file::open(&path).and_then(|file| hasher.update_reader(file).map(drop));
-        read.with_context(|| format!("cannot read {}", path.display()))?;
-        Ok(hasher.finalize().to_string())
-    });
-    hash.await?
 }
 
 /// A progress bar, which is shown only on a terminal.

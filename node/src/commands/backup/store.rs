@@ -3,20 +3,21 @@
 //! A file is named by its hash, read back after it was written, and never changed. The manifest is
 //! written last and deleted first, so a backup exists only while it is complete. A file is deleted
 //! only if no manifest of this member names it. Each member writes into a folder of its own, so
-//! several can share a destination. Backups are verified in `restore`.
+//! several can share a destination. Backups are verified in `verify`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::fs::{self, File};
 use std::io::{self, Read, Write as _};
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path as FilePath, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context as _, anyhow, bail, ensure};
 use blake3::Hasher;
 use bytes::BytesMut;
+use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
+use cairn_proto::v1;
 use futures::TryStreamExt as _;
 use indicatif::ProgressBar;
 use object_store::buffered::BufWriter;
@@ -27,6 +28,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use super::bucket::{self, S3};
 use super::manifest::{Manifest, StoredFile};
+use crate::disk::data_folder::{EPOCHS, decode_epochs, encode_epochs};
 
 /// The size of the parts in which files are read and uploaded, and how many parts of one file are in flight.
 const PART: usize = 8 << 20;
@@ -45,16 +47,25 @@ pub struct Store {
 }
 
 /// The backups in a location.
+#[derive(Default)]
 pub struct Listing {
     /// By height.
     pub backups: Vec<Manifest>,
-    /// Manifests that cannot be read, and why.
+    /// Invalid manifests, and what is wrong.
     pub damaged: Vec<String>,
+    /// Members' folders that cannot be read, and why.
+    pub unreadable: Vec<String>,
+    /// The changes of members that each member has stored. They are not verified.
+    pub epochs: Vec<Vec<v1::EpochChange>>,
 }
 
 impl Store {
-    /// Opens `location`: `s3://bucket/prefix`, or a folder, which is made if it is to be written to.
-    pub async fn open(location: &str, chain_id: &Hash, written: bool) -> anyhow::Result<Store> {
+    /// Opens `location`: `s3://bucket/prefix`, or a folder, in which that of the `writer` is made.
+    pub async fn open(
+        location: &str,
+        chain_id: &Hash,
+        writer: Option<u64>,
+    ) -> anyhow::Result<Store> {
         let ledger = folder_name(chain_id);
         let (objects, root): (Arc<dyn ObjectStore>, _) = match location.strip_prefix(S3) {
             Some(rest) => {
@@ -65,7 +76,7 @@ impl Store {
                 (in_bucket(location, &root, false).await?, root)
             }
             None => {
-                let folder = folder(location, &ledger, written)?;
+                let folder = folder(location, &ledger, writer)?;
                 (Arc::new(folder), Path::default().join(ledger))
             }
         };
@@ -90,7 +101,7 @@ impl Store {
     }
 
     fn folder_of(&self, member: u64) -> Path {
-        self.root.clone().join(format!("member-{member}"))
+        self.root.clone().join(member_folder(member))
     }
 
     fn of_member(&self, member: u64, part: &str) -> Path {
@@ -119,37 +130,59 @@ impl Store {
     /// Lists the backups of one member, or of all. Files that others write to the location do not affect a
     /// member's own backups.
     pub async fn backups(&self, member: Option<u64>) -> anyhow::Result<Listing> {
-        let unreadable = format!("cannot list {}", self.location);
-        let members = match member {
-            Some(member) => vec![self.folder_of(member)],
-            None => {
-                let members = self.objects.list_with_delimiter(Some(&self.root));
-                with_advice(members.await, &unreadable)?.common_prefixes
-            }
-        };
-        let (mut backups, mut damaged) = (Vec::new(), Vec::new());
-        for member in members {
-            let manifests = member.join(MANIFESTS);
-            let listed = self.objects.list_with_delimiter(Some(&manifests)).await;
-            for object in with_advice(listed, &unreadable)?.objects {
-                let bytes = self.objects.get(&object.location).await;
-                let bytes = with_advice(bytes, &unreadable)?.bytes().await;
-                match Manifest::read(&with_advice(bytes, &unreadable)?, &self.chain_id) {
-                    Ok(found) if self.manifest(found.member, found.height) != object.location => {
-                        let at = self.display_path(&object.location);
-                        damaged.push(format!(
-                            "{at}: it belongs to another member or another height"
-                        ));
-                    }
-                    Ok(manifest) => backups.push(manifest),
-                    Err(error) => {
-                        damaged.push(format!("{}: {error}", self.display_path(&object.location)));
-                    }
+        let mut found = Listing::default();
+        if let Some(member) = member {
+            self.list(self.folder_of(member), &mut found).await?;
+        } else {
+            let members = self.objects.list_with_delimiter(Some(&self.root)).await;
+            for member in
+                with_advice(members, format_args!("cannot list {}", self.location))?.common_prefixes
+            {
+                if let Err(error) = self.list(member, &mut found).await {
+                    found.unreadable.push(error.to_string());
                 }
             }
         }
-        backups.sort_by_key(|backup| (backup.height, backup.made_ms));
-        Ok(Listing { backups, damaged })
+        found
+            .backups
+            .sort_by_key(|backup| (backup.height, backup.made_ms));
+        Ok(found)
+    }
+
+    async fn list(&self, member: Path, found: &mut Listing) -> anyhow::Result<()> {
+        let unreadable = format!("cannot list {}", self.display_path(&member));
+        // A manifest may be pruned meanwhile, and earlier releases stored no epochs.
+        let get = async |path: &Path| match self.objects.get(path).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(None),
+            object => {
+                with_advice(with_advice(object, &unreadable)?.bytes().await, &unreadable).map(Some)
+            }
+        };
+        found.epochs.extend(
+            get(&member.clone().join(EPOCHS))
+                .await?
+                .map(|it| decode_epochs(&it)),
+        );
+        let listed = self
+            .objects
+            .list_with_delimiter(Some(&member.join(MANIFESTS)))
+            .await;
+        for object in with_advice(listed, &unreadable)?.objects {
+            let Some(bytes) = get(&object.location).await? else {
+                continue;
+            };
+            let at = self.display_path(&object.location);
+            match Manifest::read(&bytes, &self.chain_id) {
+                Ok(it) if self.manifest(it.member, it.height) != object.location => {
+                    found.damaged.push(format!(
+                        "{at}: it belongs to another member or another height"
+                    ));
+                }
+                Ok(manifest) => found.backups.push(manifest),
+                Err(error) => found.damaged.push(format!("{at}: {error}")),
+            }
+        }
+        Ok(())
     }
 
     /// The stored files of a member, by hash, with their lengths.
@@ -215,23 +248,24 @@ impl Store {
         Ok(writer.shutdown().await?)
     }
 
-    /// Downloads a file of a backup into a folder, and fails if its hash does not match.
+    /// Reads a file of a backup, and copies it into `folder`. Returns whether it matches its hash.
     pub async fn get_file(
         &self,
         member: u64,
         file: &StoredFile,
-        folder: &FilePath,
+        folder: Option<&FilePath>,
         bar: &ProgressBar,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<bool> {
         let from = self.of_member(member, FILES).join(&*file.hash);
-        let found = self.read(&from, Some(folder.join(&file.name)), bar).await?;
-        ensure!(
-            found == file.hash,
-            "{} is damaged: its hash is {found}. Choose another backup with --at; to fix future backups, \
-             delete this file and back up again",
-            self.display_path(&from)
-        );
-        Ok(())
+        Ok(self
+            .read(&from, folder.map(|it| it.join(&file.name)), bar)
+            .await?
+            == file.hash)
+    }
+
+    /// Where a file of a backup is, for people.
+    pub fn place_of(&self, member: u64, file: &StoredFile) -> String {
+        self.display_path(&self.of_member(member, FILES).join(&*file.hash))
     }
 
     /// Reads a stored file and returns its hash. It can also write a synced copy to a new file.
@@ -269,18 +303,33 @@ impl Store {
     /// Writes the manifest, which marks the backup as complete.
     pub async fn put_manifest(&self, manifest: &Manifest) -> anyhow::Result<()> {
         let to = self.manifest(manifest.member, manifest.height);
-        let bytes = serde_json::to_vec_pretty(manifest)?;
-        let written = self.objects.put(&to, bytes.into()).await;
+        self.put(&to, serde_json::to_vec_pretty(manifest)?.into())
+            .await
+    }
+
+    /// Writes the changes of members that a member's backups follow from.
+    pub async fn put_epochs(&self, member: u64, epochs: &Epochs) -> anyhow::Result<()> {
+        self.put(&self.of_member(member, EPOCHS), encode_epochs(epochs))
+            .await
+    }
+
+    async fn put(&self, to: &Path, bytes: bytes::Bytes) -> anyhow::Result<()> {
+        let (at, hash) = (self.display_path(to), blake3::hash(&bytes).to_string());
         with_advice(
-            written,
-            format_args!("cannot write {}", self.display_path(&to)),
+            self.objects.put(to, bytes.into()).await,
+            format_args!("cannot write {at}"),
         )?;
+        let found = self.read(to, None, &ProgressBar::hidden()).await?;
+        ensure!(
+            found == hash,
+            "{at} differs from what was written: back up again"
+        );
         Ok(())
     }
 
-    /// Removes all but the newest `keep` backups of a member, and the files that only they needed.
+    /// Removes a member's backups at these `heights`, and the files that none of the others needs.
     /// Returns the number of backups and bytes removed.
-    pub async fn prune(&self, member: u64, keep: usize) -> anyhow::Result<(usize, u64)> {
+    pub async fn prune(&self, member: u64, heights: &[u64]) -> anyhow::Result<(usize, u64)> {
         let found = self.backups(Some(member)).await?;
         if let Some(damaged) = found.damaged.first() {
             bail!(
@@ -289,7 +338,7 @@ impl Store {
             );
         }
         let mut kept = found.backups;
-        let old = kept.drain(..kept.len().saturating_sub(keep));
+        let old = kept.extract_if(.., |backup| heights.contains(&backup.height));
         let old: Vec<Path> = old.map(|old| self.manifest(member, old.height)).collect();
         for manifest in &old {
             self.delete(manifest).await?;
@@ -310,11 +359,11 @@ impl Store {
 
     /// Removes the partial files of an interrupted backup. In a bucket, that is left to a lifecycle rule.
     fn remove_parts(&self, member: u64) -> anyhow::Result<()> {
-        if self.location.starts_with(S3) {
-            return Ok(());
-        }
         let files = self.of_member(member, FILES);
         let files = FilePath::new(&self.location).join(files.as_ref());
+        if self.location.starts_with(S3) || !files.exists() {
+            return Ok(());
+        }
         let failure = || format!("cannot clear {}", files.display());
         for entry in fs::read_dir(&files).with_context(failure)? {
             let entry = entry.with_context(failure)?;
@@ -338,6 +387,10 @@ impl Store {
 /// The name of the folder with a ledger's backups, below the location.
 pub fn folder_name(chain_id: &Hash) -> String {
     format!("cairn-{chain_id}")
+}
+
+fn member_folder(member: u64) -> String {
+    format!("member-{member}")
 }
 
 /// Adds the failed operation, the causes and advice to an error.
@@ -412,19 +465,15 @@ async fn in_bucket(
     Ok(Arc::new(bucket))
 }
 
-/// Opens a backup folder. It is private to its owner, like the data folder, because it contains restricted
-/// bodies.
-fn folder(location: &str, ledger: &str, written: bool) -> anyhow::Result<LocalFileSystem> {
+/// Opens a backup folder.
+fn folder(location: &str, ledger: &str, writer: Option<u64>) -> anyhow::Result<LocalFileSystem> {
     // The folder is not created: if its disk is not mounted, the backup would end up on this node's own disk.
     ensure!(
         FilePath::new(location).is_dir(),
         "there is no folder {location}: mount its disk, or create the folder before the first backup"
     );
-    if written {
-        let own = FilePath::new(location).join(ledger);
-        let mut builder = fs::DirBuilder::new();
-        let made = builder.recursive(true).mode(0o700).create(&own);
-        made.with_context(|| format!("cannot make the folder {}", own.display()))?;
+    if let Some(member) = writer {
+        super::location::make_folders(FilePath::new(location), ledger, &member_folder(member))?;
     }
     let folder = LocalFileSystem::new_with_prefix(location);
     let folder = with_advice(folder, format_args!("there is no folder {location}"))?;
@@ -461,7 +510,7 @@ mod tests {
 
     /// Backups of two members, and what is left when those of one are pruned.
     async fn keeps_what_is_needed(location: &str) {
-        let store = Store::open(location, &CHAIN, true).await.unwrap();
+        let store = Store::open(location, &CHAIN, Some(1)).await.unwrap();
         let (folder, bar) = (tempfile::tempdir().unwrap(), ProgressBar::hidden());
         // One that is sent in parts, and two that are not.
         let contents = [vec![1; 2 * PART + 9], vec![2; 1_000], Vec::new()];
@@ -486,21 +535,21 @@ mod tests {
             found.backups.iter().map(|backup| backup.height).collect()
         };
         assert_eq!(heights(store.backups(None).await.unwrap()), [5, 6, 70]);
-        let nothing = store.prune(1, 2).await.unwrap();
+        let nothing = store.prune(1, &[]).await.unwrap();
         assert_eq!(nothing, (0, 0));
-        assert_eq!(store.prune(1, 1).await.unwrap(), (1, files[1].bytes));
+        assert_eq!(store.prune(1, &[5]).await.unwrap(), (1, files[1].bytes));
         let found = store.backups(None).await.unwrap();
         for backup in &found.backups {
             let into = tempfile::tempdir().unwrap();
             for file in &backup.files {
-                let got = store.get_file(backup.member, file, into.path(), &bar);
-                got.await.unwrap();
+                let got = store.get_file(backup.member, file, Some(into.path()), &bar);
+                assert!(got.await.unwrap());
                 let bytes = fs::read(into.path().join(&file.name)).unwrap();
                 assert_eq!(stored(&file.name, &bytes).hash, file.hash);
             }
         }
         assert_eq!(heights(found), [6, 70]);
-        assert_eq!(store.prune(2, 0).await.unwrap().0, 1);
+        assert_eq!(store.prune(2, &[6]).await.unwrap().0, 1);
         assert_eq!(heights(store.backups(None).await.unwrap()), [70]);
     }
 
@@ -525,7 +574,7 @@ mod tests {
     #[tokio::test]
     async fn a_file_that_cannot_be_written_is_an_error() {
         let location = tempfile::tempdir().unwrap();
-        let store = Store::open(location.path().to_str().unwrap(), &CHAIN, true);
+        let store = Store::open(location.path().to_str().unwrap(), &CHAIN, Some(1));
         let store = store.await.unwrap();
         // A regular file blocks the path of the folder for the backup's files.
         let member = location.path().join(format!("cairn-{CHAIN}/member-1"));
@@ -544,7 +593,7 @@ mod tests {
     async fn nothing_is_pruned_beside_a_manifest_that_cannot_be_read() {
         let location = tempfile::tempdir().unwrap();
         let location = location.path().to_str().unwrap();
-        let store = Store::open(location, &CHAIN, true).await.unwrap();
+        let store = Store::open(location, &CHAIN, Some(1)).await.unwrap();
         let manifest = Manifest::new(&CHAIN, 1, 5, 9);
         store.put_manifest(&manifest).await.unwrap();
         let path = FilePath::new(location).join(store.manifest(1, 5).as_ref());
@@ -557,7 +606,7 @@ mod tests {
             fs::write(&path, damaged).unwrap();
             let found = store.backups(None).await.unwrap();
             assert!(found.backups.is_empty() && found.damaged.len() == 1);
-            let error = store.prune(1, 0).await.unwrap_err().to_string();
+            let error = store.prune(1, &[5]).await.unwrap_err().to_string();
             assert!(error.contains(path.to_str().unwrap()), "{error}");
             assert!(path.exists());
         }

@@ -33,8 +33,7 @@ pub struct UncertifiedArgs {
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
-    let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)
-        .context("stop the node first: only then is the list of its entries complete")?;
+    let folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
     let path = folder.path().join("ledger");
     if !path.is_dir() {
         bail!("{} holds no ledger", folder.path().display());
@@ -66,7 +65,8 @@ pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()
         return Ok(());
     }
     log::print(format_args!(
-        "{} entries above block {above} are in {}. Once the ledger has been restarted: cairn entry submit FILE",
+        "{} entries above block {above} are in {}. Once the ledger has been restarted: cairn entry submit FILE. \
+         Most entries expire within minutes; their authors then have to repeat them",
         left.len(),
         args.out.display()
     ));

@@ -120,7 +120,10 @@ impl Member {
     /// Certifies a block that replaces all members.
     pub fn change_members(&mut self) {
         self.block(3);
-        let next = self.ledger.successors();
+        let mut next = self.ledger.successors();
+        // Other members than those of a restart.
+        next.members[0].address = "moved.example:7601".to_owned();
+        next.epoch = self.epochs.newest().epoch + 1;
         self.header.next_members_hash = chain::members_hash(&next).to_bytes();
         self.certify();
         let change = v1::EpochChange {

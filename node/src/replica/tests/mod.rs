@@ -298,9 +298,10 @@ async fn new_members_are_followed_and_former_ones_are_not() {
 #[tokio::test(start_paused = true)]
 async fn after_a_restart_of_the_ledger_abandoned_blocks_are_not_served() {
     // The new branch is lower than the abandoned one, as high, or higher.
-    for new_blocks in 0..3 {
+    for (new_blocks, lost_changes) in [(0, 0), (1, 0), (2, 0), (0, 1), (5, 1), (1, 2)] {
         let (mut lost, mut restored) = (Member::new(5), Member::new(5));
         lost.block(30);
+        (0..lost_changes).for_each(|_| lost.change_members());
         lost.block(30);
         let machine = Machine::new();
         machine.catch_up(&lost).await;
@@ -316,6 +317,7 @@ async fn after_a_restart_of_the_ledger_abandoned_blocks_are_not_served() {
         assert!(replica.view().is_none());
         let replica = machine.run(&restored, &[honest(&lost)], 1_000).await;
         assert!(replica.view().is_none());
+        assert_eq!(replica.status().sources[0].invalid_steps, 0);
         assert_eq!(machine.catch_up(&restored).await, 1);
     }
 }

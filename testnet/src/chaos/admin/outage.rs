@@ -6,6 +6,7 @@ use anyhow::{Context as _, ensure};
 use cairn_proto::v1;
 use serde_json::Value;
 
+use super::backups::certified_height;
 use super::outcome::eventually;
 use super::shape::MIN_ROLES;
 use super::site::Site;
@@ -151,7 +152,7 @@ impl Outage {
         for machine in site.running() {
             let checked = async {
                 self.serves_reads(site, machine).await?;
-                backs_up_newest(site, machine).await?;
+                site.backup_of(machine).await?;
                 eventually(site.within, async || reports_outage(site, machine).await).await
             };
             let place = || format!("node {machine}, after the step \"{step}\"");
@@ -181,25 +182,6 @@ impl Outage {
         let show = args!["evidence", "show", "--file", site.layout.plan()];
         cairn.run(show).await.map(drop)
     }
-}
-
-async fn certified_height(site: &Site, machine: u64) -> anyhow::Result<u64> {
-    let admin = site.cluster.admin(machine)?;
-    let status = eventually(site.within, async || admin.status().await).await?;
-    Ok(status.certified_height)
-}
-
-async fn backs_up_newest(site: &Site, machine: u64) -> anyhow::Result<()> {
-    let before = certified_height(site, machine).await?;
-    let verify = args!["--from", site.backup_of(machine).await?, "--verify"];
-    // The two differ only if a certificate from before the outage arrives just now.
-    let after = certified_height(site, machine).await?;
-    let verified = site.cluster.run_ok(machine, "backups", &verify).await?;
-    ensure!(
-        (before..=after).any(|it| verified.contains(&format!("height {it} is intact"))),
-        "it has certified block {before}, but {verified}"
-    );
-    Ok(())
 }
 
 async fn reports_outage(site: &Site, machine: u64) -> anyhow::Result<()> {

@@ -59,6 +59,8 @@ pub(super) struct Site {
     pub refusals: u32,
     pub slowest: Duration,
     pub layout: Layout,
+    /// Those of a node that is no member, for which backups are restored.
+    pub spare_keys: NodeKeys,
     cairn: Cairn,
     /// What each machine was last given.
     installed: Vec<NodeKeys>,
@@ -139,6 +141,7 @@ impl Site {
             refusals: 0,
             slowest: Duration::ZERO,
             layout: layout.clone(),
+            spare_keys: NodeKeys::default(),
             cairn,
             installed: machines.iter().map(|_| NodeKeys::default()).collect(),
             files: 0,
@@ -150,6 +153,7 @@ impl Site {
         for machine in self.cluster.ids() {
             fs::write(self.layout.node_config(machine), "")?;
         }
+        self.spare_keys = self.new_institution(MACHINES).await?.keys;
         self.start_absent().await?;
         self.cluster.form().await?;
         let replica = self.cluster.add_replica(&self.cluster.ids())?;
@@ -375,24 +379,6 @@ impl Site {
             .iter()
             .filter(|it| it.keys.raft_id <= self.shape.roles.len() as u64);
         !of_genesis.any(|it| is_first(it) && self.runs(it))
-    }
-
-    /// Makes a backup on a member that runs, and returns its folder.
-    pub async fn backup(&self) -> anyhow::Result<PathBuf> {
-        self.backup_of(self.any_running()?).await
-    }
-
-    /// The same on this machine. It replaces the previous backup.
-    pub async fn backup_of(&self, machine: u64) -> anyhow::Result<PathBuf> {
-        let folder = self.layout.root().join("backups");
-        if folder.exists() {
-            fs::remove_dir_all(&folder)?;
-        }
-        fs::create_dir(&folder)?;
-        self.cluster
-            .run_ok(machine, "backup", &[Path::new("--to"), &folder])
-            .await?;
-        Ok(folder)
     }
 }
 

@@ -5,10 +5,8 @@
 //! adds up in them.
 //!
 //! - `rounds`: what institutions and operators do.
-//! - `monitor`: the auditor's monitor, and what it may report.
 //! - `resources`: memory, file descriptors and threads.
 
-mod monitor;
 mod resources;
 mod rounds;
 
@@ -17,9 +15,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use self::monitor::Monitor;
 use self::resources::Watched;
 use self::rounds::Rounds;
+use super::monitor::{self, Monitor};
 use super::{TIMEOUT, under_load};
 use crate::harness::cairn::{Cairn, args};
 use crate::harness::cluster::Cluster;
@@ -48,7 +46,7 @@ pub(super) async fn run(
     let scene = Scene::new(&layout, offline, &cluster.plan, Steps::new())?;
     let replica = cluster.add_replica(&cluster.ids())?;
     cluster.start(replica).await?;
-    let monitor = Monitor::start(&programs, &scene)?;
+    let monitor = Monitor::start(&programs, &scene.layout, &scene.plan)?;
 
     let document = layout.genesis();
     let recorded = scene.cairn.run(scene.commands.evidence(&document)).await?;

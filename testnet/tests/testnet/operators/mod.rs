@@ -1,8 +1,10 @@
 //! What operators do, with the commands of the documents and real nodes.
 
 mod addresses;
+mod backups;
 mod conventions;
 mod keys;
 mod members;
 mod outage;
+mod owners;
 mod site;

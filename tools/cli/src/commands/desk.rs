@@ -29,11 +29,15 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
     let folder = args.folder.or(home).ok_or_else(|| {
         Failure::Usage("there is no home folder: name a folder with --folder".to_owned())
     })?;
+    if global.client_certificate.is_some() {
+        output::note("note: the desk uses no client certificate");
+    }
     // The usual address must not replace those that the office entered.
     let is_first = !folder.join("desk.toml").exists() && global.genesis.is_some();
     let is_named = is_first || global.nodes != [DEFAULT_NODE];
     let options = Options {
         genesis: global.genesis.clone(),
+        authority: global.ca.clone(),
         nodes: if is_named {
             global.nodes.clone()
         } else {

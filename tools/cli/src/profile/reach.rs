@@ -38,6 +38,9 @@ const SEARCH: &[&str] = &[
 
 /// Command, key and condition. Each comment names the command for which older profiles have the key.
 const CONDITIONS: &[(&str, &str, Condition)] = &[
+    ("entry sign", "copy", Never),
+    ("member diff", "copy", Never),
+    ("member recover", "copy", Never),
     // `lottery recompute` and others, where it is a file.
     ("audit report", "from", Valid),
     // `lottery register`.

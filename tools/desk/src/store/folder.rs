@@ -45,6 +45,7 @@ impl Folder {
     /// Opens the folder, and creates what it lacks.
     pub fn open(path: &Path) -> Result<Folder, Failure> {
         let path = std::path::absolute(path).map_err(|error| file_error(path, &error))?;
+        cairn_platform::owner::check(&path).map_err(|error| file_error(&path, &error))?;
         create(&path)?;
         folder_format::check_and_record(&path).map_err(|error| {
             let path = path.display();

@@ -182,6 +182,18 @@ pub fn old_answer(msg: Messages, since_ms: Option<u64>) -> Markup {
     }
 }
 
+/// Says for a week that the ledger was restarted.
+pub fn restart(msg: Messages, restart: Option<cairn_proto::v1::MembershipRestart>) -> Markup {
+    let since_ms = cairn_client::system::now_ms().saturating_sub(7 * 86_400_000);
+    html! {
+        @if let Some(restart) = restart.filter(|it| it.restarted_at_ms > since_ms) {
+            (notice("unknown", &html! {
+                p { (msg.restarted()) " " (time(restart.base_timestamp_ms)) " – " (time(restart.restarted_at_ms)) }
+            }))
+        }
+    }
+}
+
 /// Offers the nodes of these members, each with its probable address, and any other one.
 pub fn other_nodes(msg: Messages, members: &[(String, String)]) -> Markup {
     html! {

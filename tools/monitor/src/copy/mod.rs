@@ -8,6 +8,7 @@
 //! | `acts` | the tables and events that follow from entries |
 //! | `rows` | the rows of blocks, entries, members and authors |
 //! | `read` | the last block, earlier ones, and lotteries |
+//! | `dropped` | what a restart drops |
 //! | `outbox` | events, and which outputs have got them |
 //! | `state` | the state of the replay |
 //! | `gaps` | blocks that the replay has skipped |
@@ -18,6 +19,7 @@
 mod acts;
 mod append;
 mod check;
+pub(crate) mod dropped;
 pub(crate) mod erased;
 mod error;
 pub(crate) mod gaps;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::file;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_platform::{own_file, private_file};
+use cairn_platform::{own_file, owner, private_file};
 use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};
@@ -45,6 +45,7 @@ fn create_tables(db: &Connection) -> rusqlite::Result<()> {
 
 /// Keeps other monitors out. The lock is a file of its own, because SQLite locks the copy.
 fn lock(path: &Path) -> Result<File> {
+    owner::check(path)?;
     #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
     let mut options = private_file();
     options.create_new(false).create(true);
@@ -99,21 +100,7 @@ pub(super) fn create(path: &Path, chain: &Chain) -> Result<()> {
 pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, Connection, File)> {
     let size = check_kind(path)?;
     let lock = lock(&only_name(path)?)?;
-    // A connection that may write would move the log into the file when it is closed.
-    let reader = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
-    reader.execute_batch("BEGIN")?;
-    let version = check_tables(&reader)?;
-    migrate::prepare_reader(&reader, version)?;
-    let genesis: Vec<u8> = reader.query_row("SELECT bytes FROM genesis", [], |row| row.get(0))?;
-    let chain = Chain::from_bytes(&genesis).map_err(|it| CopyError::damaged("its genesis", it))?;
-    let tip = read::tip(&reader, &chain)?;
-    if chain.id != *pin {
-        let (name, id) = (&chain.genesis.name, chain.id);
-        return Err(CopyError::Refused(format!(
-            "is a copy of the ledger {name:?}, {id}, but you pinned {pin}. It was not changed: name \
-             another file"
-        )));
-    }
+    let (reader, version, chain, tip) = read_only(path, pin)?;
     check::end(&reader, &tip)?;
     if checks_all || size <= CHECKED_AT_START_BYTES {
         check::all(&reader, &chain, &tip)?;
@@ -130,6 +117,26 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     Ok((chain, db, lock))
 }
 
+/// Begins to read a copy, also beside its monitor. Returns the version of its tables, too.
+pub(super) fn read_only(path: &Path, pin: &Hash) -> Result<(Connection, u32, Chain, read::Tip)> {
+    // A connection that may write would move the log into the file when it is closed.
+    let reader = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
+    reader.execute_batch("BEGIN")?;
+    let version = check_tables(&reader)?;
+    migrate::prepare_reader(&reader, version)?;
+    let genesis: Vec<u8> = reader.query_row("SELECT bytes FROM genesis", [], |row| row.get(0))?;
+    let chain = Chain::from_bytes(&genesis).map_err(|it| CopyError::damaged("its genesis", it))?;
+    let tip = read::tip(&reader, &chain)?;
+    if chain.id != *pin {
+        let (name, id) = (&chain.genesis.name, chain.id);
+        return Err(CopyError::Refused(format!(
+            "is a copy of the ledger {name:?}, {id}, but you pinned {pin}. It was not changed: name \
+             another file"
+        )));
+    }
+    Ok((reader, version, chain, tip))
+}
+
 /// The name behind any symbolic links. With a hard link, there would be two locks and two write-ahead logs.
 fn only_name(path: &Path) -> Result<PathBuf> {
     #[cfg(unix)]
@@ -143,7 +150,7 @@ fn only_name(path: &Path) -> Result<PathBuf> {
 }
 
 /// Checks the header of the file before SQLite creates files beside it. Returns the file's size.
-fn check_kind(path: &Path) -> Result<u64> {
+pub(super) fn check_kind(path: &Path) -> Result<u64> {
     let file = own_file::open(path)?;
     let size = file.metadata()?.len();
     let mut head = Vec::new();

@@ -20,14 +20,17 @@ pub fn write(path: &Path, fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>)
     write_synced(path, &own_partial_name(path), fill)
 }
 
-/// Like [`write()`], for a file that was locked before it was read.
+/// Like [`write()`], for a file that was locked before it was read. It keeps its owner.
 pub fn update(file: &Locked, fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>) -> Result<()> {
     let partial = partial_name(file.path());
     // With the lock held, this can only be a leftover of an interrupted run.
     if partial.exists() {
         fs::remove_file(&partial)?;
     }
-    write_synced(file.path(), &partial, fill)
+    write_synced(file.path(), &partial, |buffer| {
+        fill(buffer)?;
+        cairn_platform::owner::keep(buffer.get_ref(), file.path())
+    })
 }
 
 /// Like [`write()`], but without syncing: for large numbers of files that can be created again.

@@ -94,7 +94,7 @@ pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust,
     let trust = match own.updated(&newer) {
         Ok(trust) => trust,
         Err(UpdateError::NothingNew) => own,
-        Err(error) => return Err(rejected(&error)),
+        Err(error) => return Err(restarted(&own, &newer).unwrap_or_else(|| rejected(&error))),
     };
     write(&locked, &trust)?;
     Ok(trust)
@@ -102,8 +102,32 @@ pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust,
 
 fn write(locked: &Locked, trust: &Trust) -> Result<(), Failure> {
     let (path, bytes) = (locked.path(), trust.write());
-    let written = private_file::update(locked, |file| file.write_all(&bytes));
+    let written = private_file::update(locked, |file| {
+        // The gate may read it as another user.
+        if let Ok(old) = path.metadata() {
+            file.get_ref().set_permissions(old.permissions())?;
+        }
+        file.write_all(&bytes)
+    });
     written.map_err(|error| Failure::Failed(format!("cannot write {}: {error}", path.display())))
+}
+
+/// The failure if a restart has dropped what `own` proves. Keys that were replaced since can sign one, so a person
+/// has to decide.
+fn restarted(own: &Trust, newer: &Trust) -> Option<Failure> {
+    let (own, theirs) = (own.own(), newer.own().epochs());
+    let header = own.newest().header();
+    let from = theirs
+        .abandons(own.epochs())
+        .map(|(_, from)| from)
+        .or(theirs.restarted_from(header.epoch))?;
+    (own.chain().id == newer.own().chain().id && from < header.height).then(|| {
+        Failure::Fork(format!(
+            "the ledger was restarted from block {from}, and the trust file here has block {}, which was dropped. If \
+             the institutions confirm the restart, put the new file in its place by hand",
+            header.height
+        ))
+    })
 }
 
 fn rejected(error: &UpdateError) -> Failure {

@@ -24,9 +24,7 @@ pub const MAX_WARM: usize = 256;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum UncertifiedError {
     /// The pass was made after a membership change that the trust file does not contain.
-    #[error(
-        "the pass is of epoch {epoch}, and the trust file knows the members up to epoch {known}: get a newer trust file"
-    )]
+    #[error("{}", unknown_members(*.epoch, *.known))]
     UnknownEpoch {
         /// Of the pass.
         epoch: u64,
@@ -37,7 +35,9 @@ pub enum UncertifiedError {
     #[error("the pass is not certified: {0}")]
     QuorumNotMet(CertifyError),
     /// The pass was edited or signed by others.
-    #[error("the pass is false, or was edited: {0}")]
+    #[error(
+        "the pass is false, or was edited: {0}. If all new passes fail like this, ask whether the ledger was restarted"
+    )]
     Forged(CertifyError),
     /// Rejected because otherwise two passes could show the same header.
     #[error(
@@ -64,6 +64,17 @@ pub enum UncertifiedError {
         /// Of the block that it contradicts.
         known: u64,
     },
+}
+
+fn unknown_members(epoch: u64, known: u64) -> String {
+    if epoch > known {
+        return format!(
+            "the pass is of epoch {epoch}, and the trust file knows the members up to epoch {known}: get a newer trust file"
+        );
+    }
+    "the pass is of other members than the trust file, as after a restart of the ledger from a backup: ask the \
+     institutions, and replace the trust file"
+        .to_owned()
 }
 
 /// The verified certificate of a pass.
@@ -199,6 +210,7 @@ fn certified(
         .certify(&pass.checkpoint(ledger, members, map_root))
         .map_err(|error| match error {
             CertifyError::QuorumNotMet { .. } => UncertifiedError::QuorumNotMet(error),
+            _ if claims_restart(ledger, pass) => UncertifiedError::UnknownEpoch { epoch, known },
             error => UncertifiedError::Forged(error),
         })?;
     Ok(Certified {
@@ -206,6 +218,18 @@ fn certified(
         latest_as_of_ms: certified.latest_as_of_ms(),
         detect_only: certified.detect_only() || certified.members_detect_only(),
     })
+}
+
+/// Whether the block of a pass is later than the trust file's, but not after it in one history. A pass names its
+/// members only by the epoch, whose number a restart can use again.
+fn claims_restart(ledger: &TrustedLedger, pass: &Pass) -> bool {
+    let (head, known) = (&pass.head, ledger.newest().header());
+    head.epoch > 0
+        && head.timestamp_ms > known.timestamp_ms
+        && (head.epoch < known.epoch
+            || head.height <= known.height
+            || head.tree_size < known.tree_size
+            || head.term < known.term)
 }
 
 /// Checks a certificate of an epoch that has ended: it must not certify later blocks, and its time

@@ -4,6 +4,7 @@
 //! The genesis names only the first authors. A node proves the names of later ones, and is asked only if
 //! the user named one, because drafts are also read and signed without a network.
 
+use std::path::Path;
 use std::time::Duration;
 
 use cairn_client::authors::Names;
@@ -18,6 +19,7 @@ use cairn_proto::v1::{self, EntryKind};
 use crate::exit::Failure;
 use crate::global::{DEFAULT_NODE, Global};
 use crate::output;
+use crate::restart::{MonitorCopy, Review};
 use crate::review::{OldKeys, ReviewView};
 
 /// How long a command that needs no node waits for one.
@@ -36,6 +38,8 @@ pub struct Context {
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.
     pub old_keys: OldKeys,
+    /// What it drops, if it is a restart in a file.
+    pub restart: Option<Review>,
 }
 
 impl Context {
@@ -60,6 +64,7 @@ impl Context {
         };
         Ok(Context {
             review,
+            restart: None,
             old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
             names: entries::names(session, entry).await?,
             unnamed: "no registered author",
@@ -67,8 +72,22 @@ impl Context {
         })
     }
 
+    /// The context of the draft in the file `path`, which needs no node.
+    pub async fn of_file(
+        global: &Global,
+        entry: &v1::SignedEntry,
+        path: &Path,
+        copy: &MonitorCopy,
+    ) -> Result<Context, Failure> {
+        let restart = Review::of(global, entry, path, copy, names_node(global)).await?;
+        Ok(Context {
+            restart,
+            ..Context::available(global, entry).await?
+        })
+    }
+
     /// The context that the genesis gives, and a node, if one is named and can add to it.
-    pub async fn available(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
+    async fn available(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
         let chain = global.genesis.as_deref().map(read_genesis).transpose()?;
         let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
         let mut offline = Context {
@@ -76,6 +95,7 @@ impl Context {
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
             warnings: Vec::new(),
             old_keys: OldKeys::default(),
+            restart: None,
             review: review::is_about_members(entry).then(|| {
                 ReviewView::unknown("no node was asked; before you sign, run cairn member diff")
             }),
@@ -88,8 +108,7 @@ impl Context {
             || offline.review.is_some()
             || drafts::envelope(entry)?.kind() == EntryKind::AuthorRekey
             || all.any(|id| offline.names.get(id).is_empty());
-        let is_pinned = global.genesis.is_some() || global.chain_id.is_some();
-        if needs_node && is_pinned && global.nodes != [DEFAULT_NODE] {
+        if needs_node && names_node(global) {
             match Context::asked(global, entry).await {
                 Ok(proven) => return Ok(proven),
                 Err(failure) => output::note(format_args!(
@@ -110,6 +129,10 @@ impl Context {
         settings.timeout = settings.timeout.min(PATIENCE);
         Context::proven(&session::connect(&settings).await?, entry).await
     }
+}
+
+fn names_node(global: &Global) -> bool {
+    (global.genesis.is_some() || global.chain_id.is_some()) && global.nodes != [DEFAULT_NODE]
 }
 
 fn opens_lottery(entry: &v1::SignedEntry) -> Result<bool, Failure> {

@@ -10,10 +10,12 @@ use bytes::Bytes;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::{entry_id, state_label};
 use cairn_client::{clock, drafts, form};
+use cairn_ledger::canonical;
+use cairn_ledger::entry::Signer as _;
 use cairn_ledger::kinds::{self, Kind};
 use cairn_office::entries::{self, Approvals};
 use cairn_office::key_file;
-use cairn_office::members::losses;
+use cairn_office::members::{losses, restart_review};
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
@@ -24,6 +26,7 @@ use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
 use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
+use crate::restart::{MonitorCopy, RestartView, Review};
 use crate::review::{Losses, OldKeys, ReviewView};
 
 /// `cairn entry new`
@@ -63,6 +66,8 @@ pub struct Sign {
     /// Then submit the draft, and wait until it is certified; for the last one who has to sign
     #[arg(long)]
     pub submit: bool,
+    #[command(flatten)]
+    copy: MonitorCopy,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -110,6 +115,8 @@ struct DraftView {
     old_keys: OldKeys,
     #[serde(flatten)]
     losses: Losses,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    restart: Option<RestartView>,
     /// Whether this command has made the draft.
     #[serde(skip)]
     is_new: bool,
@@ -176,6 +183,7 @@ impl DraftView {
             review: context.review.clone(),
             old_keys: context.old_keys.clone(),
             losses: Losses::of(losses::of_draft(entry)),
+            restart: context.restart.as_ref().map(|it| it.view(entry)),
             is_new: false,
         })
     }
@@ -208,6 +216,7 @@ impl DraftView {
         lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(self.old_keys.table());
         lines.extend(self.losses.line());
+        lines.extend(self.restart.iter().flat_map(RestartView::table));
         lines.extend(
             self.awaits
                 .as_ref()
@@ -334,6 +343,34 @@ pub async fn propose(
     write(global, session, &context, &entry, &draft.out).await
 }
 
+/// Like [`propose`], for a restart from the newest block of the session's node.
+pub async fn propose_restart(
+    global: &Global,
+    session: &Session,
+    restart: &v1::MembershipRestart,
+    draft: &Proposal,
+    copy: &MonitorCopy,
+) -> Result<(), Failure> {
+    let key = key_file::author(&draft.key)?;
+    let entry = entries::propose(
+        session,
+        v1::EntryKind::MembershipRestart,
+        canonical::encode(restart),
+        &key,
+    )
+    .await?;
+    let review = Review::of(global, &entry, &draft.out, copy, true).await?;
+    review
+        .iter()
+        .try_for_each(|it| it.check_key(&key.public_key()[..]))?;
+    let context = Context {
+        restart: review,
+        ..Context::proven(session, &entry).await?
+    };
+    write(global, session, &context, &entry, &draft.out).await?;
+    restart_review::attach_base(session, restart, &draft.out).await
+}
+
 /// Writes a new draft, and shows it.
 async fn write(
     global: &Global,
@@ -363,7 +400,11 @@ async fn write(
 /// Shows a draft.
 pub async fn show(global: &Global, path: &Path) -> Result<(), Failure> {
     let entry = drafts::read(path)?;
-    print_draft(global, &Context::available(global, &entry).await?, &entry)
+    print_draft(
+        global,
+        &Context::of_file(global, &entry, path, &MonitorCopy::default()).await?,
+        &entry,
+    )
 }
 
 /// Shows a draft that is in no file.
@@ -399,7 +440,10 @@ pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
     }
     let entry = drafts::read(&sign.approve.draft)?;
     let key = key_file::author(&sign.approve.key)?;
-    let context = Context::available(global, &entry).await?;
+    let context = Context::of_file(global, &entry, &sign.approve.draft, &sign.copy).await?;
+    if let Some(restart) = &context.restart {
+        restart.check_key(&key.public_key()[..])?;
+    }
     confirm(global, &context, &entry, &sign.confirmation)?;
     let signed = entries::approve(&chain_id, &sign.approve.draft, entry, &key)?;
     // In JSON, the result of the submission is the only one.

@@ -26,7 +26,7 @@ use crate::output::{self, count, line};
 use crate::progress;
 use crate::review::OldKeys;
 
-pub use draft::{confirm_draft, propose, show_draft};
+pub use draft::{confirm_draft, propose, propose_restart, show_draft};
 pub use show::{EntryView, receipt};
 
 /// `cairn entry …`

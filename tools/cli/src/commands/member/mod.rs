@@ -13,7 +13,6 @@ use std::path::PathBuf;
 
 use cairn_client::drafts;
 use cairn_client::session::{self, Session};
-use cairn_ledger::epochs;
 use cairn_office::key_file;
 use cairn_office::members::{self, Change, Edits, old_keys, prepared};
 use cairn_proto::v1::EntryKind;
@@ -24,6 +23,7 @@ use crate::drafts::Proposal;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
+use crate::restart::{MonitorCopy, Review};
 use recover::Recover;
 use view::{print_change, print_ended, print_members, print_restart};
 
@@ -103,6 +103,8 @@ pub enum Command {
         /// The draft
         #[arg(value_name = "DRAFT")]
         draft: PathBuf,
+        #[command(flatten)]
+        copy: MonitorCopy,
     },
 }
 
@@ -165,15 +167,30 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             print_ended(global, &ended, "withdrawn");
             Ok(())
         }
-        Command::Diff { draft } => {
-            let (session, draft) = (session().await?, drafts::read(&draft)?);
-            let in_force = members::in_force(&session).await?;
-            match epochs::restart_of(&draft) {
-                Ok(restart) => print_restart(global, &session, &in_force, (&draft, restart)).await,
-                Err(_) if drafts::envelope(&draft)?.kind() == EntryKind::AuthorRekey => {
-                    entry::show_draft(global, &session, &draft).await
+        Command::Diff { draft: path, copy } => {
+            let draft = drafts::read(&path)?;
+            if let Some(review) = Review::of(global, &draft, &path, &copy, true).await? {
+                let has_evidence = review.has_evidence();
+                print_restart(global, &draft, review);
+                // Otherwise, success would look like a restart that drops nothing.
+                return if has_evidence {
+                    Ok(())
+                } else {
+                    session().await?.checkpoint().await.map(drop)
+                };
+            }
+            let session = session().await?;
+            match drafts::envelope(&draft)?.kind() {
+                EntryKind::AuthorRekey => entry::show_draft(global, &session, &draft).await,
+                _ => {
+                    print_change(
+                        global,
+                        &session,
+                        &members::in_force(&session).await?,
+                        &draft,
+                    )
+                    .await
                 }
-                Err(_) => print_change(global, &session, &in_force, &draft).await,
             }
         }
     }

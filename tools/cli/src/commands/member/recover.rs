@@ -6,7 +6,7 @@
 
 use std::path::PathBuf;
 
-use cairn_ledger::{canonical, policy};
+use cairn_ledger::policy;
 use cairn_office::members;
 use cairn_office::members::recovery::{self, Recovery};
 use cairn_proto::v1;
@@ -17,12 +17,13 @@ use crate::drafts;
 use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::output::{self, count};
+use crate::restart::MonitorCopy;
 
 /// The example in `cairn member recover --help`.
 pub const EXAMPLE: &str = "\
 If one member has lost only its disk and still has its node's keys, try cairn-node recover first.
 
-Example. Each institution makes new network and cosigning keys and a card (cairn key card --help). One of them runs:
+Example. Each institution makes new network and cosigning keys and a card (cairn member rekey --help). One of them runs:
   cairn member recover --node one.example:7401,two.example:7401 --card notary.card --card city.card \\
     --card institute.card --key notary-office.key --out restart.draft --genesis genesis.bin
 The other institutions read and sign it, until as many have signed as a certificate needs:
@@ -43,6 +44,8 @@ pub struct Recover {
     threshold: Option<u32>,
     #[command(flatten)]
     draft: drafts::Proposal,
+    #[command(flatten)]
+    copy: MonitorCopy,
 }
 
 /// Drafts a restart from the newest certified block of the nodes.
@@ -56,8 +59,8 @@ pub async fn recover(global: &Global, recover: Recover) -> Result<(), Failure> {
     let restart = recovery::prepare(&settings, &from, &report_node).await?;
     if restart.still_certifies {
         output::note(
-            "this ledger can still certify: replace members with cairn member propose, and use a \
-             restart only if that is no longer possible",
+            "the newest certificate is less than 20 s old. If this ledger can still certify, replace members \
+             with cairn member propose instead",
         );
     }
     let before = members::in_force(&restart.session).await?;
@@ -81,11 +84,14 @@ pub async fn recover(global: &Global, recover: Recover) -> Result<(), Failure> {
     }
     let height = count(restart.body.base_height);
     output::note(format_args!("the ledger continues after block {height}"));
-    let (kind, body) = (
-        v1::EntryKind::MembershipRestart,
-        canonical::encode(&restart.body),
-    );
-    entry::propose(global, &restart.session, kind, body, &recover.draft).await
+    entry::propose_restart(
+        global,
+        &restart.session,
+        &restart.body,
+        &recover.draft,
+        &recover.copy,
+    )
+    .await
 }
 
 fn report_node(node: &str, height: &Result<u64, Failure>) {
@@ -95,7 +101,7 @@ fn report_node(node: &str, height: &Result<u64, Failure>) {
             count(*height)
         )),
         Err(failure) => output::note(format_args!(
-            "{node} shows no certified block: {}",
+            "{node} is not used: {}",
             exit::message(failure)
         )),
     }

@@ -16,7 +16,8 @@ use serde::Serialize;
 use crate::certificate::{node_label, role_label};
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, count, ledger_time, line};
+use crate::output::{self, count, line};
+use crate::restart::{RestartView, Review};
 use crate::review::{Losses, OldKeys, ReviewView};
 
 /// A membership change, as it is printed.
@@ -138,65 +139,34 @@ pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) 
     });
 }
 
-/// The effect of a restart on the ledger of the node that was asked.
+/// The effect of a restart.
 #[derive(Debug, Serialize)]
-struct RestartView {
+struct RestartDiff {
     entry_id: String,
-    base_height: u64,
-    base_time: String,
-    /// Number of certified blocks of this node that the restart would drop.
-    left_behind: u64,
+    #[serde(flatten)]
+    review: RestartView,
     signed_by: usize,
     #[serde(flatten)]
     losses: Losses,
     next: MembersView,
 }
 
-pub(super) async fn print_restart(
-    global: &Global,
-    session: &Session,
-    in_force: &v1::MemberSet,
-    (entry, restart): (&v1::SignedEntry, v1::MembershipRestart),
-) -> Result<(), Failure> {
-    let newest = session.checkpoint().await?;
-    let next = restart.next_members.unwrap_or_default();
-    let view = RestartView {
+pub(super) fn print_restart(global: &Global, entry: &v1::SignedEntry, review: Review) {
+    let keys = entry.signatures.iter().map(|it| &it.public_key);
+    let view = RestartDiff {
         entry_id: entry_id(entry).to_string(),
-        base_height: restart.base_height,
-        base_time: ledger_time(restart.base_timestamp_ms),
-        left_behind: newest.header().height.saturating_sub(restart.base_height),
-        signed_by: entry.signatures.len(),
+        review: review.view(entry),
+        signed_by: keys.filter(|key| review.check_key(key).is_ok()).count(),
         losses: Losses::of(losses::of_draft(entry)),
-        next: MembersView::of(&next),
+        next: MembersView::of(&review.restart.next_members.unwrap_or_default()),
     };
-    let policy = in_force.policy.unwrap_or_default();
     output::print(global, &view, |view| {
-        let (height, time) = (count(view.base_height), &view.base_time);
-        let mut lines = vec![line("goes on behind", format!("block {height}, of {time}"))];
-        if view.left_behind > 0 {
-            let blocks = many(view.left_behind, "certified block");
-            let warning = format!(
-                "{blocks} that {} has: do not sign this draft, and ask for a \
-                 restart from that node",
-                session.node()
-            );
-            lines.push(line("would drop", warning));
-        }
-        lines.push(line(
-            "signed",
-            format!(
-                "by {} of {}, which need {} among them",
-                view.signed_by,
-                many(policy.threshold.into(), "office"),
-                many(policy.min_roles.into(), "role")
-            ),
-        ));
+        let mut lines = view.review.table();
         lines.extend(view.losses.line());
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines
     });
-    Ok(())
 }
 
 #[derive(Debug, Serialize)]

@@ -1,7 +1,8 @@
 //! The desk when its node is down or behind.
 
 use super::{Desk, facts, folder};
-use crate::fake::{Ledger, dead_url};
+use crate::fake::{Ledger, Node, dead_url};
+use crate::monitor::{auditor, stories};
 use crate::scene::live::Live;
 use crate::scene::lottery::Lottery;
 
@@ -44,4 +45,40 @@ fn every_page_says_that_the_answer_of_a_node_is_old() {
         let page = desk.get(path);
         assert_eq!(facts(&page, "old_since_ms").len(), 1, "{path}: {page}");
     }
+}
+
+#[test]
+fn the_desk_trusts_the_authority_that_it_was_once_given() {
+    let live = Live::of(Ledger::current());
+    let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+    let identity =
+        tonic::transport::Identity::from_pem(made.cert.pem(), made.key_pair.serialize_pem());
+    let (node, authority) = (
+        Node::over_tls(&live.ledger, identity),
+        live.write("ca.pem", made.cert.pem()),
+    );
+    folder(&live, &[&live.key("notary")]);
+    for variables in [&[("CAIRN_CA", &authority[..])][..], &[]] {
+        let page = Desk::start_with(&live, &node.url, variables).get("/members");
+        assert!(page.contains("Institution 4"), "{page}");
+    }
+}
+
+#[test]
+fn a_running_desk_follows_and_names_a_restart_that_dropped_a_change_of_members() {
+    let mut base = Ledger::current();
+    base.block(Vec::new());
+    let mut lost = base.clone();
+    stories::join(&mut lost);
+    lost.block(Vec::new());
+    let live = Live::of(lost);
+    let change = auditor::changeable(&live.node);
+    let desk = Desk::of(&live, "en", &["notary"]);
+    assert!(desk.get("/members").contains("Institution 5"));
+    change(Some(&stories::restarted(&base)));
+    super::wait_until("the restart is shown", || {
+        let page = desk.get("/members");
+        assert!(page.contains("Institution 4"), "{page}");
+        page.contains("was restarted") && !page.contains("Institution 5")
+    });
 }

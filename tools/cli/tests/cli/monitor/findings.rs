@@ -15,7 +15,7 @@ use serde_json::Value;
 
 use super::auditor::{Auditor, changeable, wait_until};
 use super::stories::{
-    altering, city, document, forge, order, order_outside_mandate, proposal, restarted,
+    altering, city, document, erase, forge, join, order, order_outside_mandate, proposal, restarted,
 };
 use crate::command::{cairn, fails};
 use crate::fake::genesis::MEMBERS;
@@ -116,6 +116,57 @@ fn a_restart_is_reported_and_so_are_the_certified_blocks_that_it_dropped() {
     assert_eq!(
         auditor.query("SELECT count(*) FROM entries WHERE height > 2"),
         ["3"]
+    );
+}
+
+#[test]
+fn a_restart_that_drops_a_change_of_members_blames_no_node_and_its_losses_are_listed() {
+    let (base, mut lost) = (city(), city());
+    let secret = document(&mut lost, "Secret", v1::Visibility::Restricted);
+    erase(&mut lost, &secret);
+    let red = order(&mut lost, CodeStatus::Red, [1]);
+    join(&mut lost);
+    let (lost, new) = (with_documents(&lost, "lost", 2), restarted(&base));
+    let (node, auditor) = (Node::start(&lost), Auditor::of(&base));
+    let change = changeable(&node);
+    change(Some(&lost));
+    auditor.once(&[&node.url], &[], 0);
+    let running = auditor.start(&[&node.url], &[]);
+    let lost = with_documents(&lost, "later", 1);
+    change(Some(&lost));
+    wait_until(|| auditor.height() == lost.header().height);
+    change(Some(&new));
+    assert_eq!(running.event("history-lost")["details"]["from_height"], 2);
+    assert_eq!(
+        auditor.query("SELECT count(*) FROM events WHERE type IN ('invalid-answer', 'fork')"),
+        ["0"]
+    );
+
+    let restart = cairn_ledger::members::changes_after(&new.state, 0, 1)
+        .unwrap()
+        .remove(0)
+        .restart
+        .unwrap();
+    let copy = auditor.db().path().unwrap().to_owned();
+    let dropped = cairn_monitor::dropped_by(
+        copy.as_ref(),
+        &base.chain.id,
+        &cairn_ledger::epochs::restart_of(&restart).unwrap(),
+    )
+    .unwrap();
+    assert_eq!(
+        Vec::from_iter(dropped.repeat.iter().map(|it| &it.kind)),
+        ["body-erasure", "status-order", "membership-change"]
+    );
+    assert_eq!(dropped.repeat[1].id, red.to_string());
+
+    let later = Auditor::of(&base);
+    later.once(&[&node.url], &[], 0);
+    assert_eq!(
+        later
+            .once(&[&node.url, &Node::start(&lost).url], &[], 12)
+            .types(),
+        ["history-lost"]
     );
 }
 

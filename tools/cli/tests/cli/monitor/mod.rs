@@ -6,9 +6,9 @@
 //! - `findings`: forks, lost history, altered blocks, broken rules and silence.
 //! - `auditor`, `stories`: the command with its folder; ledgers for these tests.
 
-mod auditor;
+pub mod auditor;
 mod copies;
 mod events;
 mod findings;
 mod model;
-mod stories;
+pub mod stories;

@@ -9,7 +9,7 @@
 //!   drops can still do.
 //! - `losses`: whose loss stops a ledger.
 //! - `prepared`: makes or withdraws a prepared change.
-//! - `recovery`: restarts; `status`: who takes part.
+//! - `recovery`: restarts; `restart_review`: who may sign one, and what it drops; `status`: who takes part.
 
 #[doc(hidden)]
 pub mod losses;
@@ -19,6 +19,8 @@ mod plan;
 pub mod prepared;
 mod proposal;
 pub mod recovery;
+#[doc(hidden)]
+pub mod restart_review;
 pub mod review;
 pub mod setup;
 pub mod status;

@@ -20,7 +20,7 @@ use super::{check_addresses, in_force};
 use crate::keys::card;
 
 /// Timeout for each node. Some are expected to be down.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const ANSWERS_WITHIN: Duration = Duration::from_secs(5);
 
 /// Who continues the ledger.
 #[derive(Debug, Clone)]
@@ -105,14 +105,24 @@ async fn newest(
     settings: &Settings,
     seen: Seen<'_>,
 ) -> Result<(Session, CertifiedCheckpoint), Failure> {
-    // A node that missed an earlier restart may have a higher block, of an earlier epoch.
-    let position = |block: &CertifiedCheckpoint| (block.header().epoch, block.header().height);
+    // A node that missed an earlier restart may have a higher block, and a higher epoch.
+    let position = |session: &Session, block: &CertifiedCheckpoint| {
+        (
+            session.last_restart().map(|it| it.restarted_at_ms),
+            block.header().height,
+        )
+    };
     let mut newest: Option<(Session, CertifiedCheckpoint)> = None;
     let mut failure = None;
     for node in &settings.nodes {
         let asked = async {
             let session = session::connect(&settings.alone(node, ANSWERS_WITHIN)).await?;
             let block = session.checkpoint().await?;
+            if session.has_only_replicas().await {
+                return Err(Failure::Usage(
+                    "it is a replica, which has no blocks to continue from".to_owned(),
+                ));
+            }
             Ok::<_, Failure>((session, block))
         };
         match asked.await {
@@ -123,8 +133,10 @@ async fn newest(
             }
             Ok((session, block)) => {
                 seen(node, &Ok(block.header().height));
-                let known = newest.as_ref().map(|(_, known)| position(known));
-                if known.is_none_or(|known| known < position(&block)) {
+                let known = newest
+                    .as_ref()
+                    .map(|(session, known)| position(session, known));
+                if known.is_none_or(|known| known < position(&session, &block)) {
                     newest = Some((session, block));
                 }
             }

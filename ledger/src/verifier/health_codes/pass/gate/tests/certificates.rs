@@ -98,6 +98,18 @@ fn a_pass_of_members_that_the_trust_file_does_not_know_asks_for_a_newer_one() {
 }
 
 #[test]
+fn a_later_pass_of_a_lower_block_with_other_members_points_to_a_restart() {
+    let mut lost = City::new("a");
+    let mut restarted = lost.clone();
+    lost.rotate(0, 120, NOW - 3 * HOUR);
+    let mut gate = Gate::new(lost.trust(NOW - 2 * HOUR), exact());
+    restarted.rotate(0, 121, NOW - HOUR);
+    let rejection = rejection_of(&mut gate, &restarted.pass_of(green(), NOW), NOW);
+    assert_eq!(rejection.reason(), "UNKNOWN_EPOCH");
+    assert!(rejection.to_string().contains("restart"), "{rejection}");
+}
+
+#[test]
 fn a_gate_reports_a_policy_that_only_detects_forks_also_after_it_was_replaced() {
     let is_reported = |city: &mut City| {
         let mut gate = gate(city);

@@ -10,8 +10,9 @@ use anyhow::{Context as _, ensure};
 use serde_json::Value;
 
 use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::layout::Layout;
+use crate::harness::plan::ClusterPlan;
 use crate::harness::programs::Programs;
-use crate::scene::Scene;
 
 /// A monitor has no setting for its memory, and has to stay within this.
 pub(super) const MEMORY_BYTES: u64 = 300 << 20;
@@ -24,12 +25,16 @@ pub(super) struct Monitor {
     cairn: Cairn,
     follow: Vec<OsString>,
     events: PathBuf,
+    pub(super) copy: PathBuf,
 }
 
 impl Monitor {
     /// Starts it on the operators' sockets, which show restricted bodies, so that it replays the rules.
-    pub(super) fn start(programs: &Programs, scene: &Scene) -> anyhow::Result<Monitor> {
-        let (layout, plan) = (&scene.layout, &scene.plan);
+    pub(super) fn start(
+        programs: &Programs,
+        layout: &Layout,
+        plan: &ClusterPlan,
+    ) -> anyhow::Result<Monitor> {
         let [config, copy, events, log] =
             ["monitor.toml", "copy.sqlite", "events.jsonl", "monitor.log"]
                 .map(|name| layout.root().join(name));
@@ -46,17 +51,24 @@ impl Monitor {
             .stdout(Stdio::null())
             .stderr(File::create(log)?)
             .spawn()?;
-        let cairn = scene.offline.clone();
+        let cairn = Cairn::offline(programs, layout);
         Ok(Monitor {
             child,
             cairn,
             follow,
             events,
+            copy,
         })
     }
 
     pub(super) fn pid(&self) -> u32 {
         self.child.id()
+    }
+
+    pub(super) fn events(&self) -> anyhow::Result<Vec<Value>> {
+        let parse = |line| serde_json::from_str(line).context("an event is no JSON");
+        let text = fs::read_to_string(&self.events)?;
+        text.lines().map(parse).collect()
     }
 
     /// Completes the copy, and compares the events with what so many `rounds` have done.
@@ -71,8 +83,7 @@ impl Monitor {
         self.cairn.run(once).await?;
         // By id, because an event may come twice.
         let mut kinds = BTreeMap::new();
-        for line in fs::read_to_string(&self.events)?.lines() {
-            let event: Value = serde_json::from_str(line).context("an event is no JSON")?;
+        for event in self.events()? {
             let kind = Field(&event, "type").text()?;
             let is_true = event["severity"] == "notice" || kind == EXPECTED_WARNING;
             ensure!(is_true, "the monitor raised a false alarm: {event}");

@@ -1,0 +1,134 @@
+//! Deletes an institution's old backups, also those under its former numbers.
+
+use std::collections::BTreeMap;
+
+use indicatif::HumanBytes;
+
+use super::history::{self, Backup, History, Standing};
+use super::manifest::Manifest;
+use super::store::Store;
+use crate::log;
+
+const DAY_MS: u64 = 86_400_000;
+
+/// Which backups stay.
+#[derive(Debug, clap::Args)]
+pub struct Retention {
+    /// Afterwards, delete all but the newest N backups of this node and of its institution's former numbers
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    keep: Option<u32>,
+    /// Afterwards, delete those of them that are older than this; the newest good one stays
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..))]
+    keep_days: Option<u32>,
+}
+
+impl Retention {
+    pub fn keeps_all(&self) -> bool {
+        self.keep.is_none() && self.keep_days.is_none()
+    }
+
+    /// Prunes after the backup `new`. Those at the height `verified` stay.
+    pub async fn apply(
+        &self,
+        store: &Store,
+        history: &History,
+        new: &Manifest,
+        verified: Option<u64>,
+    ) -> anyhow::Result<()> {
+        let (epochs, me) = (&history.epochs, new.member);
+        // A node that was replaced leaves its successors alone.
+        let name = epochs.member(me).map(|it| it.institution.clone());
+        let is_own = |member, institution: &Option<String>| {
+            member == me || (name.is_some() && *institution == name && !epochs.has(member))
+        };
+        let own = history
+            .backups
+            .iter()
+            .filter(|it| is_own(it.manifest.member, &it.institution));
+        // A former number may also have the files of an interrupted backup.
+        let sets = (0..epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
+        let numbers = sets
+            .flat_map(|set| &set.members)
+            .map(|it| it.raft_id)
+            .chain([me]);
+        let numbers = numbers.filter(|it| is_own(*it, &history::institution(epochs, *it)));
+        let mut heights = BTreeMap::from_iter(numbers.map(|member| (member, Vec::new())));
+        for old in self.expired(&Vec::from_iter(own), new, verified) {
+            heights.entry(old.member).or_default().push(old.height);
+        }
+        let (mut backups, mut freed) = (0, 0);
+        for (member, heights) in heights {
+            match store.prune(member, &heights).await {
+                Ok((count, bytes)) => (backups, freed) = (backups + count, freed + bytes),
+                Err(error) if member == me => return Err(error),
+                Err(error) => log::print_warning(&format!(
+                    "the backups of the former number {member} stay, with all their bodies: {error:#}"
+                )),
+            }
+        }
+        log::print(format_args!(
+            "removed    {backups} older backups, {}",
+            HumanBytes(freed)
+        ));
+        Ok(())
+    }
+
+    /// Those of `own`, which has the best one last, that have to go.
+    fn expired<'a>(
+        &self,
+        own: &[&'a Backup],
+        new: &Manifest,
+        verified: Option<u64>,
+    ) -> Vec<&'a Manifest> {
+        let is_expired = |(place, backup): &(u32, &&Backup)| {
+            let it = &backup.manifest;
+            // The new one is not the best if this node is behind.
+            let stays = *place == 0
+                || (it.member, it.height) == (new.member, new.height)
+                || (backup.standing == Standing::Present && Some(it.height) == verified);
+            let is_old = |days| new.made_ms.saturating_sub(it.made_ms) > u64::from(days) * DAY_MS;
+            !stays
+                && (self.keep.is_some_and(|keep| *place >= keep)
+                    || self.keep_days.is_some_and(is_old))
+        };
+        (0..)
+            .zip(own.iter().rev())
+            .filter(is_expired)
+            .map(|(_, it)| &it.manifest)
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_ledger::hash::Hash;
+
+    use super::*;
+
+    #[test]
+    fn the_new_the_best_and_the_verified_backup_stay_whatever_their_age() {
+        let all = [
+            (Standing::Abandoned, 1, 90, 38),
+            (Standing::Present, 1, 10, 1),
+            (Standing::Present, 1, 20, 2),
+            (Standing::Present, 4, 25, 40),
+            (Standing::Present, 1, 30, 3),
+        ];
+        let all = all.map(|(standing, member, height, day)| Backup {
+            manifest: Manifest::new(&Hash::ZERO, member, height, day * DAY_MS),
+            standing,
+            institution: None,
+        });
+        for (keep, keep_days, verified, expected) in [
+            (None, Some(30), None, &[20, 10][..]),
+            (None, Some(38), None, &[10]),
+            (None, Some(1), Some(10), &[20, 90]),
+            (Some(1), None, Some(90), &[20, 10, 90]),
+            (Some(4), Some(38), None, &[10, 90]),
+        ] {
+            let expired =
+                Retention { keep, keep_days }.expired(&all.each_ref(), &all[3].manifest, verified);
+            assert_eq!(Vec::from_iter(expired.iter().map(|it| it.height)), expected);
+        }
+    }
+}

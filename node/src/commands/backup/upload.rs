@@ -1,0 +1,194 @@
+//! Copies the files of a staged state to the store. Each new one is checked against its own checksums, and
+//! those that are there already are read again, as far as a daily backup can afford it.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::fs;
+use std::hash::{BuildHasher as _, RandomState};
+use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
+
+use anyhow::Context as _;
+use cairn_platform::own_file;
+use cairn_storage::rocks::check_file;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+
+use super::manifest::StoredFile;
+use super::store::Store;
+use super::{PARALLEL_COPIES, progress, unusable_state};
+use crate::log;
+
+/// The suffix of SST files, which are immutable.
+const TABLE: &str = ".sst";
+/// One backup reads so much of the files that it reuses. The rest is left to the verification.
+const MAX_REREAD_BYTES: u64 = 4 << 30;
+
+/// The files of a backup.
+pub struct Uploaded {
+    pub copied: Vec<StoredFile>,
+    pub reused: Vec<StoredFile>,
+    /// The size of the reused files that were not read.
+    pub unread_bytes: u64,
+}
+
+/// Stores the files in `folder`. Those with a hash in `suspect` are not reused without being read.
+pub async fn upload(
+    store: &mut Store,
+    member: u64,
+    folder: &Path,
+    suspect: &BTreeSet<String>,
+) -> anyhow::Result<Uploaded> {
+    let before = store
+        .backups(Some(member))
+        .await?
+        .backups
+        .into_iter()
+        .flat_map(|it| it.files);
+    let (mut reused, mut new) = files_in(folder, before, &store.files(member).await?)?;
+    let to_read = take_sample(&mut reused, suspect, MAX_REREAD_BYTES);
+    let unread_bytes = bytes(&reused);
+    let bar = progress("reading", bytes(&to_read));
+    for file in to_read {
+        let path = folder.join(&file.name);
+        if !store.get_file(member, &file, None, &bar).await? {
+            log::print_warning(&format!(
+                "{} is damaged, and is copied again",
+                store.place_of(member, &file)
+            ));
+            new.push(file);
+            continue;
+        }
+        // An earlier release may have copied it with its damage.
+        if let Err(error) = check(path.clone()).await
+            && hash_of(path).await? == file.hash
+        {
+            return Err(error);
+        }
+        reused.push(file);
+    }
+    bar.finish_and_clear();
+    let mut copied = copy(store, member, folder, new.clone()).await;
+    if let Err(error) = &copied
+        && let Some(with_checksums) = store.with_checksums(error).await?
+    {
+        *store = with_checksums;
+        copied = copy(store, member, folder, new).await;
+    }
+    Ok(Uploaded {
+        copied: copied?,
+        reused,
+        unread_bytes,
+    })
+}
+
+pub fn bytes(files: &[StoredFile]) -> u64 {
+    files.iter().map(|file| file.bytes).sum()
+}
+
+/// Takes all suspect files, and random others of about `budget` bytes.
+fn take_sample(
+    files: &mut Vec<StoredFile>,
+    suspect: &BTreeSet<String>,
+    mut budget: u64,
+) -> Vec<StoredFile> {
+    let random = RandomState::new();
+    files.sort_by_cached_key(|file| random.hash_one(&file.hash));
+    let is_taken = |file: &mut StoredFile| {
+        let has_budget = budget > 0;
+        budget = budget.saturating_sub(file.bytes);
+        has_budget || suspect.contains(&file.hash)
+    };
+    files.extract_if(.., is_taken).collect()
+}
+
+async fn check(path: PathBuf) -> anyhow::Result<()> {
+    let checked = tokio::task::spawn_blocking(move || check_file(&path, &mut |_| {}));
+    checked.await?.map_err(|error| unusable_state(error.into()))
+}
+
+/// Identifies an SST file among all that this node has had.
+type Identity = (String, u64, u64);
+
+/// Splits the files in `folder` into those that an earlier backup has already `stored`, and the new ones.
+fn files_in(
+    folder: &Path,
+    before: impl Iterator<Item = StoredFile>,
+    stored: &BTreeMap<String, u64>,
+) -> anyhow::Result<(Vec<StoredFile>, Vec<StoredFile>)> {
+    let before: HashMap<Identity, String> = before
+        .filter(|file| stored.get(&file.hash) == Some(&file.bytes))
+        .map(|file| ((file.name, file.bytes, file.modified_ns), file.hash))
+        .collect();
+    let unreadable = || format!("cannot read {}", folder.display());
+    let (mut known, mut new) = (Vec::new(), Vec::new());
+    for entry in fs::read_dir(folder).with_context(unreadable)? {
+        let entry = entry.with_context(unreadable)?;
+        let metadata = entry.metadata().with_context(unreadable)?;
+        let modified = metadata.modified()?.duration_since(UNIX_EPOCH)?;
+        let mut file = StoredFile {
+            name: entry.file_name().to_string_lossy().into_owned(),
+            bytes: metadata.len(),
+            modified_ns: u64::try_from(modified.as_nanos())?,
+            hash: String::new(),
+        };
+        let identity = (file.name.clone(), file.bytes, file.modified_ns);
+        match before.get(&identity) {
+            Some(hash) if file.name.ends_with(TABLE) => {
+                file.hash.clone_from(hash);
+                known.push(file);
+            }
+            _ => new.push(file),
+        }
+    }
+    Ok((known, new))
+}
+
+/// Copies files of `folder` to the store, and returns them with their hashes.
+async fn copy(
+    store: &Store,
+    member: u64,
+    folder: &Path,
+    files: Vec<StoredFile>,
+) -> anyhow::Result<Vec<StoredFile>> {
+    let bar = progress("copying", bytes(&files));
+    let bar_ref = &bar;
+    let copied = stream::iter(files).map(|mut file| async move {
+        let path = folder.join(&file.name);
+        file.hash = hash_of(path.clone()).await?;
+        // After the hash, so that damage at any moment fails this check or the comparison.
+        check(path.clone()).await?;
+        store.put_file(member, &path, &file.hash, bar_ref).await?;
+        anyhow::Ok(file)
+    });
+    let copied = copied.buffer_unordered(PARALLEL_COPIES).try_collect().await;
+    bar.finish_and_clear();
+    copied
+}
+
+async fn hash_of(path: PathBuf) -> anyhow::Result<String> {
+    let hash = tokio::task::spawn_blocking(move || {
+        let mut hasher = blake3::Hasher::new();
+        let read = own_file::open(&path).and_then(|file| hasher.update_reader(file).map(drop));
+        read.with_context(|| format!("cannot read {}", path.display()))?;
+        Ok(hasher.finalize().to_string())
+    });
+    hash.await?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_that_was_found_damaged_is_read_beyond_the_budget() {
+        let file = |n: u32| StoredFile {
+            name: String::new(),
+            bytes: 10,
+            modified_ns: 0,
+            hash: n.to_string(),
+        };
+        let mut files = Vec::from_iter((0..1_000).map(file));
+        let taken = take_sample(&mut files, &BTreeSet::from(["7".to_owned()]), 20);
+        assert!(taken.len() <= 3 && taken.iter().any(|it| it.hash == "7"));
+        assert_eq!(taken.len() + files.len(), 1_000);
+    }
+}

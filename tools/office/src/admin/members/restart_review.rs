@@ -1,0 +1,131 @@
+//! What offices need to know before they sign a restart: whose keys count, and which blocks it drops.
+
+use std::path::Path;
+
+use cairn_client::failure::Failure;
+use cairn_client::file;
+use cairn_client::session::{self, Session};
+use cairn_client::settings::Settings;
+use cairn_client::submit::reject_reason;
+use cairn_client::text::ledger_time;
+use cairn_ledger::epochs::RestartBase;
+use cairn_ledger::{file as text_form, signers};
+use cairn_proto::v1;
+use futures::future::join_all;
+
+use super::in_force;
+use super::recovery::ANSWERS_WITHIN;
+
+/// What one node shows.
+#[derive(Debug)]
+pub struct AtNode {
+    /// The certified blocks that it has and the restart drops. On another history than the base, at least these.
+    pub dropped: u64,
+    /// Who may sign, if the base is its newest block.
+    pub base: Option<RestartBase>,
+}
+
+/// Asks each node and replica of the settings.
+pub async fn ask_nodes(
+    settings: &Settings,
+    restart: &v1::MembershipRestart,
+) -> Vec<(String, Result<AtNode, Failure>)> {
+    let ask = async |node| {
+        let session = session::connect(&settings.alone(node, ANSWERS_WITHIN)).await?;
+        let newest = session.checkpoint().await?;
+        let (header, next) = (newest.header(), &restart.next_members);
+        let follows = session.members_of(next.as_ref().map_or(0, |it| it.epoch)) == *next;
+        let is_later = header.timestamp_ms > restart.base_timestamp_ms;
+        let dropped = header
+            .height
+            .saturating_sub(restart.base_height)
+            .max(is_later.into());
+        let base = prove_base(&session, restart)
+            .await?
+            .and_then(|proof| RestartBase::verify(restart, proof));
+        Ok(AtNode {
+            dropped: if follows { 0 } else { dropped },
+            base,
+        })
+    };
+    let answers = join_all(settings.nodes.iter().map(|node| ask(node))).await;
+    settings.nodes.iter().cloned().zip(answers).collect()
+}
+
+/// The proof of who may sign. `None`: the node has gone past the base, or has not reached it.
+async fn prove_base(
+    session: &Session,
+    restart: &v1::MembershipRestart,
+) -> Result<Option<v1::EpochChange>, Failure> {
+    let (members, mut proof) = (in_force(session).await?, v1::EpochChange::default());
+    for member in members
+        .members
+        .iter()
+        .filter(|it| !it.office_key.is_empty())
+    {
+        let author: Option<v1::Author> = session
+            .map_message(signers::NAMESPACE, &member.office_key)
+            .await?;
+        let key = author.map(|it| it.public_key).filter(|key| !key.is_empty());
+        let (receipt, value) = session
+            .map_receipt(
+                signers::KEY_NAMESPACE,
+                key.as_ref().unwrap_or(&member.office_key),
+            )
+            .await?;
+        if restart.base_hash != value.checkpoint.header_hash().0[..] {
+            return Ok(None);
+        }
+        proof.offices.extend(receipt.proof);
+        proof.checkpoint = receipt.checkpoint;
+    }
+    proof.next_members = Some(members);
+    Ok(Some(proof))
+}
+
+/// Adds to a new draft's file who may sign it. Programs that do not know this part ignore it.
+pub async fn attach_base(
+    session: &Session,
+    restart: &v1::MembershipRestart,
+    draft: &Path,
+) -> Result<(), Failure> {
+    let Some(proof) = prove_base(session, restart).await? else {
+        return Ok(());
+    };
+    let locked = file::lock(draft)?;
+    file::update(
+        &locked,
+        &[
+            &file::read(draft)?[..],
+            &text_form::write(RestartBase::LABEL, &proof),
+        ]
+        .concat(),
+    )
+}
+
+/// Who may sign, if the draft's file proves it.
+pub fn attached_base(restart: &v1::MembershipRestart, draft: &Path) -> Option<RestartBase> {
+    RestartBase::verify(
+        restart,
+        text_form::read(RestartBase::LABEL, &file::read(draft).ok()?).ok()?,
+    )
+}
+
+/// Fails if a signature of this key would make the restart invalid.
+pub fn check_key(
+    restart: &v1::MembershipRestart,
+    base: &RestartBase,
+    key: &[u8],
+) -> Result<(), Failure> {
+    base.office(key).map(drop).ok_or_else(|| {
+        let reason = reject_reason(v1::RejectReason::SignerUnknown).to_owned();
+        let message = format!(
+            "{} was not the key of a member's office at block {}, of {}, from which the restart continues ({reason}). \
+             If the key was replaced since, sign with the one of that time, and replace it again after the restart",
+            hex::encode(key),
+            restart.base_height,
+            ledger_time(restart.base_timestamp_ms)
+        );
+        Failure::Refused { reason, message }
+    })
+}
