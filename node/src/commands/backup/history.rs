@@ -71,18 +71,23 @@ impl History {
             .iter()
             .filter(|it| proven(&epochs, &known, it).is_none());
         let unproven = Vec::from_iter(unproven.map(Manifest::header));
+        let present = found
+            .backups
+            .iter()
+            .filter(|it| proven(&epochs, &known, it) == Some(Standing::Present));
+        let latest_ms = present.map(|it| it.header().timestamp_ms).max();
         let judge = |manifest: Manifest| {
             let header = manifest.header();
             // Earlier releases stored no changes of members. But within one history, times never decrease.
             let is_overtaken = unproven
                 .iter()
                 .any(|it| it.height <= header.height && it.timestamp_ms > header.timestamp_ms);
-            let by_time = if is_overtaken {
-                Standing::Abandoned
-            } else {
-                Standing::Present
+            let standing = match proven(&epochs, &known, &manifest) {
+                Some(Standing::Present) | None if is_overtaken => Standing::Abandoned,
+                // Unknown members of the present history would come after all known ones.
+                None if Some(header.timestamp_ms) < latest_ms => Standing::Abandoned,
+                standing => standing.unwrap_or(Standing::Present),
             };
-            let standing = proven(&epochs, &known, &manifest).map_or(by_time, |it| it.min(by_time));
             let own_history = [&epochs]
                 .into_iter()
                 .chain(&known)
