@@ -168,7 +168,7 @@ enum Command {
         /// Read the whole backup and verify it; needs twice its size in free disk space
         #[arg(long)]
         verify: bool,
-        /// Say whether this restart has its backup here, and which certified blocks it drops; exit code 1 if it drops any
+        /// Say whether this restart has its backup here, and which certified blocks it drops; exit code 1 if it lacks it or drops any
         #[arg(long, value_name = "DRAFT", conflicts_with = "at")]
         restart: Option<PathBuf>,
     },

@@ -206,7 +206,8 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("TransferLeadershipResponse.institution", Bytes(200)),
     ("GetNodeStatusResponse.ledger", Bytes(200)),
     // One for each link, and some about the node itself.
-    ("GetNodeStatusResponse.faults", Times(2 * MAX_MEMBERS + 20)),
+    ("GetNodeStatusResponse.faults", Times(2 * MAX_MEMBERS + 30)),
+    ("GetNodeStatusResponse.data_faults", Times(11)),
     ("Fault.text", Bytes(1_600)),
     ("Fault.text_zh", Bytes(1_600)),
     ("PeerStatus.institution", Bytes(200)),

@@ -41,6 +41,8 @@ pub struct History {
     pub backups: Vec<Backup>,
     /// Whether all members' folders could be read.
     pub is_complete: bool,
+    /// Whether a manifest is damaged, so that it is unknown what its backup has.
+    pub has_damage: bool,
 }
 
 impl History {
@@ -104,6 +106,8 @@ impl History {
         let mut backups = Vec::from_iter(found.backups.into_iter().map(judge));
         backups.sort_by_key(|it| (it.standing, it.manifest.height, it.manifest.made_ms));
         History {
+            has_damage: !found.damaged.is_empty()
+                || backups.iter().any(|it| it.standing == Standing::Invalid),
             epochs,
             backups,
             is_complete: found.unreadable.is_empty(),
@@ -122,8 +126,12 @@ impl History {
         History::of(chain, found, data)
     }
 
-    /// The best backup with blocks that a restart from `base` drops.
-    pub fn dropped_by(&self, restart: &v1::MembershipRestart, base: &Backup) -> Option<&Manifest> {
+    /// The best backup with blocks that a restart drops. `base` is its backup, if that is here.
+    pub fn dropped_by(
+        &self,
+        restart: &v1::MembershipRestart,
+        base: Option<&Backup>,
+    ) -> Option<&Manifest> {
         let next = restart.next_members.as_ref()?;
         let hash = cairn_ledger::chain::members_hash(next);
         let follows = |it: &Backup| {
@@ -134,8 +142,8 @@ impl History {
         let is_dropped = |it: &&Backup| match it.standing {
             Standing::Present => {
                 !is_done
-                    && (it.manifest.height > base.manifest.height
-                        || base.standing != Standing::Present)
+                    && (it.manifest.height > restart.base_height
+                        || base.is_some_and(|base| base.standing != Standing::Present))
             }
             Standing::Abandoned | Standing::Invalid => false,
         };

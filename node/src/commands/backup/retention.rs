@@ -86,7 +86,9 @@ impl Retention {
             let stays = *place == 0
                 || (it.member, it.height) == (new.member, new.height)
                 || (backup.standing == Standing::Present && Some(it.height) == verified);
-            let is_old = |days| new.made_ms.saturating_sub(it.made_ms) > u64::from(days) * DAY_MS;
+            // No checksum covers the first of these times.
+            let made_ms = it.made_ms.max(it.header().timestamp_ms);
+            let is_old = |days| new.made_ms.saturating_sub(made_ms) > u64::from(days) * DAY_MS;
             !stays
                 && (self.keep.is_some_and(|keep| *place >= keep)
                     || self.keep_days.is_some_and(is_old))

@@ -23,10 +23,10 @@ pub struct Source {
     from: String,
     /// The height of the backup; by default, the newest one that no restart has abandoned
     #[arg(long, value_name = "HEIGHT")]
-    at: Option<u64>,
+    pub(super) at: Option<u64>,
     /// The member whose node made the backup (default: this one, or any if this one made none)
     #[arg(long, value_name = "N")]
-    member: Option<u64>,
+    pub(super) member: Option<u64>,
 }
 
 impl Source {
@@ -65,15 +65,7 @@ impl Source {
                     .is_ok_and(|it| checkpoint::header_hash(&it.header).0[..] == restart.base_hash)
         };
         let (from, height) = (&self.from, restart.base_height);
-        let base = history.backups.iter().rfind(is_base).with_context(|| {
-            format!(
-                "no backup in {from}{} ends with block {height}, at which the restart draft continues the ledger; the \
-                 newest one ends with block {}. Back up the node that has that block (cairn-node backup), or \
-                 have the offices sign another restart",
-                readable(history),
-                history.backups.last().map_or(0, |it| it.manifest.height)
-            )
-        })?;
+        let base = history.backups.iter().rfind(is_base);
         if let Some(newer) = history.dropped_by(restart, base) {
             let dropped = format!(
                 "the restart continues from block {height}, and {from} has a certified backup of block {}, of {}",
@@ -88,7 +80,15 @@ impl Source {
             );
             log::print_warning(&format!("{dropped}: what was recorded in between is lost"));
         }
-        Ok(&base.manifest)
+        base.map(|it| &it.manifest).with_context(|| {
+            format!(
+                "no backup in {from}{} ends with block {height}, at which the restart draft continues the ledger; the \
+                 newest one ends with block {}. Get the backup from the institution that has that block \
+                 (docs/restart.md, Distribute the backup)",
+                readable(history),
+                history.backups.last().map_or(0, |it| it.manifest.height)
+            )
+        })
     }
 
     fn is_by_member(&self, backup: &Backup) -> bool {

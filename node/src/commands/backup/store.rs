@@ -333,7 +333,7 @@ impl Store {
         let found = self.backups(Some(member)).await?;
         if let Some(damaged) = found.damaged.first() {
             bail!(
-                "nothing was removed, because the files that this backup needs are unknown: {damaged}; delete \
+                "no backup of member {member} was removed, because the files that this backup needs are unknown: {damaged}; delete \
                  that manifest if you can do without it"
             );
         }

@@ -15,7 +15,7 @@ use cairn_storage::{DiskError, Memory, RocksDatabaseVersions, wait_until_closed}
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use indicatif::HumanBytes;
 
-use super::history::{History, Standing};
+use super::history::{Backup, History, Standing};
 use super::manifest::Manifest;
 use super::source::{self, Source};
 use super::store::Store;
@@ -38,6 +38,10 @@ pub async fn show(
     let manifest = match restart {
         Some(path) => {
             let base = source.of_restart(&history, &source::read_restart(path)?.1, false)?;
+            ensure!(
+                !history.has_damage,
+                "it is unknown what the restart drops, because a backup here is damaged: see cairn-node backups"
+            );
             let (height, member) = (base.height, base.member);
             log::print(format_args!(
                 "the restart continues from the backup of height {height} by member {member}, and drops no block of a backup that was read here"
@@ -52,6 +56,21 @@ pub async fn show(
     };
     if !verify {
         return Ok(());
+    }
+    // An intact backup must not hide a newer one that is damaged.
+    if source.at.is_none() && restart.is_none() {
+        let member = source.member.unwrap_or(me);
+        let is_invalid = |it: &Backup| {
+            it.standing == Standing::Invalid
+                && it.manifest.member == member
+                && it.manifest.height >= manifest.height
+        };
+        ensure!(
+            !history.backups.iter().any(is_invalid)
+                && store.backups(Some(member)).await?.damaged.is_empty(),
+            "the manifest of a backup by member {member} is damaged. Delete it, and make a new backup; or verify \
+             another one with --at"
+        );
     }
     make_private(&config.data)?;
     let _lock = backup_lock::acquire(&config.data)?;

@@ -42,6 +42,12 @@ fn damage_is_noticed_and_never_makes_a_backup_that_cannot_be_restored() {
     says(&site.node(1, backup), "is copied again");
     says(&site.node(1, verify), "is intact");
 
+    // An intact backup does not hide a damaged one after it.
+    let manifest = own.join("backups/00000000000000000099.json");
+    fs::write(&manifest, "{").unwrap();
+    assert!(!site.node_succeeds(1, verify));
+    fs::remove_file(manifest).unwrap();
+
     // What a killed verification and a killed backup leave.
     let (copy, orphan) = (
         site.path("1/node/data/restoring"),
@@ -98,6 +104,12 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
     decide("--rotate later/member.card");
     (0..8).for_each(|_| site.record());
     assert!(site.node_succeeds(1, "backup --to place"));
+    fs::create_dir(site.path("without-base")).unwrap();
+    assert!(site.node_succeeds(1, "backup --to without-base"));
+    says(
+        &site.node(1, "backups --from without-base --restart restart.draft"),
+        "would be lost",
+    );
     site.ok("trust export --out old.trust");
     says(
         &site.refused("entry sign restart.draft --key later/office.key --yes"),
