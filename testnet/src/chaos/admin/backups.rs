@@ -13,6 +13,9 @@ use super::site::Site;
 use crate::chaos::disk::{self, SmallDisk};
 use crate::harness::cairn::args;
 
+/// A pass over 100 MiB, and the pause after it.
+const SCRUBBED_WITHIN: Duration = Duration::from_secs(300);
+
 pub(super) async fn certified_height(site: &Site, machine: u64) -> anyhow::Result<u64> {
     let admin = site.cluster.admin(machine)?;
     let status = eventually(site.within, async || admin.status().await).await?;
@@ -150,7 +153,7 @@ async fn damage_table(site: &mut Site, machine: u64, height: u64) -> anyhow::Res
         })
     })
     .await?;
-    eventually(site.within * 3, async || {
+    eventually(SCRUBBED_WITHIN, async || {
         let status = site.cluster.admin(machine)?.status().await?;
         ensure!(
             !status.data_faults.is_empty() || !status.stopped.is_empty() || !table.exists(),
