@@ -76,9 +76,12 @@ fn a_running_desk_follows_and_names_a_restart_that_dropped_a_change_of_members()
     let desk = Desk::of(&live, "en", &["notary"]);
     assert!(desk.get("/members").contains("Institution 5"));
     change(Some(&stories::restarted(&base)));
-    super::wait_until("the restart is shown", || {
-        let page = desk.get("/members");
-        assert!(page.contains("Institution 4"), "{page}");
-        page.contains("was restarted") && !page.contains("Institution 5")
-    });
+    // The node changes its ledger at this request.
+    live.run(&["checkpoint", "show"]);
+    let page = desk.get("/members");
+    assert!(
+        page.contains("Institution 4") && !page.contains("Institution 5"),
+        "{page}"
+    );
+    assert!(page.contains("was restarted"), "{page}");
 }

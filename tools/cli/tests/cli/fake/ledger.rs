@@ -36,7 +36,7 @@ pub struct Ledger {
     /// The kind whose drafts are restricted.
     pub restricted: Option<EntryKind>,
     nonce: u64,
-    last: Applied,
+    pub last: Applied,
 }
 
 impl Ledger {

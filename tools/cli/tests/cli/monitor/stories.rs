@@ -128,6 +128,7 @@ pub fn restarted(base: &Ledger) -> Ledger {
     let entry = ledger.sign(draft, &OFFICES);
     let applied =
         apply::restart(&ledger.chain, &ledger.state, &ledger.checkpoint(), &entry).unwrap();
+    ledger.last = applied.clone();
     ledger.state.commit(applied.writes);
     ledger
         .checkpoints
