@@ -143,6 +143,35 @@ impl Cursor {
     }
 }
 
+/// The outcome of an entry in `block`, which is the only proof of a rejection. `later` are the headers of the
+/// following blocks, up to that of `checkpoint`. `None`: the block does not have the entry.
+#[doc(hidden)]
+pub fn outcome(
+    id: &Hash,
+    block: &v1::Block,
+    later: &[Bytes],
+    checkpoint: &CertifiedCheckpoint,
+) -> Result<Option<v1::Outcome>, BlockError> {
+    let chain_id = Hash::from_slice(&checkpoint.header().chain_id).unwrap_or_default();
+    let first = header::read(&chain_id, &block.header)?;
+    if first.outcomes_root != outcomes_root(&block.outcomes).0[..] {
+        return Err(BlockError::Outcomes);
+    }
+    let (mut height, mut hash) = (first.height, header_hash(&block.header));
+    for bytes in later {
+        let next = header::read(&chain_id, bytes)?;
+        if next.parent_hash != hash.0[..] {
+            return Err(BlockError::Parent(height));
+        }
+        (height, hash) = (next.height, header_hash(bytes));
+    }
+    if hash != checkpoint.header_hash() {
+        return Err(BlockError::Parent(height));
+    }
+    let mut outcomes = block.outcomes.iter();
+    Ok(outcomes.find(|it| it.entry_id == id.0[..]).cloned())
+}
+
 fn block_entry(
     (signed, outcome): (&v1::SignedEntry, &v1::Outcome),
 ) -> Result<BlockEntry, BlockError> {
@@ -251,6 +280,25 @@ mod tests {
         let skipped = cursor.advance(&block(&ledger, 4));
         assert_eq!(skipped, Err(BlockError::Parent(2)));
         assert!(cursor.advance(&block(&ledger, 3)).is_ok());
+    }
+
+    #[test]
+    fn a_rejection_is_proven_by_the_headers_up_to_a_certificate() {
+        let mut ledger = ledger();
+        let certificate = ledger.checkpoint(&[0, 1, 2, 3]);
+        let epochs = crate::governance::epochs::Epochs::of_genesis(&ledger.chain);
+        let certificate = epochs.certify(&certificate).unwrap();
+        let later = Vec::from_iter((6..=7).map(|height| block(&ledger, height).header));
+        let mut block = block(&ledger, 5);
+        let rejected = block.outcomes.last().cloned().unwrap();
+        let id = Hash::from_slice(&rejected.entry_id).unwrap();
+        let found = |id, block: &v1::Block, later| outcome(id, block, later, &certificate);
+        assert_eq!(found(&id, &block, &later[..]), Ok(Some(rejected)));
+        assert_eq!(found(&Hash::ZERO, &block, &later[..]), Ok(None));
+        assert_eq!(found(&id, &block, &later[1..]), Err(BlockError::Parent(5)));
+        assert_eq!(found(&id, &block, &later[..1]), Err(BlockError::Parent(6)));
+        block.outcomes[0].rejected = 1;
+        assert_eq!(found(&id, &block, &later[..]), Err(BlockError::Outcomes));
     }
 
     #[test]
