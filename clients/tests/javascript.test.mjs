@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "../../web/tests/time-limit.mjs";
+import { dishonest } from "./dishonest.mjs";
 import { failover } from "./failover.mjs";
 import { page } from "./page.mjs";
 import { serve } from "./servers.mjs";
@@ -206,6 +207,7 @@ test("a key is written as the command reads it, and does not change with the cal
 });
 
 failover(world);
+dishonest(world);
 versions(world);
 page(world);
 types();

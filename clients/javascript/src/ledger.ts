@@ -4,7 +4,7 @@ import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { id, index } from "./given.js";
 import { type Checkpoint, certified, page } from "./log.js";
-import { type Judge, Nodes } from "./nodes.js";
+import { type Judge, Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
 import { Known, loading, type Wanted } from "./program.js";
 import { type Entry, type Facts, type Proof, verify } from "./proof.js";
 import { age, CHECKPOINT, type Dated, Recent, tooOld } from "./recent.js";
@@ -64,6 +64,9 @@ export type Recorded = Entry & {
   /** In milliseconds since 1970. */
   timestamp_ms: number;
 };
+
+/** What the rules would decide about an entry. */
+type DryRun = { reason: string; detail: string; awaited: string[] };
 
 declare const process: { env?: Record<string, string | undefined> } | undefined;
 
@@ -239,15 +242,20 @@ export class Ledger {
     return this.#check(entry, until);
   }
 
-  #check(entry: SignedEntry, until: number): Promise<string[]> {
+  /** The answer of two nodes. If no two agree, the mildest one counts, and the ledger decides. */
+  async #check(entry: SignedEntry, until: number): Promise<string[]> {
     const question = { path: "/api/v1/entries/check", body: entry.file };
-    const judge: Judge<string[]> = (text) => {
-      const answer = JSON.parse(text);
-      if (!answer.reason) return answer.awaited;
-      const message = `the rules would reject this entry, so it was not submitted: ${rejection(answer)}`;
-      throw new Refused(message, answer.reason);
+    const judge: Judge<DryRun> = (text) => {
+      const { reason = "", detail = "", awaited } = JSON.parse(text);
+      return { reason, detail, awaited: [...awaited] };
     };
-    return this.#nodes.ask(question, judge, until);
+    const key = ({ reason, awaited }: DryRun) => JSON.stringify([reason, awaited]);
+    const answers = (await this.#recent.opinions(question, judge, until, key)).map(({ value }) => value);
+    const severity = ({ reason, awaited }: DryRun) => (reason ? Number.MAX_SAFE_INTEGER : awaited.length);
+    if (new Set(answers.map(key)).size === answers.length) answers.sort((one, other) => severity(one) - severity(other));
+    const answer = answers[0] as DryRun;
+    if (!answer.reason) return answer.awaited;
+    throw new Refused(`the rules would reject this entry, so it was not submitted: ${rejection(answer)}`, answer.reason);
   }
 
   /** Submits a signed entry, and waits until it is certified. It is recorded once, however often it is submitted. */
@@ -261,8 +269,8 @@ export class Ledger {
   #submit(entry: SignedEntry, until: number): Promise<Status> {
     const question = { path: "/api/v1/entries?wait_for=certified", body: entry.file, waitsMs: CERTIFIED_MS };
     const id = entry.entryId;
-    const judge: Judge<Status> = (answer) => {
-      const status = statusOf(id, answer);
+    const judge: Judge<Status> = async (answer, more) => {
+      const status = await this.#provesStatus(id)(answer, more);
       if (status.state === "certified") return status;
       if (status.state === "rejected") {
         const message = `entry ${id} was rejected by the rules in block ${status.height}: ${rejection(status)}`;
@@ -273,15 +281,39 @@ export class Ledger {
     return this.#nodes.ask(question, judge, until);
   }
 
-  /** The state of an entry, as a node says it. `receipt` proves it. */
+  /** The state of an entry. "certified" is proven. For the other states, a second node is asked. */
   async status(entryId: string): Promise<Status> {
     const [asked, until] = [id("the entry's id", entryId), this.#nodes.deadline()];
     await this.#recent.settle(until);
     return this.#status(asked, until);
   }
 
-  #status(id: string, until: number): Promise<Status> {
-    return this.#nodes.ask({ path: `/api/v1/entries/${id}/status` }, (answer) => statusOf(id, answer), until);
+  async #status(id: string, until: number): Promise<Status> {
+    const question = { path: `/api/v1/entries/${id}/status` };
+    const key = ({ state, height, reason }: Status) => `${state} ${height} ${reason}`;
+    const all = (await this.#recent.opinions(question, this.#provesStatus(id), until, key)).map(({ value }) => value);
+    const known = all.filter(({ state }) => state !== "unknown");
+    const isConfirmed = (status: Status) => all.filter((other) => key(other) === key(status)).length >= Math.min(2, all.length);
+    const [first] = all as [Status];
+    if (known.length === 0) return first;
+    // Only the node that got an entry knows that it is pending, so one claim is enough for that.
+    const pending: Status = { ...first, state: "pending", height: 0, leaf_index: 0, reason: "", detail: "" };
+    return known.find(({ state }) => state === "certified") ?? known.find(isConfirmed) ?? pending;
+  }
+
+  /** Reads the status of an entry. A node that calls it certified has to prove that. */
+  #provesStatus(id: string): Judge<Status> {
+    return async (answer, more) => {
+      const { status } = JSON.parse(answer);
+      if (status.entry_id !== id) throw new InvalidProof("the node answered about another entry");
+      if (status.state !== "certified") return status;
+      const receipt = await more({ path: `/api/v1/entries/${id}/receipt` }).catch((error) => {
+        if (error instanceof Unknown) throw error;
+        throw new Unknown(`it says that entry ${id} is certified, but does not prove it`, "", WRONG_ANSWER);
+      });
+      const { facts } = await this.#proves("receipt", (facts) => facts["entry_id"] === id)(receipt, more);
+      return { ...status, leaf_index: facts["leaf_index"] };
+    };
   }
 
   /** Proves that an entry is recorded, by its id or its leaf index. */
@@ -292,7 +324,8 @@ export class Ledger {
 
   #receipt(asked: string | number, until: number): Promise<Proof> {
     const isAsked = (facts: Facts) => [facts["entry_id"], facts["leaf_index"]].includes(asked);
-    return this.#recent.lasting({ path: `/api/v1/entries/${asked}/receipt` }, this.#proves("receipt", isAsked), until);
+    const question = { path: `/api/v1/entries/${asked}/receipt`, mayBeAbsent: true };
+    return this.#recent.lasting(question, this.#proves("receipt", isAsked), until);
   }
 
   /** Proves a health code's `effectiveStatus`. `value` is the stored record, or null if the code was never issued. */
@@ -315,12 +348,18 @@ export class Ledger {
     return this.#value(namespace, key, this.#nodes.deadline());
   }
 
-  #value(namespace: string, key: string, until: number): Promise<Proof> {
+  async #value(namespace: string, key: string, until: number): Promise<Proof> {
     const digits = key.toLowerCase();
     if (!/^([0-9a-f]{2})*$/.test(digits)) throw new Usage("the key must be hex digits, two for each byte");
     const path = `/api/v1/map/${encodeURIComponent(namespace)}/${digits}`;
     const isAsked = (facts: Facts) => facts["namespace"] === namespace && facts["key"] === digits;
-    return this.#prove(path, "receipt", isAsked, until);
+    try {
+      return await this.#prove({ path }, "receipt", isAsked, until);
+    } catch (error) {
+      if (!(error instanceof NotFound)) throw error;
+      // Of a key without a value, an honest node proves that.
+      throw new Unknown(`no node proves the value or its absence: ${error.message}`, "", WRONG_ANSWER);
+    }
   }
 
   /** Proves the result of one row of a lottery. Serials count from 0. */
@@ -330,7 +369,7 @@ export class Ledger {
     const isAsked = (facts: Facts) => facts["lottery_id"] === lottery && facts["serial"] === serial;
     const path = `/api/v1/lotteries/${lottery}/applicants/${index("the serial", serial)}`;
     try {
-      return await this.#prove(path, "proof", isAsked, until);
+      return await this.#prove({ path, mayBeAbsent: true }, "proof", isAsked, until);
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
       // A node that finds nothing proves nothing.
@@ -341,8 +380,8 @@ export class Ledger {
   }
 
   /** Proves something that may change. */
-  async #prove(path: string, field: string, isAsked: (facts: Facts) => boolean, until: number): Promise<Proof> {
-    return this.#notTooOld(await this.#recent.newest({ path }, this.#proves(field, isAsked), until));
+  async #prove(question: Question, field: string, isAsked: (facts: Facts) => boolean, until: number): Promise<Proof> {
+    return this.#notTooOld(await this.#recent.newest(question, this.#proves(field, isAsked), until));
   }
 
   #proves(field: string, isAsked: (facts: Facts) => boolean): Judge<Proof> {
@@ -405,10 +444,4 @@ export class Ledger {
 
 function sleep(ms: number): Promise<void> {
   return new Promise((resume) => setTimeout(resume, ms));
-}
-
-function statusOf(id: string, answer: string): Status {
-  const { status } = JSON.parse(answer);
-  if (status.entry_id !== id) throw new InvalidProof("the node answered about another entry");
-  return status;
 }

@@ -1,4 +1,5 @@
 // Calls nodes over HTTP. If one does not answer, the next one is asked, with growing pauses, until the timeout.
+// A refusal has no proof, so it counts when a second node gives the same one, or when no other node answers.
 
 import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 
@@ -6,6 +7,10 @@ import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage }
 const ANSWER_MS = 10_000;
 /** How long nodes are waited for where one has answered. */
 const ASIDE_MS = 3_000;
+/** A node that has hung is not asked for a second opinion for this long. */
+const SILENT_MS = 10_000;
+/** The cause of an answer that lacks its proof. */
+export const WRONG_ANSWER = "WRONG_ANSWER";
 const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
 /** The longest time of a timer. */
@@ -20,6 +25,8 @@ export type Question = {
   body?: string;
   /** How long the node may wait, if it waits for something. */
   waitsMs?: number;
+  /** Whether an honest node may answer "not found". The caller then asks the others. */
+  mayBeAbsent?: boolean;
 };
 
 /** A harmless question that only members answer. */
@@ -41,6 +48,10 @@ export class Nodes {
   readonly #replicas: Set<string>;
   /** The nodes that have answered as members, and have not failed since. */
   readonly #members = new Set<string>();
+  /** When each node last ran into a timeout. */
+  readonly #silentAt = new Map<string, number>();
+  /** The nodes that a warning has named. */
+  readonly #named = new Set<string>();
   readonly #timeoutMs: number;
   #at = 0;
 
@@ -82,6 +93,10 @@ export class Nodes {
   async answer<T>(question: Question, judge: Judge<T>, until: number): Promise<Answer<T>> {
     const failed = new Map<string, string>();
     const unproven = new Set<string>();
+    const refusals = new Map<string, CairnError>();
+    /** The nodes that may still answer: they have the entry, or have said why they cannot answer now. */
+    const busy = new Set<string>();
+    const suspects = new Map<string, string>();
     let worst: CairnError | undefined;
     let cause = "";
     let pause = FIRST_PAUSE_MS;
@@ -90,17 +105,32 @@ export class Nodes {
       this.#at = at;
       const { node } = this;
       try {
-        return { node, value: await this.#judged(node, question, judge, until) };
+        const value = await this.#judged(node, question, judge, until);
+        suspects.delete(node);
+        for (const [suspect, why] of suspects) this.warn(suspect, why);
+        return { node, value };
       } catch (error) {
+        const isRefusal = error instanceof NotFound ? !question.mayBeAbsent : error instanceof Refused;
+        refusals.delete(node);
+        busy.delete(node);
         if (error instanceof InvalidProof) {
           if (!(worst instanceof Outdated)) worst = notProven(node, error);
           unproven.add(node);
+        } else if (error instanceof CairnError && isRefusal && !(error instanceof TooLarge)) {
+          if ([...refusals.values()].some((other) => other.cause === error.cause)) throw error;
+          refusals.set(node, error);
         } else if (!(error instanceof Unknown)) throw error;
-        // What a node says about itself explains more than another one's silence.
-        else if (error.cause !== Unknown.usualCause) cause = error.cause;
+        else if (error.cause !== Unknown.usualCause) {
+          // What a node says about itself explains more than another one's silence.
+          cause = error.cause;
+          if (![WRONG_ANSWER, "MEMBERS_ONLY"].includes(cause)) busy.add(node);
+        }
+        if (!(error instanceof Unknown) || error.cause === WRONG_ANSWER) suspects.set(node, error.message);
         failed.set(node, error.message);
         this.#members.delete(node);
       }
+      const [refusal] = refusals.values();
+      if (refusal && failed.size === this.#nodes.length && busy.size === 0) throw refusal;
       if (worst && unproven.size === this.#nodes.length) throw worst;
       if (Date.now() + pause >= until) {
         const all = [...failed].map(([node, why]) => `${node}: ${why}`).join("; ");
@@ -111,12 +141,30 @@ export class Nodes {
     }
   }
 
-  /** The accepted answers of all nodes, each asked once. It stops waiting when an answer `isEnough`. */
-  askAll<T>(question: Question, judge: Judge<T>, until: number, isEnough: (value: T) => boolean): Promise<Answer<T>[]> {
-    const soon = Math.min(until, Date.now() + ASIDE_MS);
+  /** Names a node whose answer was false or had no proof, once. */
+  warn(node: string, why: string): void {
+    if (this.#named.has(node)) return;
+    this.#named.add(node);
+    console.warn(`cairn: the answer of ${node} was not used, and another node was asked: ${why}`);
+  }
+
+  /** All nodes except this one and those that have just hung. */
+  others(node: string): string[] {
+    return this.#nodes.filter((other) => other !== node && Math.abs(Date.now() - (this.#silentAt.get(other) ?? 0)) >= SILENT_MS);
+  }
+
+  /** The accepted answers of the nodes, each asked once. It stops waiting when an answer `isEnough`. */
+  askAll<T>(
+    question: Question,
+    judge: Judge<T>,
+    until: number,
+    isEnough: (value: T) => boolean,
+    nodes = this.#nodes,
+  ): Promise<Answer<T>[]> {
+    const soon = Math.min((Date.now() + until) / 2, Date.now() + ASIDE_MS);
     const answers: Answer<T>[] = [];
     return new Promise((resolve) => {
-      const asked = this.#nodes.map(async (node) => {
+      const asked = nodes.map(async (node) => {
         const value = await this.#judged(node, question, judge, soon);
         answers.push({ node, value });
         if (isEnough(value)) resolve([...answers]);
@@ -170,6 +218,7 @@ export class Nodes {
       answer = await fetch(node + path, { method: body === undefined ? "GET" : "POST", body, headers, signal });
       text = await answer.text();
     } catch (error) {
+      if (signal.aborted) this.#silentAt.set(node, Date.now());
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new Unknown(signal.aborted ? "no answer in time" : cause instanceof Error ? cause.message : String(cause));
     } finally {

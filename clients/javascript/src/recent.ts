@@ -7,6 +7,8 @@ import type { Answer, Judge, Nodes, Question } from "./nodes.js";
 const OLD_MS = 20_000;
 /** The pause after all nodes were asked for a recent certificate in vain. */
 const ASK_AGAIN_MS = 10_000;
+/** How long a node that disagrees gets to receive the newest certificate. */
+const CATCH_UP_MS = 300;
 export const CHECKPOINT: Question = { path: "/api/v1/checkpoint" };
 
 /** An answer under a node's newest certificate. */
@@ -65,6 +67,27 @@ export class Recent<Checkpoint extends Dated> {
     }
     this.#last = best;
     return best.value;
+  }
+
+  /**
+   * For a question whose answer has no proof: asks the node in use, and then the others, until two answers have the same
+   * `key`. Those two come first.
+   */
+  async opinions<T>(question: Question, judge: Judge<T>, until: number, key: (value: T) => string): Promise<Answer<T>[]> {
+    const first = await this.#nodes.answer(question, judge, until);
+    const ofRecent: Judge<T> = async (answer, more) => {
+      const value = await judge(answer, more);
+      if (key(value) === key(first.value)) return value;
+      // An honest node that is behind would outvote one that is not.
+      await new Promise((resume) => setTimeout(resume, CATCH_UP_MS));
+      if (!isRecent(await this.#certified(await more(CHECKPOINT), more))) throw new Unknown("it is behind");
+      return judge(await more(question), more);
+    };
+    const keys = [key(first.value)];
+    const votes = (value: T) => keys.filter((other) => other === key(value)).length;
+    const isConfirmed = (value: T) => keys.push(key(value)) > 0 && votes(value) > 1;
+    const others = await this.#nodes.askAll(question, ofRecent, until, isConfirmed, this.#nodes.others(first.node));
+    return [first, ...others].sort((one, other) => votes(other.value) - votes(one.value));
   }
 
   /** An answer that does not change once it exists, such as a receipt. */

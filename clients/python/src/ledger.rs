@@ -7,7 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, entries, keyed, proofs, session, single};
+use cairn_client::{drafts, entries, keyed, nodes, proofs, session, single};
 use cairn_json::{pass, proof, write};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::{canonical, verify};
@@ -18,7 +18,7 @@ use pyo3::prelude::*;
 
 use crate::key::Key;
 use crate::offline::{decoded, dictionary, id};
-use crate::runtime::{pass_error, raised, usage, wait};
+use crate::runtime::{log_warning, pass_error, raised, usage, wait};
 
 /// A connection to the nodes of one ledger.
 #[pyclass(frozen, module = "cairn._cairn")]
@@ -87,6 +87,7 @@ impl Session {
             timeout: timeout.map_err(|_| usage(py, "the timeout must be seconds"))?,
         };
         let settings = settings.with_replicas(replicas);
+        nodes::show_failed(log_warning);
         let session = wait(py, settings.timeout, session::connect(&settings))?;
         Ok(Session {
             session: Arc::new(session),
@@ -167,7 +168,7 @@ impl Session {
         })
     }
 
-    /// The state of an entry as a node says it, by its id or its bytes.
+    /// The state of an entry, by its id.
     fn status(&self, py: Python<'_>, entry: &str) -> PyResult<String> {
         let id = id(py, "the entry's id", entry)?;
         let status = self.wait(py, self.session.entry_status(&id))?;

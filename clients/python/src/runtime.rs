@@ -73,6 +73,16 @@ pub fn wait<T: Send>(
     }
 }
 
+/// Passes a warning to the logger `cairn`.
+pub fn log_warning(text: &str) {
+    Python::attach(|py| {
+        let logging = py.import("logging");
+        let logger = logging.and_then(|logging| logging.call_method1("getLogger", ("cairn",)));
+        // A failure of the logger must not fail the call.
+        let _ = logger.and_then(|logger| logger.call_method1("warning", ("%s", text)));
+    });
+}
+
 /// The exception of a failure, from `cairn.errors`.
 pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     let (class, reason) = match (failure.kind(), failure.cause()) {

@@ -21,6 +21,8 @@ pub const NOT_CERTIFIED: &str = "NOT_CERTIFIED";
 pub const UNDECIDED: &str = "UNDECIDED";
 /// A certified block is not part of the ledger that nodes show now: a fork, or a restart that abandoned it.
 pub const HISTORY_CHANGED: &str = "HISTORY_CHANGED";
+/// A node's answer is false, or lacks its proof.
+pub(crate) const WRONG_ANSWER: &str = "WRONG_ANSWER";
 
 impl Failure {
     /// The most specific stable name of the cause. [`Failure::reason`] tells only the kind of failure.
@@ -76,7 +78,11 @@ fn keys(message: &str) -> impl Iterator<Item = &str> {
 
 fn is_known(key: &str) -> bool {
     let of_nodes = key.ends_with("_NOT_FOUND") || matches!(key, "NOT_DRAWN" | "APPROVAL_MISSING");
-    of_nodes || matches!(key, NODE_BEHIND | NOT_CERTIFIED | HISTORY_CHANGED)
+    of_nodes
+        || matches!(
+            key,
+            NODE_BEHIND | NOT_CERTIFIED | HISTORY_CHANGED | WRONG_ANSWER
+        )
 }
 
 /// None for a cause that only says where to look, or when.
@@ -92,7 +98,7 @@ fn key_of(cause: &Cause) -> Option<&'static str> {
         Cause::OnlyTls => "ONLY_TLS",
         Cause::OtherLedger => "OTHER_LEDGER",
         Cause::Undecided(_) => UNDECIDED,
-        Cause::WrongAnswer => "WRONG_ANSWER",
+        Cause::WrongAnswer => WRONG_ANSWER,
         Cause::NoLottery => "LOTTERY_NOT_FOUND",
         Cause::StateOf(_) | Cause::OldAnswer(_) => return None,
         Cause::TwoLogs => HISTORY_CHANGED,

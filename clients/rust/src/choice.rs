@@ -3,20 +3,23 @@
 //! - A node answers only after its newest certificate is known, so every answer has an age.
 //! - If that certificate is old, all other nodes are asked. The first recent one is used, or else the newest.
 //! - "Not found" counts only after the other nodes were asked too: a node may be a few blocks behind without
-//!   being old.
+//!   being old. The same holds for a refusal.
 //!
 //! Nothing is verified here: the session supplies the questions, and the times that it has verified.
 
+use std::cell::RefCell;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures::StreamExt as _;
 use futures::future::BoxFuture;
 use tonic::{Code, Status};
+use tonic_types::StatusExt as _;
 
 use crate::age::{LastAnswer, is_old};
+use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link, Nodes, Patience, is_retryable};
-use crate::system;
+use crate::{failed_nodes, system};
 
 /// Pause after the nodes were asked for a recent certificate in vain.
 const ASK_AGAIN_MS: u64 = 10_000;
@@ -24,6 +27,27 @@ const ASK_AGAIN_MS: u64 = 10_000;
 const NOT_ASKED: u64 = 0;
 /// The time of a node that has no valid certificate: older than that of any other.
 pub(crate) const UNCERTIFIED: u64 = 1;
+
+tokio::task_local! {
+    /// The links that have answered the calls of [`with_sources`].
+    static SOURCES: RefCell<Vec<Link>>;
+}
+
+/// Does `work`, and also returns the links whose answers it got from [`Choice::ask`]. The link in use does not
+/// show that, because other tasks change it.
+pub(crate) async fn with_sources<T>(work: impl Future<Output = T>) -> (T, Vec<Link>) {
+    let traced = async { (work.await, SOURCES.with(RefCell::take)) };
+    SOURCES.scope(RefCell::default(), traced).await
+}
+
+/// Notes that the present work uses an answer from this link.
+pub(crate) fn add_source(link: Link) {
+    let _ = SOURCES.try_with(|links| {
+        if !links.borrow().contains(&link) {
+            links.borrow_mut().push(link);
+        }
+    });
+}
 
 /// A verified answer that is as of a node's newest certificate.
 pub(crate) struct Dated<T> {
@@ -75,33 +99,63 @@ impl Choice {
         F: Future<Output = Result<T, Status>>,
     {
         let mut patience = Patience::new(self.nodes.timeout());
-        loop {
+        let (link, status) = loop {
             let link = self.choose(what, probe, &mut patience).await?;
             let answer = call(link);
             let status = match self.nodes.attempt(&patience, answer).await {
                 Ok(answer) => {
                     self.answered(link);
+                    add_source(link);
                     return Ok((link, answer));
                 }
                 Err(status) => status,
             };
-            if is_retryable(&status) {
-                self.pass_over(what, link, &status, &mut patience).await?;
-                continue;
+            if !is_retryable(&status) {
+                break (link, status);
             }
-            if status.code() == Code::NotFound
-                && let Some((other, answer)) = self.nodes.first_of_others(link, &mut call).await
-            {
-                // It has more than the first node, so it is at least as recent.
-                self.time(other)
-                    .fetch_max(self.as_of(link), Ordering::Relaxed);
-                self.nodes.use_link(other);
-                self.answered(other);
-                return Ok((other, answer));
+            self.pass_over(what, link, &status, &mut patience).await?;
+        };
+        let (code, has_reason) = (status.code(), status.get_details_error_info().is_some());
+        let mut failure = Failure::from(status).during(what);
+        let better = if code == Code::NotFound {
+            if !has_reason {
+                failure =
+                    failure.map(|message| format!("{message}, without a proof ({WRONG_ANSWER})"));
             }
+            self.nodes
+                .first_of(self.nodes.alternatives(link), call)
+                .await
+        } else {
+            // A node that is behind may accept what the ledger refuses by now.
+            let as_of_ms = self.as_of(link);
+            let ask = |other| {
+                let answer = call(other);
+                async move {
+                    if is_old(probe.probe(other).await.map_err(drop)?.as_of_ms, as_of_ms) {
+                        return Err(());
+                    }
+                    answer.await.map_err(drop)
+                }
+            };
+            self.nodes
+                .first_of(self.nodes.responsive_others(link), ask)
+                .await
+        };
+        let Some((other, answer)) = better else {
             self.answered(link);
-            return Err(Failure::from(status).during(what));
+            return Err(failure);
+        };
+        // An honest node lacks what is newer than its certificate, or than its version.
+        if code != Code::Unimplemented && !(code == Code::NotFound && has_reason) {
+            failed_nodes::report(self.nodes.url(link), &failure);
         }
+        // It has more than the first node, so it is at least as recent.
+        self.time(other)
+            .fetch_max(self.as_of(link), Ordering::Relaxed);
+        self.nodes.use_link(other);
+        self.answered(other);
+        add_source(other);
+        Ok((other, answer))
     }
 
     /// Makes a call whose answer comes with the node's newest certificate. If that is old, the other nodes
@@ -144,10 +198,10 @@ impl Choice {
         F: Future<Output = Result<Dated<T>, CallError>>,
     {
         let (mut link, mut newest) = self.nodes.until_answered(what, &ask, patience).await?;
-        self.time(link).store(newest.as_of_ms, Ordering::Relaxed);
-        let now_ms = system::now_ms();
-        if is_old(newest.as_of_ms, now_ms) && !self.all_are_old(now_ms) {
-            let mut answers = self.nodes.ask_others(link, &ask);
+        let before_ms = self.time(link).swap(newest.as_of_ms, Ordering::Relaxed);
+        let (now_ms, went_back) = (system::now_ms(), is_old(newest.as_of_ms, before_ms));
+        if is_old(newest.as_of_ms, now_ms) && (went_back || !self.all_are_old(now_ms)) {
+            let mut answers = self.nodes.ask_each(self.nodes.alternatives(link), &ask);
             while is_old(newest.as_of_ms, now_ms) {
                 match answers.next().await {
                     Some(Some((other, answer))) => {
@@ -211,7 +265,8 @@ impl Choice {
         &self.as_of_ms[link.index()]
     }
 
-    fn as_of(&self, link: Link) -> u64 {
+    /// Until when the newest certificate that a node has shown was the latest one.
+    pub fn as_of(&self, link: Link) -> u64 {
         self.time(link).load(Ordering::Relaxed)
     }
 }

@@ -4,11 +4,12 @@ use cairn_ledger::canonical;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
+use tonic::Status;
 
 use crate::failure::Failure;
-use crate::inclusion;
 use crate::index::{IndexSearch, Needs};
 use crate::session::{Patience, Session, ledger_client};
+use crate::{failed_nodes, inclusion};
 
 /// Maximum number of envelopes that a node returns at once.
 const PAGE: u32 = 1_000;
@@ -108,15 +109,32 @@ async fn verified(
     inclusion::verify(session, entries).await
 }
 
-/// Fetches the entry at a leaf.
+/// Fetches the entry at a leaf. Its height and time have no proof, and a node may withhold its body. So a second
+/// node is asked, and if they differ, a verified entry with a body comes first.
 pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
-    let key = v1::get_entry_request::Key::LeafIndex(leaf);
-    let request = v1::GetEntryRequest { key: Some(key) };
-    let answer = session.retry("asking for an entry", async |channel| {
-        ledger_client(channel).get_entry(request.clone()).await
-    });
-    let answer = answer.await.map_err(|failure| session.with_age(failure))?;
-    Ok(answer.into_inner().entry.unwrap_or_default())
+    let nodes = &session.choice().nodes;
+    let ask = move |link| async move {
+        let key = Some(v1::get_entry_request::Key::LeafIndex(leaf));
+        let mut client = ledger_client(nodes.channel(link));
+        let answer = client.get_entry(v1::GetEntryRequest { key }).await?;
+        Ok::<_, Status>(answer.into_inner().entry.unwrap_or_default())
+    };
+    let answers = session.opinions("asking for an entry", ask, v1::Entry::eq);
+    let mut answers = answers.await.map_err(|it| session.with_age(it))?.all;
+    if answers.iter().any(|(_, entry)| *entry != answers[0].1) {
+        answers.sort_by_key(|(_, it)| it.entry.as_ref().is_none_or(|it| it.body.is_empty()));
+        for (at, (_, entry)) in answers.iter().enumerate() {
+            let check = || verified(session, leaf, std::slice::from_ref(entry));
+            if session.with_each_node(check).await.is_ok() {
+                for (link, _) in &answers[..at] {
+                    let why = format!("it sent another entry than that at leaf {leaf}");
+                    failed_nodes::report(nodes.url(*link), &why);
+                }
+                return Ok(entry.clone());
+            }
+        }
+    }
+    Ok(answers.swap_remove(0).1)
 }
 
 /// The ids and envelopes of all entries of a kind, in the order of the log.

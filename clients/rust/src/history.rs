@@ -42,6 +42,15 @@ pub async fn relation(
 /// Proves that one log extends another. Each is given by its size and its root.
 pub async fn prove_extension(
     session: &Session,
+    old: (u64, &Hash),
+    new: (u64, &Hash),
+) -> Result<(), Failure> {
+    let work = || prove_extension_once(session, old, new);
+    session.with_each_node(work).await
+}
+
+async fn prove_extension_once(
+    session: &Session,
     (old_size, old_root): (u64, &Hash),
     (new_size, new_root): (u64, &Hash),
 ) -> Result<(), Failure> {
@@ -80,6 +89,14 @@ fn contradict(old: &v1::Header, new: &v1::Header, same_block: bool) -> bool {
 /// The checkpoint that the node certified instead of the given block. None if it has the same
 /// block.
 pub async fn contradicting(
+    session: &Session,
+    certified: &CertifiedCheckpoint,
+) -> Result<Option<CertifiedCheckpoint>, Failure> {
+    let work = || contradicting_once(session, certified);
+    session.with_each_node(work).await
+}
+
+async fn contradicting_once(
     session: &Session,
     certified: &CertifiedCheckpoint,
 ) -> Result<Option<CertifiedCheckpoint>, Failure> {

@@ -74,7 +74,7 @@ async fn push(
     progress: &dyn Progress,
 ) -> (Accepted, Result<(), Failure>) {
     let (units, total) = (Mutex::new(Vec::new()), sequence.total());
-    let (mut last, mut unsigned) = (None, None);
+    let mut unsigned = None;
     let entries = std::iter::from_fn(|| {
         let next = sequence.next_entry();
         let (entry, count) = next.unwrap_or_else(|failure| {
@@ -82,7 +82,6 @@ async fn push(
             None
         })?;
         lock(&units).push(count);
-        last = Some(entry.clone());
         Some(entry)
     });
     let mut taken = Accepted::default();
@@ -91,15 +90,8 @@ async fn push(
         taken.units += lock(&units).get(index).copied().unwrap_or(0);
         progress.at(done + taken.units, total);
     };
-    let pushed = session.submit_all(entries, v1::WaitFor::Committed, &mut note);
-    let pushed = match (pushed.await, last) {
-        // Waiting for the last entry is enough: its certificate covers all earlier ones.
-        (Ok(_), Some(last)) => session
-            .submit(&last, v1::WaitFor::Certified)
-            .await
-            .map(drop),
-        (pushed, _) => pushed.map(drop),
-    };
+    let pushed = session.submit_all(entries, v1::WaitFor::Certified, &mut note);
+    let pushed = pushed.await.map(drop);
     let pushed = pushed.and(unsigned.map_or(Ok(()), Err));
     (taken, pushed)
 }

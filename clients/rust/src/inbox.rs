@@ -1,6 +1,6 @@
 //! The inbox: sends drafts and other messages through the nodes, and fetches those of others.
 //!
-//! A node can withhold a message, but not forge one. What [`fetch`] returns was signed by an author whom the
+//! A node cannot forge a message. It could withhold one, so a second node is asked, too. What [`fetch`] returns was signed by an author whom the
 //! certified map proves, and so was every draft in it. Who may read a message is decided by the nodes.
 
 use std::collections::BTreeSet;
@@ -13,12 +13,12 @@ use cairn_proto::v1::{self, DraftAction, RejectReason};
 use ed25519_dalek::SigningKey;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
-use tonic_types::StatusExt as _;
+use tonic_types::{ErrorDetails, StatusExt as _};
 
 pub use cairn_ledger::inbox::{Content, Credential};
 
 use crate::failure::Failure;
-use crate::members_only::MemberChannel;
+use crate::nodes::Link;
 use crate::session::Session;
 use crate::{authors, drafts, system};
 
@@ -87,17 +87,20 @@ pub async fn send(
             message: format!("not sent: {error}; send it as a file instead ({reason})"),
         }
     })?;
-    let request = v1::SendMessageRequest {
+    let request = &v1::SendMessageRequest {
         message: Some(message),
     };
-    let sent = session.ask_member("sending to the inbox", |_, member| {
-        let (mut client, request) = (InboxServiceClient::new(member.channel), request.clone());
+    let (what, nodes) = ("sending to the inbox", &session.choice().nodes);
+    let send = move |link| async move {
+        let mut client = InboxServiceClient::new(nodes.member_channel(link).await?.channel);
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
-        async move {
-            client.send_message(request).await.map_err(has_no_inbox)
-        }
-    });
-    answer_of("sending to the inbox", sent.await)
+        let call = client.send_message(request.clone());
+        call.await.map(Response::into_inner).map_err(has_no_inbox)
+    };
+    let sent = session.opinions(what, send, |_, _| true).await;
+    let sent = sent.map_err(|failure| explained(what, failure))?.all;
+    let sent = sent.into_iter().map(|(_, answer)| answer);
+    Ok(sent.max_by_key(|it| it.copies).unwrap_or_default())
 }
 
 /// Fetches and verifies the author's messages, except for the `known` ones.
@@ -106,35 +109,52 @@ pub async fn fetch(
     of: &Credential,
     known: &BTreeSet<Hash>,
 ) -> Result<Fetched, Failure> {
-    #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
-    let listed = query(session, of, |mut client, query| async move {
-        client
-            .list_messages(v1::ListMessagesRequest { query })
-            .await
-    });
+    const WHAT: &str = "reading the inbox";
+    let list = move |link| async move {
+        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+        let listed = query(session, link, of, |mut client, query| async move {
+            client
+                .list_messages(v1::ListMessagesRequest { query })
+                .await
+        });
+        let ids = listed.await?.ids.into_iter();
+        Ok::<BTreeSet<Hash>, Status>(ids.filter_map(|id| Hash::from_slice(&id)).collect())
+    };
+    let lists = session.opinions(WHAT, list, BTreeSet::eq).await;
+    let lists = lists.map_err(|failure| explained(WHAT, failure))?.all;
+    let listed: BTreeSet<Hash> = lists.into_iter().flat_map(|(_, ids)| ids).collect();
     let mut fetched = Fetched::default();
-    let listed = listed.await?.ids;
-    for id in listed.iter().filter_map(|id| Hash::from_slice(id)) {
+    for id in listed {
         if known.contains(&id) {
             fetched.ids.insert(id);
             continue;
         }
-        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
-        let answer = query(session, of, |mut client, query| async move {
-            let id = id.to_bytes();
-            client
-                .get_message(v1::GetMessageRequest { query, id })
-                .await
-        });
-        // It may have been replaced since it was listed.
-        let Some(signed) = answer.await?.message else {
-            continue;
+        let get = move |link| async move {
+            #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+            let answer = query(session, link, of, |mut client, query| async move {
+                let id = id.to_bytes();
+                client
+                    .get_message(v1::GetMessageRequest { query, id })
+                    .await
+            });
+            Ok::<_, Status>(answer.await?.message)
         };
-        match verify(session, &signed).await?.filter(|it| it.id == id) {
+        let answers = session.opinions(WHAT, get, Option::eq).await;
+        let answers = answers.map_err(|failure| explained(WHAT, failure))?.all;
+        // It may have been replaced since it was listed.
+        let copies: Vec<_> = answers.into_iter().filter_map(|(_, copy)| copy).collect();
+        let mut valid = None;
+        for signed in &copies {
+            if valid.is_none() {
+                valid = verify(session, signed).await?.filter(|it| it.id == id);
+            }
+        }
+        match valid {
             Some(message) => {
                 fetched.ids.insert(id);
                 fetched.messages.push(message);
             }
+            None if copies.is_empty() => {}
             None => fetched.invalid.push(id),
         }
     }
@@ -213,39 +233,38 @@ pub fn is_expired(draft: &v1::SignedEntry) -> Result<bool, Failure> {
 /// Makes a call with a query that is signed for the node that gets it, so that nobody can repeat it elsewhere.
 async fn query<T, F>(
     session: &Session,
+    link: Link,
     of: &Credential,
     call: impl Fn(InboxServiceClient<Channel>, Option<v1::InboxQuery>) -> F,
-) -> Result<T, Failure>
+) -> Result<T, Status>
 where
     F: Future<Output = Result<Response<T>, Status>>,
 {
-    let (what, nodes, call) = ("reading the inbox", &session.choice().nodes, &call);
-    let ask = |link, mut node: MemberChannel| async move {
-        let mut attempt = 0;
-        loop {
-            let (chain, now_ms) = (&session.chain.id, system::now_ms());
-            let query = match node.member {
-                Some(member) => of.query_at_member(chain, now_ms, member),
-                None => of.query(chain, now_ms),
-            };
-            let query = query.map_err(|error| Status::failed_precondition(error.to_string()))?;
-            let answer = call(InboxServiceClient::new(node.channel.clone()), Some(query)).await;
-            attempt += 1;
-            match answer {
-                // A load balancer has passed the call to another member, this once or from now on.
-                Err(status)
-                    if is_invalid(&status) && node.member.is_some() && attempt < QUERY_ATTEMPTS =>
-                {
-                    if attempt == QUERY_ATTEMPTS / 2 {
-                        nodes.role(link).forget();
-                        node = nodes.member_channel(link).await?;
-                    }
+    let nodes = &session.choice().nodes;
+    let mut node = nodes.member_channel(link).await?;
+    let mut attempt = 0;
+    loop {
+        let (chain, now_ms) = (&session.chain.id, system::now_ms());
+        let query = match node.member {
+            Some(member) => of.query_at_member(chain, now_ms, member),
+            None => of.query(chain, now_ms),
+        };
+        let query = query.map_err(|error| Status::failed_precondition(error.to_string()))?;
+        let answer = call(InboxServiceClient::new(node.channel.clone()), Some(query)).await;
+        attempt += 1;
+        match answer {
+            // A load balancer has passed the call to another member, this once or from now on.
+            Err(status)
+                if is_invalid(&status) && node.member.is_some() && attempt < QUERY_ATTEMPTS =>
+            {
+                if attempt == QUERY_ATTEMPTS / 2 {
+                    nodes.role(link).forget();
+                    node = nodes.member_channel(link).await?;
                 }
-                answer => return answer.map_err(has_no_inbox),
             }
+            answer => return answer.map(Response::into_inner).map_err(has_no_inbox),
         }
-    };
-    answer_of(what, session.ask_member(what, ask).await)
+    }
 }
 
 fn is_invalid(status: &Status) -> bool {
@@ -256,21 +275,23 @@ fn is_invalid(status: &Status) -> bool {
 /// Nodes of older versions have no inbox. After "not found", the session asks its other nodes.
 fn has_no_inbox(status: Status) -> Status {
     match status.code() {
-        Code::Unimplemented => Status::not_found(""),
+        Code::Unimplemented => {
+            let details = ErrorDetails::with_error_info("METHOD_UNKNOWN", "cairn", []);
+            Status::with_error_details(Code::NotFound, "", details)
+        }
         _ => status,
     }
 }
 
-fn answer_of<T>(what: &str, answer: Result<Response<T>, Failure>) -> Result<T, Failure> {
-    match answer {
-        Ok(answer) => Ok(answer.into_inner()),
-        Err(Failure::NotFound(_)) => Err(Failure::Refused {
+fn explained(what: &str, failure: Failure) -> Failure {
+    match failure {
+        Failure::NotFound(_) => Failure::Refused {
             reason: "METHOD_UNKNOWN".to_owned(),
             message: format!(
                 "{what}: no node that was named has an inbox; name a member's node of a current version, or \
                  send files by mail (METHOD_UNKNOWN)"
             ),
-        }),
-        Err(failure) => Err(failure),
+        },
+        failure => failure,
     }
 }

@@ -86,17 +86,13 @@ async fn earlier(
         reason: reject_reason(reason).to_owned(),
         message,
     };
-    let found = session
-        .with_each_node(|| session.map_value(NAMESPACE, raw))
-        .await?;
+    let found = session.map_value(NAMESPACE, raw).await?;
     let edition = found.checkpoint.header().rules_version;
     idempotency::check_edition(edition).map_err(refused)?;
     let Some(id) = found.value.and_then(|id| Hash::from_slice(&id)) else {
         return Ok(None);
     };
-    let (_, entry) = session
-        .with_each_node(|| session.receipt(EntryKey::Id(id)))
-        .await?;
+    let (_, entry) = session.receipt(EntryKey::Id(id)).await?;
     idempotency::check_repeated(&entry.id, &entry.envelope, draft).map_err(refused)?;
     let status = v1::EntryStatus {
         state: EntryState::Certified.into(),

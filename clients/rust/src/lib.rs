@@ -16,7 +16,9 @@
 //! | | `in_order` | many entries that the ledger accepts only in one order |
 //! | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 //! | | `inbox` | drafts and other messages that travel through the nodes |
-//! | | `submit` | signing, submitting, and waiting for the outcome |
+//! | | `submit` | signing, dry runs, and submitting |
+//! | | `decide`, `bulk` | submitting one entry, or many, until the outcome is proven |
+//! | | `outcome` | proofs of what nodes say about an entry |
 //! | | `clock` | this machine's clock against the ledger's |
 //! | reading | `proofs` | proofs as files |
 //! | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
@@ -24,6 +26,9 @@
 //! | | `history` | whether checkpoints are of one history |
 //! | | `streams` | blocks and checkpoints in order, across nodes |
 //! | session | `session` | the pinned ledger, and the verification of answers |
+//! | | `epochs` | changes of members, and restarts |
+//! | | `opinions` | asks a second node where an answer has no proof |
+//! | | `failed_nodes` | names the nodes whose answers were false |
 //! | | `choice`, `age` | which node answers; whether an answer is old |
 //! | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
 //! | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |
@@ -42,14 +47,18 @@ pub mod age;
 mod attempts;
 pub mod author_search;
 pub mod authors;
+mod bulk;
 pub mod cause;
 pub mod cause_key;
 mod chinese;
 mod choice;
 pub mod clock;
+mod decide;
 pub mod drafts;
 mod endpoints;
 pub mod entries;
+mod epochs;
+mod failed_nodes;
 pub mod failure;
 mod faults;
 pub mod file;
@@ -67,6 +76,8 @@ pub mod keyed;
 mod members_only;
 pub mod nodes;
 mod not_grpc;
+mod opinions;
+mod outcome;
 mod path_prefix;
 pub mod progress;
 pub mod proofs;

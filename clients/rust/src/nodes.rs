@@ -1,11 +1,11 @@
 //! Connections to nodes, with failover.
 //!
-//! If a node does not answer, the next one is asked, with growing pauses, until the timeout. An
-//! error that every node would return, or that no later try can avoid, ends the call. Whether an answer
+//! If a node does not answer, the next one is asked, with growing pauses, until the timeout. After
+//! an error that no later try can avoid, or a false answer, each other node is asked once. Whether an answer
 //! is recent is checked in `choice`, and whether it is true in `session`.
 
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures::StreamExt as _;
@@ -20,13 +20,19 @@ use crate::failure::Failure;
 use crate::members_only::{MemberChannel, Role};
 use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
-use crate::{endpoints, faults, path_prefix, system};
+use crate::{endpoints, failed_nodes, faults, path_prefix, system};
+
+#[doc(hidden)]
+pub use crate::failed_nodes::failed_lately;
+pub use crate::failed_nodes::show_failed;
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
 /// asked for: behind a load balancer, it leads to another node.
 const CONNECTIONS: usize = 2;
 /// Timeout for other nodes that are asked whether they know more.
 const OTHER_NODE_TIMEOUT: Duration = Duration::from_secs(3);
+/// A node that has run into that timeout is not asked for a second opinion for this long.
+const SILENT_MS: u64 = 10_000;
 /// Timeout for an answer if there are several nodes; after it, the next one is tried.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Idle timeout of a stream. Longer than the 10 s that a node waits for an entry.
@@ -86,6 +92,8 @@ pub struct Nodes {
     all: Vec<(String, Channel)>,
     /// By link.
     roles: Vec<Role>,
+    /// By node: when it last ran into the timeout for other nodes, by this machine's clock.
+    silent_at_ms: Vec<AtomicU64>,
     /// The link in use.
     asked: AtomicUsize,
     timeout: Duration,
@@ -105,6 +113,7 @@ impl Nodes {
             roles: named
                 .map(|node| Role::new(node.starts_with(REPLICA)))
                 .collect(),
+            silent_at_ms: endpoints.iter().map(|_| AtomicU64::new(0)).collect(),
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
             notified: AtomicBool::new(false),
@@ -125,7 +134,7 @@ impl Nodes {
 
     /// The number of the node in use.
     pub fn in_use(&self) -> usize {
-        self.link().0 % self.count()
+        self.number(self.link())
     }
 
     /// The numbers of all other nodes.
@@ -172,8 +181,13 @@ impl Nodes {
             .await
     }
 
-    fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.all.len() / CONNECTIONS
+    }
+
+    /// The number of a link's node.
+    pub(crate) fn number(&self, link: Link) -> usize {
+        link.0 % self.count()
     }
 
     pub(crate) fn links(&self) -> usize {
@@ -187,6 +201,14 @@ impl Nodes {
 
     pub(crate) fn use_link(&self, link: Link) {
         self.asked.store(link.0, Ordering::Relaxed);
+    }
+
+    /// Goes on to the next node. Of several calls that leave one link, only the first does.
+    pub(crate) fn move_on(&self, link: Link) {
+        if let Some(next) = self.other_links(link).first() {
+            let order = Ordering::Relaxed;
+            let _ = self.asked.compare_exchange(link.0, next.0, order, order);
+        }
     }
 
     pub(crate) fn url(&self, link: Link) -> &str {
@@ -223,7 +245,18 @@ impl Nodes {
         others
     }
 
-    /// Asks the node in use, and the next ones if it does not answer, until the timeout.
+    /// [`Nodes::other_links`], without those of nodes that have just hung: each call would wait for them.
+    pub(crate) fn responsive_others(&self, link: Link) -> Vec<Link> {
+        let (mut others, now_ms) = (self.other_links(link), system::now_ms());
+        others.retain(|other| {
+            let silent_at_ms = self.silent_at_ms[self.number(*other)].load(Ordering::Relaxed);
+            now_ms.abs_diff(silent_at_ms) >= SILENT_MS
+        });
+        others
+    }
+
+    /// Asks the node in use, and the next ones if it does not answer, until the timeout. If a node refuses, or
+    /// proves nothing, each other one is asked once.
     pub(crate) async fn until_answered<T, E, F>(
         &self,
         what: &str,
@@ -234,16 +267,24 @@ impl Nodes {
         F: Future<Output = Result<T, E>>,
         E: From<Status> + Into<CallError>,
     {
-        loop {
+        let (link, failure) = loop {
             let link = self.link();
             let status = match self.attempt(patience, ask(link)).await.map_err(E::into) {
                 Ok(answer) => return Ok((link, answer)),
-                Err(CallError::Unproven(failure)) => return Err(failure),
+                Err(CallError::Unproven(failure)) => break (link, failure),
                 Err(CallError::Status(status)) if is_retryable(&status) => status,
-                Err(CallError::Status(status)) => return Err(Failure::from(status).during(what)),
+                Err(CallError::Status(status)) => break (link, Failure::from(status).during(what)),
             };
             self.leave(what, link, &status, patience).await?;
+        };
+        for other in self.other_links(link) {
+            if let Ok(answer) = self.attempt(patience, ask(other)).await {
+                failed_nodes::report(self.url(link), &failure);
+                self.use_link(other);
+                return Ok((other, answer));
+            }
         }
+        Err(failure)
     }
 
     /// Waits for one node's answer, for that node's share of the time.
@@ -256,13 +297,12 @@ impl Nodes {
         answer.unwrap_or_else(|_| Err(no_answer().into()))
     }
 
-    /// Asks all other nodes at once, and the address of `link` on its other connection. Yields None for each
-    /// that fails or takes long.
-    pub(crate) fn ask_others<T, E, F, A>(
-        &self,
-        link: Link,
+    /// Asks these links at once. Yields None for each that fails or takes long.
+    pub(crate) fn ask_each<'a, T, E, F, A>(
+        &'a self,
+        links: Vec<Link>,
         mut ask: A,
-    ) -> FuturesUnordered<impl Future<Output = Option<(Link, T)>> + use<T, E, F, A>>
+    ) -> FuturesUnordered<impl Future<Output = Option<(Link, T)>> + use<'a, T, E, F, A>>
     where
         A: FnMut(Link) -> F,
         F: Future<Output = Result<T, E>>,
@@ -270,23 +310,29 @@ impl Nodes {
         // Most of the time is left for the call itself.
         let within = OTHER_NODE_TIMEOUT.min(self.timeout / 2);
         let answers = FuturesUnordered::new();
-        for other in self.alternatives(link) {
-            let answer = timeout(within, ask(other));
-            answers.push(async move { Some((other, answer.await.ok()?.ok()?)) });
+        for link in links {
+            let answer = timeout(within, ask(link));
+            answers.push(async move {
+                let answer = answer.await;
+                if answer.is_err() {
+                    self.silent_at_ms[self.number(link)].store(system::now_ms(), Ordering::Relaxed);
+                }
+                Some((link, answer.ok()?.ok()?))
+            });
         }
         answers
     }
 
-    /// The first answer of [`Nodes::ask_others`] that is no error.
-    pub(crate) async fn first_of_others<T, E, F>(
+    /// The first answer of [`Nodes::ask_each`] that is no error.
+    pub(crate) async fn first_of<T, E, F>(
         &self,
-        link: Link,
+        links: Vec<Link>,
         ask: impl FnMut(Link) -> F,
     ) -> Option<(Link, T)>
     where
         F: Future<Output = Result<T, E>>,
     {
-        let mut answers = self.ask_others(link, ask);
+        let mut answers = self.ask_each(links, ask);
         loop {
             if let Some(answer) = answers.next().await? {
                 return Some(answer);
@@ -294,7 +340,16 @@ impl Nodes {
         }
     }
 
-    fn answer_timeout(&self, backoff: &Patience) -> Duration {
+    /// How long a stream may be silent. Of several nodes, each gets a turn.
+    pub(crate) fn stream_timeout(&self) -> Duration {
+        match u32::try_from(self.count()) {
+            Ok(nodes @ 2..) => STREAM_IDLE_TIMEOUT.min(self.timeout / nodes),
+            _ => STREAM_IDLE_TIMEOUT,
+        }
+    }
+
+    /// How long one node may take for an answer.
+    pub(crate) fn answer_timeout(&self, backoff: &Patience) -> Duration {
         match self.count() {
             1 => backoff.left(),
             // Each of them gets a turn.
@@ -336,11 +391,7 @@ impl Nodes {
         {
             show(&text);
         }
-        // Of several calls that fail at one node, only the first moves on.
-        if let Some(next) = self.other_links(link).first() {
-            let order = Ordering::Relaxed;
-            let _ = self.asked.compare_exchange(link.0, next.0, order, order);
-        }
+        self.move_on(link);
         if backoff.pause().await {
             return Ok(());
         }
@@ -407,12 +458,15 @@ impl Patience {
 /// Reads the next message of a server stream, with the idle timeout.
 #[deprecated(note = "use `streams`, which continue at another node")]
 pub async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
-    read_message(stream).await
+    read_message(stream, STREAM_IDLE_TIMEOUT).await
 }
 
-/// Reads the next message of a server stream, with the idle timeout.
-pub(crate) async fn read_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
-    let message = timeout(STREAM_IDLE_TIMEOUT, stream.message()).await;
+/// Reads the next message of a server stream, which may be silent for `limit`.
+pub(crate) async fn read_message<T>(
+    stream: &mut Streaming<T>,
+    limit: Duration,
+) -> Result<Option<T>, Status> {
+    let message = timeout(limit, stream.message()).await;
     message.unwrap_or_else(|_| Err(no_answer()))
 }
 

@@ -13,7 +13,7 @@ use serde_json::Value;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
-use crate::session::{Session, lottery_client, rejected};
+use crate::session::{Session, false_proof, lottery_client, rejected};
 use crate::{age, entries, system};
 
 /// A verified proof.
@@ -61,8 +61,7 @@ async fn shown_body(session: &Session, leaf: u64) -> Result<Bytes, Failure> {
 
 /// Proves a value of the map, or that a key has none.
 pub async fn map(session: &Session, namespace: &str, key: &[u8]) -> Result<Proof, Failure> {
-    let work = || session.map_receipt(namespace, key);
-    let (receipt, value) = session.with_each_node(work).await?;
+    let (receipt, value) = session.map_receipt(namespace, key).await?;
     let file = verify::map_file(&session.chain, receipt);
     let proven = proof::map_value_at(&session.chain, &value, system::now_ms());
     Ok(Proof::new(session, file, proven))
@@ -70,15 +69,6 @@ pub async fn map(session: &Session, namespace: &str, key: &[u8]) -> Result<Proof
 
 /// Proves an applicant's result.
 pub async fn applicant(
-    session: &Session,
-    lottery_id: &Hash,
-    serial: u64,
-) -> Result<Proof, Failure> {
-    let work = || applicant_once(session, lottery_id, serial);
-    session.with_each_node(work).await
-}
-
-async fn applicant_once(
     session: &Session,
     lottery_id: &Hash,
     serial: u64,
@@ -97,8 +87,17 @@ async fn applicant_once(
     Ok(Proof::new(session, file, proven))
 }
 
-/// The proof of one row as the node sends it. It is of the row that was asked for, and is not verified.
+/// The proof of one row, from the first node that sends a valid one.
 pub async fn of_applicant(
+    session: &Session,
+    lottery_id: &Hash,
+    serial: u64,
+) -> Result<v1::ApplicantProof, Failure> {
+    let work = || of_applicant_once(session, lottery_id, serial);
+    session.with_each_node(work).await
+}
+
+async fn of_applicant_once(
     session: &Session,
     lottery_id: &Hash,
     serial: u64,
@@ -116,6 +115,9 @@ pub async fn of_applicant(
         .complete(&mut proof.epoch_changes, proof.checkpoint.as_ref())
         .await?;
     is_of(&proof, lottery_id, serial).map_err(|failure| failure.during(session.node()))?;
+    let verified = verify::applicant(&session.chain, &proof, None);
+    let (_, checkpoint) = verified.map_err(|error| false_proof(session.node(), error))?;
+    session.check_not_outdated(&checkpoint)?;
     Ok(proof)
 }
 

@@ -1,13 +1,13 @@
 //! A session: the nodes to ask, and the one chain that is trusted.
 //!
 //! The caller pins the chain id; it is never taken from a node. Certificates and map proofs are
-//! verified before they are returned. Which node answers is decided in `choice`, and entries are
-//! submitted in `submit`.
+//! verified before they are returned. Which node answers is decided in `choice`, changes of members are
+//! fetched in `epochs`, and entries are submitted in `submit`.
 
 use std::future::poll_fn;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,6 +16,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
 use cairn_ledger::epochs::EpochError;
 use cairn_ledger::equivocation::{self, Proven};
+use cairn_ledger::hash::Hash;
 use cairn_ledger::pinned::Pinned;
 use cairn_ledger::verify::{self, VerifiedEntry, VerifiedValue, VerifyError};
 use cairn_proto::schema::Described;
@@ -27,21 +28,21 @@ use futures::future::BoxFuture;
 use http_body_util::{BodyExt as _, Limited};
 use prost::Message;
 use tokio::time::{sleep, timeout};
-use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::{Service as _, http};
 use tonic::transport::Channel;
-use tonic_types::StatusExt as _;
+use tonic::{Code, Status};
+use tonic_types::{ErrorDetails, StatusExt as _};
 
+use crate::age::is_old;
 use crate::cause::Cause;
-use crate::cause_key::HISTORY_CHANGED;
-use crate::choice::{Choice, Dated, Probe, UNCERTIFIED};
+use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
+use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::failure::Failure;
-use crate::file;
-use crate::members_only::MemberChannel;
 use crate::nodes::{CallError, Link, Nodes};
 use crate::not_grpc::NotGrpc;
 use crate::settings::Settings;
+use crate::{failed_nodes, file};
 
 pub use crate::ids::{EntryKey, parse_hash};
 #[allow(deprecated)]
@@ -61,7 +62,7 @@ pub struct Session {
     /// The chain that the caller pinned.
     pub chain: Arc<Chain>,
     /// The pinned chain, with the members that this session has verified so far.
-    pinned: Mutex<Pinned>,
+    pub(crate) pinned: Mutex<Pinned>,
     choice: Choice,
     /// The latest time in a verified certificate, in milliseconds since 1970.
     ledger_ms: AtomicU64,
@@ -78,19 +79,9 @@ pub fn read_genesis(path: &Path) -> Result<Chain, Failure> {
 
 /// Connects to a node, and checks that its genesis is the one that the settings pin.
 pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
-    let pinned = settings.pin;
     let nodes = Nodes::new(settings)?;
-    let (link, genesis) = first_genesis(&nodes).await?;
+    let (link, chain) = first_genesis(&nodes, settings.pin).await?;
     nodes.use_link(link);
-    let url = nodes.url(link);
-    let chain = Chain::from_bytes(&genesis).map_err(|error| {
-        Failure::InvalidProof(format!("{url} answered with an invalid genesis: {error}"))
-    })?;
-    if chain.id != pinned {
-        let id = chain.id;
-        let message = format!("{url} serves the ledger {id}, but you pinned {pinned}");
-        return Err(Failure::InvalidProof(message).because(Cause::OtherLedger));
-    }
     let chain = Arc::new(chain);
     Ok(Session {
         pinned: Mutex::new(Pinned::new(chain.clone())),
@@ -101,26 +92,36 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
     })
 }
 
-/// The genesis of the first node that answers. A node that hangs delays this only for a moment.
-async fn first_genesis(nodes: &Nodes) -> Result<(Link, Bytes), Failure> {
+/// The genesis of the first node that has the `pinned` one. A node that hangs delays this only for a moment.
+async fn first_genesis(nodes: &Nodes, pinned: Hash) -> Result<(Link, Chain), Failure> {
     let ask = |link| async move {
         let mut client = ledger_client(nodes.channel(link));
         let answer = client.get_genesis(v1::GetGenesisRequest {}).await;
-        let has_path = nodes.url(link).matches('/').count() > 2;
+        let url = nodes.url(link);
+        let has_path = url.matches('/').count() > 2;
         let answer = answer.map_err(|status| match status.code() {
-            tonic::Code::Unimplemented if has_path => {
+            Code::Unimplemented if has_path => {
                 Status::unavailable("no node is served below this path")
             }
             _ => status,
         })?;
-        Ok::<_, Status>(answer.into_inner().genesis)
+        let chain = Chain::from_bytes(&answer.into_inner().genesis).map_err(|error| {
+            Failure::InvalidProof(format!("{url} answered with an invalid genesis: {error}"))
+        })?;
+        if chain.id != pinned {
+            let id = chain.id;
+            let message = format!("{url} serves the ledger {id}, but you pinned {pinned}");
+            let failure = Failure::InvalidProof(message).because(Cause::OtherLedger);
+            return Err(CallError::Unproven(failure));
+        }
+        Ok(chain)
     };
     let first = nodes.link();
     let of_others = async {
         sleep(FIRST_NODE_TIMEOUT).await;
         match nodes.other_links(first).is_empty() {
             true => None,
-            false => nodes.first_of_others(first, ask).await,
+            false => nodes.first_of(nodes.alternatives(first), ask).await,
         }
     };
     let mut patience = Patience::new(nodes.timeout());
@@ -195,8 +196,35 @@ impl Session {
         self.tree_size.load(Ordering::Relaxed)
     }
 
+    /// After a restart, the log may be smaller than one that was verified.
+    pub(crate) fn forget_tree_size(&self) {
+        self.tree_size.store(0, Ordering::Relaxed);
+    }
+
+    /// The latest time in a certificate that this session has verified, or 0.
+    pub(crate) fn known_time_ms(&self) -> u64 {
+        self.ledger_ms.load(Ordering::Relaxed)
+    }
+
+    /// Fails if an answer that may change is under a much older certificate than its node has shown before.
+    /// [`Session::with_each_node`] then asks the next node.
+    #[doc(hidden)]
+    pub fn check_not_outdated(&self, answer: &CertifiedCheckpoint) -> Result<(), Failure> {
+        let shown_ms = self.choice.as_of(self.choice.nodes.link());
+        if answer.header().tree_size >= self.known_tree_size()
+            || !is_old(answer.latest_as_of_ms(), shown_ms)
+        {
+            return Ok(());
+        }
+        let (node, height) = (self.node(), answer.header().height);
+        let failure = Failure::Unknown(format!(
+            "{node} answered as of block {height}, although it has shown a newer one ({NODE_BEHIND})"
+        ));
+        Err(failure.because(Cause::WrongAnswer))
+    }
+
     /// Calls a node with a recent certificate, or else the one with the newest, and the next ones if it does
-    /// not answer, until the timeout. If it does not find something, all others are asked.
+    /// not answer, until the timeout. If it refuses, or does not find something, all others are asked.
     /// [`Session::old_since_ms`] then tells whether the answer is old.
     pub async fn retry<T, F>(
         &self,
@@ -222,20 +250,6 @@ impl Session {
         self.choice.ask(what, self, call).await
     }
 
-    /// Like [`Session::retry`], for a call that no replica may get.
-    pub(crate) async fn ask_member<T, F>(
-        &self,
-        what: &str,
-        call: impl Fn(Link, MemberChannel) -> F,
-    ) -> Result<T, Failure>
-    where
-        F: Future<Output = Result<T, Status>>,
-    {
-        let (nodes, call) = (&self.choice.nodes, &call);
-        let call = |link| async move { call(link, nodes.member_channel(link).await?).await };
-        Ok(self.choice.ask(what, self, call).await?.1)
-    }
-
     /// Like [`Session::retry`], but asks no replica. A request that names an office's list of health codes tells
     /// as much as the restricted body that has them.
     #[doc(hidden)]
@@ -247,7 +261,9 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        self.ask_member(what, |_, node| call(node.channel)).await
+        let (nodes, call) = (&self.choice.nodes, &call);
+        let call = |link| async move { call(nodes.member_channel(link).await?.channel).await };
+        Ok(self.choice.ask(what, self, call).await?.1)
     }
 
     /// Whether all nodes are replicas, which answer from the map alone.
@@ -272,16 +288,23 @@ impl Session {
     where
         F: Future<Output = Result<T, Failure>>,
     {
-        let first = match work().await {
-            Err(failure) if is_unproven(&failure) => failure,
-            done => return done,
+        let (first, sources) = match with_sources(Box::pin(work())).await {
+            (Err(failure), sources) if is_unproven(&failure) => (failure, sources),
+            (done, _) => return done,
         };
         let nodes = &self.choice.nodes;
-        for link in nodes.other_links(nodes.link()) {
+        let suspect = sources.last().copied().unwrap_or(nodes.link());
+        for link in nodes.other_links(suspect) {
             nodes.use_link(link);
-            match work().await {
+            match Box::pin(work()).await {
                 Err(failure) if is_unproven(&failure) => {}
-                done => return done,
+                done => {
+                    // Of several nodes that answered, any may be the one that failed.
+                    if sources.len() == 1 && done.is_ok() {
+                        failed_nodes::report(nodes.url(suspect), &first);
+                    }
+                    return done;
+                }
             }
         }
         Err(first)
@@ -338,7 +361,10 @@ impl Session {
             let why = || String::from_utf8_lossy(&body).trim().to_owned();
             match status.as_u16() {
                 200 => Ok(body),
-                404 if !is_html => Err(Status::not_found(why())),
+                404 if !is_html => {
+                    let details = ErrorDetails::with_error_info("PAGE_NOT_FOUND", "cairn", []);
+                    Err(Status::with_error_details(Code::NotFound, why(), details))
+                }
                 503 if !is_html => Err(Status::unavailable(why())),
                 _ => Err(NotGrpc(Some(status)).into()),
             }
@@ -371,7 +397,10 @@ impl Session {
         self.choice.ask_newest(what, ask).await
     }
 
-    async fn checkpoint_of(&self, link: Link) -> Result<Dated<CertifiedCheckpoint>, CallError> {
+    pub(crate) async fn checkpoint_of(
+        &self,
+        link: Link,
+    ) -> Result<Dated<CertifiedCheckpoint>, CallError> {
         let mut client = ledger_client(self.choice.nodes.channel(link));
         let answer = client.get_checkpoint(v1::GetCheckpointRequest { old_size: 0 });
         let checkpoint = answer.await?.into_inner().checkpoint.unwrap_or_default();
@@ -446,93 +475,10 @@ impl Session {
         Ok(())
     }
 
-    /// Fetches membership changes until a certificate of `header` can be verified, or the node knows
-    /// no more. `with` are the changes that came with the header.
-    async fn fetch_epochs_for(
-        &self,
-        header: &[u8],
-        with: &[v1::EpochChange],
-    ) -> Result<(), Failure> {
-        let (nodes, what) = (&self.choice.nodes, "asking for membership changes");
-        let ask = |link| self.fetch_epochs_of(link, header, with);
-        let mut patience = Patience::new(self.timeout());
-        nodes.until_answered(what, ask, &mut patience).await?;
-        Ok(())
-    }
-
-    async fn fetch_epochs_of(
-        &self,
-        link: Link,
-        header: &[u8],
-        with: &[v1::EpochChange],
-    ) -> Result<(), CallError> {
-        let stated = canonical::decode::<v1::Header>(header).ok();
-        let ask = |pinned: &Pinned| pinned.ask_before(header, with);
-        let learned = self.learn_into(&self.pinned, link, ask).await?;
-        if learned.is_ok() && !self.pinned().epochs().differs_from(stated.as_ref(), with) {
-            return Ok(());
-        }
-        // A restart may have dropped changes that this session knows.
-        let theirs = Mutex::new(Pinned::new(self.chain.clone()));
-        self.learn_into(&theirs, link, |pinned| Some(pinned.ask_newer()))
-            .await??;
-        let (theirs, mut ours) = (lock(&theirs), self.pinned());
-        if theirs.epochs().abandons(ours.epochs()).is_some() {
-            ours.clone_from(&theirs);
-            self.tree_size.store(0, Ordering::Relaxed);
-            return Ok(());
-        }
-        if let Some((_, from)) = ours.epochs().abandons(theirs.epochs()) {
-            // The node is honest, but left over. Another one may answer.
-            let message = format!(
-                "it has a history that was abandoned: the ledger was restarted from block {from}"
-            );
-            return Err(Status::unavailable(message).into());
-        }
-        // Another call may have found the restart meanwhile.
-        match ours
-            .epochs()
-            .differs_from(None, theirs.epochs().changes_after(0))
-            || ask(&ours).is_some()
-        {
-            true => Ok(learned?),
-            false => Ok(()),
-        }
-    }
-
-    /// Fetches membership changes while there is a question, and the node has more. The inner failure is that of
-    /// an invalid change.
-    async fn learn_into(
-        &self,
-        pinned: &Mutex<Pinned>,
-        link: Link,
-        ask: impl Fn(&Pinned) -> Option<v1::GetEpochChangesRequest>,
-    ) -> Result<Result<(), Failure>, Status> {
-        let nodes = &self.choice.nodes;
-        loop {
-            let Some(question) = ask(&lock(pinned)) else {
-                return Ok(Ok(()));
-            };
-            let mut client = ledger_client(nodes.channel(link));
-            let answer = client.get_epoch_changes(question).await?.into_inner();
-            let mut pinned = lock(pinned);
-            match pinned.learn(&answer) {
-                Err(error) => return Ok(Err(invalid_epoch_change(&error).during(nodes.url(link)))),
-                // Another call may have learned the same changes meanwhile.
-                Ok(_) if pinned.ask_newer() == question => return Ok(Ok(())),
-                Ok(_) => {}
-            }
-        }
-    }
-
     /// The newest restart that this session has verified.
     #[doc(hidden)]
     pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
         self.pinned().epochs().last_restart()
-    }
-
-    fn pinned(&self) -> MutexGuard<'_, Pinned> {
-        lock(&self.pinned)
     }
 
     /// The verified value of a key in the map, or its proven absence, as of the node's newest
@@ -604,7 +550,17 @@ impl Session {
         request: &v1::GetMapProofRequest,
     ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
         let mut client = ledger_client(self.choice.nodes.channel(link));
-        let answer = client.get_map_proof(request.clone()).await?;
+        let node = self.choice.nodes.url(link);
+        let answer = match client.get_map_proof(request.clone()).await {
+            Err(status) if status.code() == Code::NotFound => {
+                let failure = Failure::Unknown(format!(
+                    "{node} says that the ledger has no such value, but does not prove it ({WRONG_ANSWER})"
+                ));
+                let zh = "节点说查不到，但给不出证明，结果不明。请改用其他节点。";
+                return Err(failure.in_chinese(zh).into());
+            }
+            answer => answer?,
+        };
         let mut receipt = answer.into_inner().receipt.unwrap_or_default();
         let (changes, checkpoint) = (&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
         if let Some(checkpoint) = checkpoint {
@@ -612,9 +568,9 @@ impl Session {
                 .await?;
         }
         self.pinned().complete(changes, checkpoint);
-        let value = verify::map_receipt(&self.chain, &receipt).map_err(rejected)?;
+        let value = verify::map_receipt(&self.chain, &receipt);
+        let value = value.map_err(|error| false_proof(node, error))?;
         if value.namespace != request.namespace || value.key != request.key {
-            let node = self.choice.nodes.url(link);
             let message = format!("{node} proved another key than the one requested");
             return Err(Failure::InvalidProof(message).into());
         }
@@ -636,6 +592,10 @@ impl Session {
 
     /// Fetches and verifies an entry's receipt, which proves that the entry is in the log.
     pub async fn receipt(&self, key: EntryKey) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
+        self.with_each_node(|| self.receipt_once(key)).await
+    }
+
+    async fn receipt_once(&self, key: EntryKey) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
         use v1::get_receipt_request::Key;
         let request = v1::GetReceiptRequest {
             key: Some(match key {
@@ -650,7 +610,8 @@ impl Session {
         let mut receipt = answer.into_inner().receipt.unwrap_or_default();
         self.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref())
             .await?;
-        let entry = verify::receipt(&self.chain, &receipt, None).map_err(rejected)?;
+        let entry = verify::receipt(&self.chain, &receipt, None);
+        let entry = entry.map_err(|error| false_proof(self.node(), error))?;
         self.record_checkpoint(&entry.checkpoint);
         let asked = match key {
             EntryKey::Id(id) => entry.id == id,
@@ -666,14 +627,18 @@ impl Session {
     }
 }
 
-fn lock(pinned: &Mutex<Pinned>) -> MutexGuard<'_, Pinned> {
-    pinned.lock().unwrap_or_else(PoisonError::into_inner)
+/// Whether a node did not prove its answer.
+pub(crate) fn is_unproven(failure: &Failure) -> bool {
+    matches!(
+        failure.kind(),
+        Failure::InvalidProof(_) | Failure::QuorumNotMet(_)
+    ) || failure.cause() == Some(&Cause::WrongAnswer)
 }
 
-/// Whether a node did not prove its answer.
-fn is_unproven(failure: &Failure) -> bool {
-    let failure = failure.kind();
-    matches!(failure, Failure::InvalidProof(_) | Failure::QuorumNotMet(_))
+/// The failure for an invalid proof from a node. The error alone may name an honest member, whose signature
+/// the node has changed.
+pub(crate) fn false_proof(node: &str, error: VerifyError) -> Failure {
+    rejected(error).during(&format!("the proof from {node}"))
 }
 
 /// A client of the ledger service.
@@ -703,7 +668,7 @@ pub fn uncertified(error: CertifyError) -> Failure {
 }
 
 /// The failure for a membership change that does not verify.
-fn invalid_epoch_change(error: &EpochError) -> Failure {
+pub(crate) fn invalid_epoch_change(error: &EpochError) -> Failure {
     if error.is_quorum_not_met() {
         Failure::QuorumNotMet(error.to_string())
     } else {

@@ -16,6 +16,9 @@ use crate::failure::Failure;
 use crate::session::Session;
 use crate::submit::{self, entry_id};
 
+/// The most equal entries that are looked for. A node could call each of them rejected.
+const MAX_ATTEMPTS: u32 = 1_000;
+
 /// A signed entry, and what a node knows about it.
 #[derive(Debug)]
 pub struct Single {
@@ -63,8 +66,7 @@ async fn first_live_attempt(
     since: u64,
     entry: impl Fn(u32) -> Result<v1::SignedEntry, NotSigned>,
 ) -> Result<Single, Failure> {
-    let mut attempt = 0;
-    loop {
+    for attempt in 0..MAX_ATTEMPTS {
         let entry = entry(attempt)?;
         let status = session.entry_status(&entry_id(&entry)).await?;
         let is_dead = match status.state() {
@@ -76,8 +78,12 @@ async fn first_live_attempt(
             let known = is_known(status.state());
             return Ok(Single { entry, known });
         }
-        attempt += 1;
     }
+    let node = session.node();
+    let message = format!(
+        "{node} says that this entry was submitted {MAX_ATTEMPTS} times in the last minutes"
+    );
+    Err(Failure::Unknown(message))
 }
 
 /// Records an entry, given by the name of its kind and its fields, as `cairn entry new` lists them. Its

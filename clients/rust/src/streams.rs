@@ -12,9 +12,11 @@ use tokio::time::{Instant, timeout_at};
 use tonic::{Status, Streaming};
 
 use crate::cause_key::NODE_BEHIND;
+use crate::choice::add_source;
+use crate::failed_nodes;
 use crate::failure::Failure;
 use crate::nodes::{Link, Patience, is_retryable, read_message};
-use crate::session::{Session, ledger_client};
+use crate::session::{Session, is_unproven, ledger_client};
 use crate::text::timestamp;
 
 /// Without a new checkpoint for this time, the node has to show that its certificate is still recent.
@@ -23,22 +25,46 @@ const MAX_SILENCE: Duration = Duration::from_secs(5);
 /// An open stream, and where it comes from.
 type Open<T> = (Link, Streaming<T>);
 
-/// Leaves a node whose stream has ended: with `status`, or without an error before its end. The timeout
-/// begins with the first of several such ends.
-async fn resume(
-    session: &Session,
-    what: &str,
-    link: Link,
-    status: Option<Status>,
-    patience: &mut Option<Patience>,
-) -> Result<(), Failure> {
-    let status = status.unwrap_or_else(|| Status::unavailable("the node ended the stream"));
-    if !is_retryable(&status) {
-        return Err(Failure::from(status).during(what));
+/// The attempts to get the next message of a stream.
+#[derive(Default)]
+struct Attempts {
+    /// Its timeout begins when the first stream ends.
+    patience: Option<Patience>,
+    /// How many nodes have sent something invalid, or an error that does not pass.
+    failed: usize,
+}
+
+impl Attempts {
+    /// Leaves a node whose stream has ended: with `status`, or without an error before its end.
+    async fn ended(
+        &mut self,
+        session: &Session,
+        what: &str,
+        link: Link,
+        status: Option<Status>,
+    ) -> Result<(), Failure> {
+        let status = status.unwrap_or_else(|| Status::unavailable("the node ended the stream"));
+        if !is_retryable(&status) {
+            return self.failed(session, link, Failure::from(status).during(what));
+        }
+        let patience = self
+            .patience
+            .get_or_insert_with(|| Patience::new(session.timeout()));
+        let choice = session.choice();
+        choice.pass_over(what, link, &status, patience).await
     }
-    let patience = patience.get_or_insert_with(|| Patience::new(session.timeout()));
-    let choice = session.choice();
-    choice.pass_over(what, link, &status, patience).await
+
+    /// Leaves a node that has failed, and names it. Fails if it is the last one.
+    fn failed(&mut self, session: &Session, link: Link, failure: Failure) -> Result<(), Failure> {
+        let nodes = &session.choice().nodes;
+        self.failed += 1;
+        if self.failed >= nodes.count() {
+            return Err(failure);
+        }
+        failed_nodes::report(nodes.url(link), &failure);
+        nodes.move_on(link);
+        Ok(())
+    }
 }
 
 /// Blocks in order, as nodes send them. They are not verified.
@@ -78,8 +104,9 @@ impl<'a> Blocks<'a> {
             first_height: self.next_height,
             last_height: last,
         };
-        let mut patience = None;
+        let mut attempts = Attempts::default();
         let mut begun = None;
+        let limit = self.session.choice().nodes.stream_timeout();
         loop {
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
@@ -91,13 +118,18 @@ impl<'a> Blocks<'a> {
                     (link, answer.into_inner())
                 }
             };
-            let status = match read_message(&mut stream).await {
+            let status = match read_message(&mut stream, limit).await {
                 Ok(Some(part)) => {
-                    self.open = Some((link, stream));
-                    let at = |failure: Failure| {
-                        failure.during(&format!("block {}", request.first_height))
+                    add_source(link);
+                    let block = match self.joined(begun.take(), part.block) {
+                        Ok(block) => block,
+                        Err(failure) => {
+                            let failure = failure.during(&format!("block {}", self.next_height));
+                            attempts.failed(self.session, link, failure)?;
+                            continue;
+                        }
                     };
-                    let block = self.joined(begun.take(), part.block).map_err(at)?;
+                    self.open = Some((link, stream));
                     if part.more {
                         begun = Some(block);
                         continue;
@@ -114,7 +146,7 @@ impl<'a> Blocks<'a> {
             };
             // The next node may divide the block differently.
             begun = None;
-            resume(self.session, WHAT, link, status, &mut patience).await?;
+            attempts.ended(self.session, WHAT, link, status).await?;
         }
     }
 
@@ -194,8 +226,8 @@ impl<'a> Checkpoints<'a> {
 
     /// The next event. While nodes answer, there is one every few seconds.
     pub async fn next(&mut self) -> Result<Event, Failure> {
-        let mut patience = None;
-        while Instant::now() < self.check_at || patience.is_some() {
+        let mut attempts = Attempts::default();
+        while Instant::now() < self.check_at || attempts.patience.is_some() {
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
                 None => {
@@ -211,10 +243,18 @@ impl<'a> Checkpoints<'a> {
             let until = self.check_at.max(Instant::now() + MAX_SILENCE / 10);
             let status = match timeout_at(until, stream.message()).await {
                 Ok(Ok(Some(message))) => {
-                    self.open = Some((link, stream));
                     let checkpoint = message.checkpoint.unwrap_or_default();
-                    let checkpoint = self.session.certify(&checkpoint).await?;
-                    return Ok(self.received(checkpoint));
+                    match self.session.certify(&checkpoint).await {
+                        Ok(checkpoint) => {
+                            self.open = Some((link, stream));
+                            return Ok(self.received(checkpoint));
+                        }
+                        Err(failure) if is_unproven(&failure) => {
+                            attempts.failed(self.session, link, failure)?;
+                            continue;
+                        }
+                        Err(failure) => return Err(failure),
+                    }
                 }
                 Ok(Ok(None)) => None,
                 Ok(Err(status)) => Some(status),
@@ -223,7 +263,9 @@ impl<'a> Checkpoints<'a> {
                     break;
                 }
             };
-            resume(self.session, Self::WHAT, link, status, &mut patience).await?;
+            attempts
+                .ended(self.session, Self::WHAT, link, status)
+                .await?;
         }
         self.check().await
     }

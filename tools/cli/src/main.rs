@@ -43,6 +43,7 @@ mod restart;
 mod review;
 
 use std::process::ExitCode;
+use std::sync::{Mutex, PoisonError};
 
 use cairn_client::nodes;
 use cairn_office::key_file;
@@ -51,6 +52,9 @@ use clap::FromArgMatches as _;
 use cli::{Cli, Subject};
 use exit::Failure;
 use global::{Format, Global};
+
+/// Warnings about nodes that wait for the success of a command with JSON output.
+static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 fn main() -> ExitCode {
     let mut args = std::env::args_os().collect();
@@ -75,6 +79,16 @@ fn main() -> ExitCode {
     if !global.quiet && global.output == Format::Table {
         nodes::show_waiting(|text| output::note(format_args!("note: {text}")));
     }
+    if global.output == Format::Table {
+        nodes::show_failed(|text| output::note(format_args!("warning: {text}")));
+    } else {
+        nodes::show_failed(|text| {
+            WARNINGS
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .push(text.to_owned())
+        });
+    }
     let from = global.passphrase_file.clone();
     key_file::ask_with(move |key| passphrase::of(key, from.as_deref()));
     let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -85,6 +99,13 @@ fn main() -> ExitCode {
     match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
         Ok(()) => {
             global.defaults.take_notes().for_each(output::note);
+            for text in WARNINGS
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .iter()
+            {
+                output::note(format_args!("warning: {text}"));
+            }
             ExitCode::SUCCESS
         }
         Err(failure) => {

@@ -251,7 +251,7 @@ impl Desk {
         let session = self.session.lock().await.clone();
         let restart = session.as_ref().and_then(|session| session.last_restart());
         let old_since_ms = session.and_then(|session| session.old_since_ms());
-        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (body) };
+        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg)) (body) };
         let office = self.name().await;
         (
             status,

@@ -118,7 +118,11 @@ pub async fn sign(
 ) -> Result<Signed, Failure> {
     let found = single::of(session, entry.clone()).await?;
     if found.known {
-        return Ok(Signed::Recorded(single::record(session, &found).await?));
+        match single::record(session, &found).await {
+            // A node has called it submitted, although it lacks an approval.
+            Err(Failure::QuorumNotMet(_)) => {}
+            recorded => return recorded.map(Signed::Recorded),
+        }
     }
     clock::check_now(session).await?;
     drafts::sign(&session.chain.id, &mut entry, key)?;
@@ -166,7 +170,8 @@ pub async fn renew(
         return refused(en, "请在“健康码”页面上点“继续”，重新起草这项赋码决定。");
     }
     let state = session.entry_status(&entry_id(expired)).await?.state();
-    if !matches!(state, EntryState::Unknown | EntryState::Rejected) {
+    let is_waiting = state == EntryState::Pending && !inbox::is_expired(expired)?;
+    if is_waiting || matches!(state, EntryState::Committed | EntryState::Certified) {
         let en = format!("this draft is {} already", state_label(state));
         return refused(&en, "这份草稿已经提交，不用重新起草。");
     }

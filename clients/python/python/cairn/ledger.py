@@ -22,7 +22,7 @@ PAGE = 500
 
 @dataclass(frozen=True)
 class Status:
-    """The state of an entry, as a node says it."""
+    """The state of an entry. "certified" is proven."""
 
     entry_id: str
     #: A certified entry is recorded for ever. Of an unknown one, the node knows nothing.
@@ -181,7 +181,7 @@ class Ledger:
         return _status(self._session.submit(entry.content))
 
     def status(self, entry_id: str) -> Status:
-        """The state of an entry, as a node says it. `receipt` proves that an entry is recorded."""
+        """The state of an entry. "certified" is proven, and `receipt` returns that proof."""
         return _status(self._session.status(entry_id))
 
     def receipt(self, entry: str | int) -> Proof:

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use cairn_proto::v1::{self, EntryState};
+use cairn_proto::v1;
 use serde_json::Value;
 
 use crate::command::{cairn, fails, json, stderr_of, stdout_of};
@@ -11,11 +11,10 @@ use crate::fake::{Ledger, Node};
 use crate::scene::Scene;
 use crate::scene::live::Live;
 
-/// A node that claims to accept any entry, whatever the rules say.
+/// A node that says of any entry that the rules would accept it.
 fn accepting_node(scene: &Scene) -> Node {
     let node = scene.node();
     node.hook(|_, _: v1::CheckEntryRequest| Ok(v1::CheckEntryResponse::default()));
-    node.claim_states(&[EntryState::Certified]);
     node
 }
 
@@ -85,7 +84,8 @@ fn a_form_becomes_a_draft_that_two_sign_and_one_submits() {
     assert!(early.contains("cairn entry draft"), "{early}");
     let lost = fails(&node.args(&make), 1);
     assert!(lost.contains("others have signed"), "{lost}");
-    json(&node.args(&["entry", "submit", &draft]));
+    let rejected = fails(&node.args(&["entry", "submit", &draft]), 1);
+    assert!(rejected.contains("rejected by the rules"), "{rejected}");
     assert_eq!(node.submitted().len(), 1);
 }
 
@@ -93,8 +93,9 @@ fn a_form_becomes_a_draft_that_two_sign_and_one_submits() {
 fn a_new_draft_of_a_submitted_entry_comes_with_a_warning() {
     let scene = Scene::of(Ledger::current());
     let node = accepting_node(&scene);
-    let form = scene.write("void.toml", "entry = \"lottery-void\"\nattempt = 1\n");
-    let (key, out) = (scene.key("notary"), scene.path("void.draft"));
+    let form = format!("entry = \"evidence\"\nhash = \"{}\"\n", "5".repeat(64));
+    let form = scene.write("evidence.toml", form);
+    let (key, out) = (scene.key("notary"), scene.path("evidence.draft"));
     let make = [
         "entry", "draft", &form, "--key", &key, "--out", &out, "--yes",
     ];

@@ -278,12 +278,26 @@ fn duplicate_entry(scene: &mut Scene) -> String {
 
 #[test]
 fn a_submit_waits_until_the_entry_is_certified() {
-    use EntryState::{Certified, Committed, Pending};
     let mut scene = Scene::with_document();
-    let (node, file) = (scene.node(), duplicate_entry(&mut scene));
-    node.claim_states(&[Pending, Committed, Committed, Certified]);
+    let entry = scene.evidence("another document");
+    let (node, file) = (
+        scene.node(),
+        scene.write("entry.bin", canonical::encode(&entry)),
+    );
+    let mut earlier = vec![
+        EntryState::Committed,
+        EntryState::Committed,
+        EntryState::Pending,
+    ];
+    node.hook(move |backend, request: v1::SubmitEntryRequest| {
+        let mut answer = backend.submit_entry(request)?;
+        let state = earlier.pop().unwrap_or(EntryState::Certified);
+        answer.status.as_mut().unwrap().set_state(state);
+        Ok(answer)
+    });
     let status = json(&node.args(&["entry", "submit", &file]));
     assert_eq!(status["state"], "certified");
+    assert_eq!(node.submitted().len(), 4);
 }
 
 #[test]
@@ -324,5 +338,5 @@ fn a_broken_stream_resumes_at_the_next_node_from_the_first_unanswered_entry() {
     assert!(answered.eq(ids.map(|id| id.to_string())));
     assert_eq!(first.ledger().envelopes(), envelopes[..2]);
     assert_eq!(second.submitted(), ids[2..]);
-    assert_eq!(second.requests::<v1::SubmitEntriesRequest>().len(), 3);
+    assert_eq!(second.requests::<v1::SubmitEntriesRequest>().len(), 2);
 }

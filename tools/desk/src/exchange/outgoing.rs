@@ -8,7 +8,7 @@ use cairn_client::session::Session;
 use cairn_client::{drafts, submit};
 use cairn_keys::Purpose;
 use cairn_ledger::hash;
-use cairn_proto::v1::{self, DraftAction, EntryState, Role};
+use cairn_proto::v1::{self, DraftAction, Role};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -92,7 +92,7 @@ fn about_draft(author: &Author, item: &StoredDraft) -> Option<Content> {
 
 /// Whether others still have to know. A draft that lacks no approval goes to nobody: it may be restricted.
 async fn is_needed(session: &Session, item: &StoredDraft) -> Result<bool, DeskError> {
-    if session.entry_status(&item.id).await?.state() != EntryState::Unknown {
+    if session.entry_status(&item.id).await?.height > 0 {
         return Ok(false);
     }
     if item.meta.is_withdrawn || !item.meta.refused.is_empty() {

@@ -141,7 +141,7 @@ pub async fn count_to_sign(
 /// The status of a draft.
 #[derive(Debug)]
 pub enum DraftStatus {
-    /// The ledger has it, at this leaf.
+    /// It is proven to be at this leaf.
     Recorded(u64),
     /// The ledger rejected it, which is final.
     Rejected(RejectReason, String),
@@ -188,9 +188,8 @@ impl DraftStatus {
     ) -> Result<DraftStatus, DeskError> {
         let status = session.entry_status(&item.id).await?;
         match status.state() {
-            EntryState::Committed | EntryState::Certified => {
-                return Ok(DraftStatus::Recorded(status.leaf_index));
-            }
+            // "Committed" has no proof. Such a draft can be submitted again, which waits for its certificate.
+            EntryState::Certified => return Ok(DraftStatus::Recorded(status.leaf_index)),
             EntryState::Rejected => {
                 return Ok(DraftStatus::Rejected(status.reason(), status.detail));
             }

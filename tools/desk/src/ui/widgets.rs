@@ -194,6 +194,20 @@ pub fn restart(msg: Messages, restart: Option<cairn_proto::v1::MembershipRestart
     }
 }
 
+/// Names the nodes whose answers were false or had no proof in the last minutes.
+pub fn failed_nodes(msg: Messages) -> Markup {
+    html! {
+        @for (node, why) in cairn_client::nodes::failed_lately() {
+            div data-fact="failed_node" data-value=(node) {
+                (notice("unknown", &html! {
+                    p { strong { (msg.node_failed()) } " " (untrusted(&node)) }
+                    p lang="en" { (untrusted(&why)) }
+                }))
+            }
+        }
+    }
+}
+
 /// Offers the nodes of these members, each with its probable address, and any other one.
 pub fn other_nodes(msg: Messages, members: &[(String, String)]) -> Markup {
     html! {

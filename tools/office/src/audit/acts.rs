@@ -1,5 +1,6 @@
 //! Fetches an authority's acts in a period, in parts. Each part is proven to be complete.
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, code_client, rejected};
 use cairn_client::text::{ledger_time, timestamp};
@@ -56,7 +57,16 @@ pub async fn proven(
         as_of_ms: 0,
     };
     loop {
-        if let Some(checkpoint) = part(session, asked, &mut found).await? {
+        let from_ms = found.to_ms;
+        let (next, end) = session
+            .with_each_node(|| part(session, asked, from_ms))
+            .await?;
+        found.acts.extend(next.acts);
+        found = Acts {
+            acts: found.acts,
+            ..next
+        };
+        if let Some(checkpoint) = end {
             if found.acts.is_empty() {
                 check_authority(session, &asked.authority).await?;
             }
@@ -108,13 +118,12 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
         .in_chinese(chinese))
 }
 
-/// Fetches the next part and adds it. Returns its checkpoint if it was the last.
+/// Fetches the part that begins at `from_ms`, with its checkpoint if it is the last.
 async fn part(
     session: &Session,
     asked: &Asked,
-    found: &mut Acts,
-) -> Result<Option<CertifiedCheckpoint>, Failure> {
-    let from_ms = found.to_ms;
+    from_ms: u64,
+) -> Result<(Acts, Option<CertifiedCheckpoint>), Failure> {
     let request = v1::ListOrdersRequest {
         authority: asked.authority.to_bytes(),
         from_ms,
@@ -134,13 +143,14 @@ async fn part(
         let message = format!("{node} proved the acts of another authority");
         return Err(Failure::InvalidProof(message));
     }
+    session.check_not_outdated(&value.checkpoint)?;
     let log = match value.value {
         Some(bytes) => canonical::decode(&bytes)
             .map_err(|error| Failure::InvalidProof(format!("an authority's log: {error}")))?,
         None => acts::nothing(),
     };
     let header = value.checkpoint.header();
-    (found.height, found.as_of_ms) = (header.height, header.timestamp_ms);
+    let (height, as_of_ms) = (header.height, header.timestamp_ms);
     // The checkpoint covers everything up to and including its own block.
     let whole_ms = header.timestamp_ms.saturating_add(1);
     let end_ms = asked.to_ms.unwrap_or(whole_ms);
@@ -159,14 +169,16 @@ async fn part(
     let range = answer.range.unwrap_or_default();
     let to_ms = acts::shown_until(&log, end_ms, &range);
     if to_ms <= from_ms && from_ms < end_ms {
-        return Err(Failure::Failed(format!(
-            "{} sends only the first acts of one block; ask another node",
-            session.node()
-        )));
+        let message = format!("{} sends only the first acts of one block", session.node());
+        return Err(Failure::Failed(message).because(Cause::WrongAnswer));
     }
-    let whole = acts::verify_window(&log, found.as_of_ms, from_ms, to_ms, &range);
+    let whole = acts::verify_window(&log, as_of_ms, from_ms, to_ms, &range);
     let whole = whole.map_err(|error: WindowError| Failure::InvalidProof(error.to_string()))?;
-    found.acts.extend_from_slice(whole);
-    found.to_ms = to_ms;
-    Ok((to_ms >= end_ms).then_some(value.checkpoint))
+    let acts = Acts {
+        acts: whole.to_vec(),
+        to_ms,
+        height,
+        as_of_ms,
+    };
+    Ok((acts, (to_ms >= end_ms).then_some(value.checkpoint)))
 }

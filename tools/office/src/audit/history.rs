@@ -43,7 +43,7 @@ pub struct Order {
 
 /// Fetches the history of a code.
 pub async fn history(session: &Session, code: &Hash) -> Result<History, Failure> {
-    let (checkpoint, states) = states_of(session, code).await?;
+    let (checkpoint, states) = session.with_each_node(|| states_of(session, code)).await?;
     let mut orders = BTreeMap::new();
     for state in &states {
         let id = &state.order_id;
@@ -105,6 +105,7 @@ async fn states_of(
         let message = format!("{node} proved another key than the code");
         return Err(Failure::InvalidProof(message));
     }
+    session.check_not_outdated(&value.checkpoint)?;
     let Some(bytes) = &value.value else {
         return Err(states::never_issued(code, &value.checkpoint));
     };
@@ -114,6 +115,9 @@ async fn states_of(
     // node.
     while next != 0 && (earlier.len() as u64) < current.sequence {
         let more = page(session, code, next).await?;
+        if more.earlier.is_empty() {
+            break;
+        }
         earlier.extend(more.earlier);
         next = more.next_from_sequence.min(next - 1);
     }

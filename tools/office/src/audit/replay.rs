@@ -91,11 +91,15 @@ pub async fn replay_under(
     bodies: &Bodies,
     progress: &dyn Progress,
 ) -> Result<Replayed, Failure> {
-    let state = MemoryState::default();
-    replay_into(state, session, newest, until, bodies, progress).await
+    let work = || {
+        let state = MemoryState::default();
+        replay_into(state, session, newest.clone(), until, bodies, progress)
+    };
+    session.with_each_node(work).await
 }
 
-/// Like [`replay_under`], with the state in `state`, which must be empty.
+/// Like [`replay_under`], with the state in `state`, which must be empty. It ends at the first false block:
+/// [`Session::with_each_node`] repeats it with another node.
 pub async fn replay_into<S: Store + Send + 'static>(
     state: S,
     session: &Session,

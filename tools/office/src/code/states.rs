@@ -61,7 +61,9 @@ async fn since(
 ) -> Result<Vec<Option<v1::CodeState>>, Failure> {
     let mut backoff = Patience::new(session.timeout());
     loop {
-        let (found, states) = proven_page(session, codes).await?;
+        let (found, states) = session
+            .with_each_node(|| proven_page(session, codes))
+            .await?;
         if found >= height {
             return Ok(states);
         }
@@ -146,6 +148,7 @@ async fn proven_page(
     let checkpoint = session
         .certify(&answer.checkpoint.unwrap_or_default())
         .await?;
+    session.check_not_outdated(&checkpoint)?;
     if answer.proofs.len() != codes.len() {
         let (node, asked, found) = (session.node(), codes.len(), answer.proofs.len());
         let message = format!("{node} returned {found} proofs for {asked} codes");

@@ -1,7 +1,7 @@
 //! Submits the records of a journal.
 //!
 //! Each entry is written to the journal before it is submitted, and the same entry is submitted
-//! again until its outcome is known. It is signed again only after it expired on the ledger, when
+//! again until its outcome is proven. It is signed again only after it expired on the ledger, when
 //! the first one can no longer be recorded. So each record counts once, even if this is interrupted.
 //! A test that is older than the code's present status does not change it, and is reported as a
 //! conflict.
@@ -151,13 +151,12 @@ async fn settle(
         });
     }
     file.add(station, fresh)?;
-    // Submit all entries first, then wait once for their certificates.
+    // One after the other, because a stream may lose an entry and record the next ones.
     for entry in &entries {
         session.decide(entry, WaitFor::Committed).await?;
     }
     let mut settled = Vec::new();
-    for ((fact, _), entry) in facts.iter().zip(&entries) {
-        let status = session.decide(entry, WaitFor::Certified).await?;
+    for ((fact, _), status) in facts.iter().zip(session.decide_all(entries).await?) {
         settled.push(v1::IntakeSettled {
             fact: fact.sequence,
             entry_id: status.entry_id.clone(),

@@ -10,8 +10,13 @@ use cairn_client::file;
 use cairn_client::session::{Session, ledger_client};
 use cairn_ledger::equivocation::{self, Proven};
 use cairn_proto::v1;
+use tonic::Status;
+use tonic::transport::Channel;
 
-/// What a node knows of equivocations.
+/// The most pages that are read of one node, each with up to 100 records. One record is proof enough.
+const MAX_PAGES: usize = 10;
+
+/// What nodes know of equivocations.
 #[derive(Debug, Default)]
 pub struct Listed {
     /// Verified proofs.
@@ -22,35 +27,41 @@ pub struct Listed {
     pub skipped: Vec<String>,
 }
 
-/// Fetches and verifies all records of the node.
+/// Fetches and verifies the records of two nodes, because one could hide those against its own institution.
 pub async fn list(session: &Session) -> Result<Listed, Failure> {
     let mut listed = Listed::default();
-    let mut page_token = String::new();
-    loop {
-        let request = v1::ListEquivocationsRequest {
-            page_size: 0,
-            page_token: page_token.clone(),
-        };
-        let answer = session.retry("asking for evidence", async |channel| {
-            let mut client = ledger_client(channel);
-            client.list_equivocations(request.clone()).await
-        });
-        let page = answer.await?.into_inner();
-        for record in page.equivocations {
-            match session.equivocation(&record).await {
-                Ok(proven) => {
-                    listed.proven.push(proven);
-                    listed.records.push(record);
-                }
-                Err(Failure::InvalidProof(why)) => listed.skipped.push(why),
-                Err(failure) => return Err(failure),
+    let lists = session.ask_several("asking for evidence", records).await?;
+    for record in lists.into_iter().flatten() {
+        if listed.records.contains(&record) {
+            continue;
+        }
+        match session.equivocation(&record).await {
+            Ok(proven) => {
+                listed.proven.push(proven);
+                listed.records.push(record);
             }
+            Err(Failure::InvalidProof(why)) => listed.skipped.push(why),
+            Err(failure) => return Err(failure),
         }
-        if page.next_page_token.is_empty() || page.next_page_token == page_token {
-            return Ok(listed);
-        }
-        page_token = page.next_page_token;
     }
+    Ok(listed)
+}
+
+async fn records(channel: Channel) -> Result<Vec<v1::Equivocation>, Status> {
+    let (mut client, mut records) = (ledger_client(channel), Vec::new());
+    let mut request = v1::ListEquivocationsRequest::default();
+    for _ in 0..MAX_PAGES {
+        let page = client
+            .list_equivocations(request.clone())
+            .await?
+            .into_inner();
+        records.extend(page.equivocations);
+        if page.next_page_token.is_empty() || page.next_page_token == request.page_token {
+            break;
+        }
+        request.page_token = page.next_page_token;
+    }
+    Ok(records)
 }
 
 /// Writes verified records, with the membership changes that prove whose keys they are.

@@ -30,12 +30,15 @@ pub async fn run(
     let newest = session.checkpoint().await?;
     let latest_as_of_ms = newest.latest_as_of_ms();
     let bodies = Bodies::new(bodies);
-    let state = TemporaryState::new()?;
     let counter = Counter {
         bar,
         blocks: AtomicU64::new(0),
     };
-    let replayed = replay::replay_into(state, &session, newest, until, &bodies, &counter).await;
+    let work = || async {
+        let state = TemporaryState::new()?;
+        replay::replay_into(state, &session, newest.clone(), until, &bodies, &counter).await
+    };
+    let replayed = session.with_each_node(work).await;
     counter.bar.finish();
     if let Err(failure) = &replayed
         && failure.cause() == Some(&Cause::Erased)

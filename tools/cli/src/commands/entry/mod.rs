@@ -32,7 +32,7 @@ pub use show::{EntryView, receipt};
 /// `cairn entry …`
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show the state of an entry, as reported by the node: pending, committed, certified or
+    /// Show the state of an entry: pending, committed, certified or
     /// rejected
     #[command(after_help = "Example:\n  cairn entry status 7be1…04 --genesis genesis.bin")]
     Status {
@@ -147,7 +147,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     }
 }
 
-/// The state of an entry, as reported by a node.
+/// The state of an entry. Only "certified" is always proven.
 #[derive(Debug, Serialize)]
 struct EntryStatusView {
     entry_id: String,
@@ -189,7 +189,11 @@ impl EntryStatusView {
             Some(_) => format!("cairn entry list --rejected --subject {}", self.entry_id),
             None => "cairn proof get entry ID --out FILE".to_owned(),
         };
-        let source = format!("as reported by {node}; for a proof: {proof}");
+        let source = if self.state == state_label(v1::EntryState::Certified) {
+            format!("its proof was verified; to keep one: {proof}")
+        } else {
+            format!("as reported by {node}; for a proof: {proof}")
+        };
         lines.push(line("source", source));
         lines.extend(self.old_keys.table());
         lines

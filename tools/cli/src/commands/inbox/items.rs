@@ -181,7 +181,7 @@ async fn state(
 ) -> Result<(&'static str, String), Failure> {
     let status = session.entry_status(&entry_id(&draft.entry)).await?;
     match status.state() {
-        EntryState::Committed | EntryState::Certified => {
+        EntryState::Certified => {
             return Ok(("recorded", format!("leaf {}", status.leaf_index)));
         }
         EntryState::Rejected => {

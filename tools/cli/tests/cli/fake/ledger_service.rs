@@ -208,6 +208,7 @@ impl Backend {
         request: v1::BatchGetInclusionProofsRequest,
     ) -> Answer<v1::BatchGetInclusionProofsResponse> {
         let leaves = request.leaf_indexes;
+        self.covered(leaves.iter().copied().max().unwrap_or(0))?;
         Ok(v1::BatchGetInclusionProofsResponse {
             proofs: self.inclusions(&leaves, self.ledger.header().tree_size),
             checkpoint: Some(self.ledger.checkpoint()),
@@ -222,6 +223,9 @@ impl Backend {
             0 => self.ledger.header().tree_size,
             new => new,
         };
+        if new > self.ledger.header().tree_size {
+            return Err(error(Code::Unavailable, "SIZE_NOT_REACHED", "not so large"));
+        }
         Ok(v1::GetConsistencyProofResponse {
             proof: Some(self.consistency(request.old_size, new)),
         })

@@ -6,12 +6,14 @@
 //!   request by a false or failing one, and [`Node::requests`] shows what the node was asked.
 //! - `ledger_service`, `app_services`, `inbox_service`, `index_service`, `audit_service`, `pages`: the honest answers.
 //! - `grpc`: the table that connects them to the gRPC services.
+//! - `dishonest`: a node that tells one kind of lie in its answers to one RPC.
 //! - `traffic`: counts what nodes send.
 //!
 //! A new RPC needs a row in that table, and a method of [`node::Backend`] with the same name.
 
 mod app_services;
 mod audit_service;
+mod dishonest;
 pub mod genesis;
 mod grpc;
 mod inbox_service;
@@ -22,6 +24,7 @@ mod node;
 mod pages;
 mod traffic;
 
+pub use dishonest::{Dishonest, Lie};
 pub use ledger::Ledger;
 pub use node::{Node, dead_url, error, stream};
 pub use traffic::Traffic;

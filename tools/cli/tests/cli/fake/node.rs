@@ -16,6 +16,7 @@ use cairn_proto::v1;
 use futures::stream::BoxStream;
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::runtime::Runtime;
+use tonic::service::Routes;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Identity, Server, ServerTlsConfig};
 use tonic::{Code, Status};
@@ -72,11 +73,14 @@ pub struct Dispatcher {
     pub backend: Arc<Mutex<Backend>>,
     /// A `Hook<R>` by the type of `R`.
     hooks: Arc<Mutex<HashMap<TypeId, Box<dyn Any + Send>>>>,
+    /// The member as which it answers, if several nodes have one backend.
+    member: Option<u8>,
 }
 
 impl Dispatcher {
     pub fn dispatch<R: Rpc>(&self, request: R) -> Answer<R::Response> {
         let mut backend = self.backend.lock().unwrap();
+        backend.member = self.member.unwrap_or(backend.member);
         backend.requests.push(Box::new(request.clone()));
         match self.hooks.lock().unwrap().get_mut(&TypeId::of::<R>()) {
             Some(hook) => hook.downcast_mut::<Hook<R>>().unwrap()(&mut backend, request),
@@ -118,7 +122,39 @@ impl Node {
                 requests: Vec::new(),
             })),
             hooks: Arc::default(),
+            member: None,
         };
+        Node::listen(dispatcher, identity, |routes| routes)
+    }
+
+    /// Starts the node of a member with the same ledger and hooks as this one, as in a cluster. `wrap` may change
+    /// what it answers.
+    pub fn beside(&self, member: u8, wrap: impl FnOnce(Routes) -> Routes) -> Node {
+        let dispatcher = Dispatcher {
+            member: Some(member),
+            ..self.dispatcher.clone()
+        };
+        Node::listen(dispatcher, None, wrap)
+    }
+
+    /// The services of this node, for another one that passes calls on.
+    pub fn routes(&self) -> Routes {
+        self.dispatcher.routes()
+    }
+
+    fn listen(
+        dispatcher: Dispatcher,
+        identity: Option<Identity>,
+        wrap: impl FnOnce(Routes) -> Routes,
+    ) -> Node {
+        let chain_id = dispatcher
+            .backend
+            .lock()
+            .unwrap()
+            .ledger
+            .chain
+            .id
+            .to_string();
         let runtime = Runtime::new().unwrap();
         let listener = runtime.block_on(TcpListener::bind(ANY_PORT)).unwrap();
         let address = listener.local_addr().unwrap();
@@ -130,11 +166,11 @@ impl Node {
         }
         // Or each answer waits for the client's acknowledgement of the one before.
         let incoming = TcpIncoming::from(listener).with_nodelay(Some(true));
-        let router = server.add_routes(dispatcher.routes());
+        let router = server.add_routes(wrap(dispatcher.routes()));
         runtime.spawn(router.serve_with_incoming(incoming));
         Node {
             url,
-            chain_id: ledger.chain.id.to_string(),
+            chain_id,
             dispatcher,
             _runtime: runtime,
         }
@@ -247,7 +283,7 @@ pub fn hash_of(bytes: &[u8]) -> Answer<Hash> {
 }
 
 /// The id of the entry with these canonical bytes.
-fn id_of(entry: &[u8]) -> Hash {
+pub fn id_of(entry: &[u8]) -> Hash {
     let entry: v1::SignedEntry = canonical::decode(entry).unwrap();
     hash::plain(&entry.envelope)
 }

@@ -7,6 +7,7 @@ mod behind;
 mod codes;
 mod commands;
 mod coverage;
+mod dishonest;
 mod files;
 mod growth;
 mod ledger;

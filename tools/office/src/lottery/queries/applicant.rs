@@ -17,7 +17,7 @@ use crate::lottery::files::receipts::{self, Receipt};
 use crate::lottery::row_name;
 use crate::lottery::state::Proven;
 
-/// Fetches the proof of one row from a node, without verifying it.
+/// Fetches the proof of one row, from the first node that sends a valid one.
 pub async fn fetch(
     session: &Session,
     lottery_id: &Hash,

@@ -81,7 +81,7 @@ impl Asked {
         self.verify(&session.chain, &proof, Some(session.node().to_owned()))
     }
 
-    /// Fetches the present proof from a node, without verifying it.
+    /// Fetches the present proof from a node, without opening its row.
     pub async fn fetch(&self, session: &Session) -> Result<v1::ApplicantProof, Failure> {
         self.expect_chain(&session.chain.id)?;
         applicant::fetch(session, &self.lottery_id, self.receipt.serial).await

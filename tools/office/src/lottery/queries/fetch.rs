@@ -14,7 +14,7 @@ use cairn_client::{authors, entries, form};
 use cairn_ledger::disclosure::is_in_lottery_record;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
-use cairn_ledger::{canonical, kinds};
+use cairn_ledger::{canonical, kinds, verify};
 use cairn_proto::v1;
 
 use super::list;
@@ -146,30 +146,45 @@ async fn prove(session: &Session, entries: Vec<Placed>) -> Result<Vec<v1::Lotter
     let mut entries = entries.into_iter().peekable();
     while entries.peek().is_some() {
         let page: Vec<Placed> = entries.by_ref().take(PROOFS).collect();
-        let request = v1::BatchGetInclusionProofsRequest {
-            leaf_indexes: page.iter().map(|(leaf, _)| *leaf).collect(),
-        };
-        let answer = session.retry("asking for inclusion proofs", async |channel| {
-            let mut client = ledger_client(channel);
-            client.batch_get_inclusion_proofs(request.clone()).await
-        });
-        let answer = answer.await?.into_inner();
-        let checkpoint = answer.checkpoint.unwrap_or_default();
-        // Also fetches the membership changes up to this checkpoint.
-        let epoch = session.certify(&checkpoint).await?.header().epoch;
-        let changes = session.epoch_changes();
-        let known = usize::try_from(epoch)
-            .unwrap_or(usize::MAX)
-            .min(changes.len());
-        let recorded = |((_, entry), inclusion): (Placed, v1::InclusionProof)| v1::RecordedEntry {
-            entry: Some(entry),
-            inclusion: Some(inclusion),
-        };
-        pages.push(v1::LotteryPage {
-            checkpoint: Some(checkpoint),
-            epoch_changes: changes[..known].to_vec(),
-            entries: page.into_iter().zip(answer.proofs).map(recorded).collect(),
-        });
+        pages.push(
+            session
+                .with_each_node(|| prove_page(session, &page))
+                .await?,
+        );
     }
     Ok(pages)
+}
+
+async fn prove_page(session: &Session, page: &[Placed]) -> Result<v1::LotteryPage, Failure> {
+    let request = v1::BatchGetInclusionProofsRequest {
+        leaf_indexes: page.iter().map(|(leaf, _)| *leaf).collect(),
+    };
+    let answer = session.retry("asking for inclusion proofs", async |channel| {
+        let mut client = ledger_client(channel);
+        client.batch_get_inclusion_proofs(request.clone()).await
+    });
+    let answer = answer.await?.into_inner();
+    let checkpoint = answer.checkpoint.unwrap_or_default();
+    // Also fetches the membership changes up to this checkpoint.
+    let certified = session.certify(&checkpoint).await?;
+    let mut epoch_changes = session.epoch_changes();
+    epoch_changes.truncate(usize::try_from(certified.header().epoch).unwrap_or(usize::MAX));
+    let (mut proofs, mut entries) = (answer.proofs.into_iter(), Vec::new());
+    for (leaf, entry) in page {
+        let inclusion = proofs.next().unwrap_or_default();
+        let (envelope, signatures) = (&entry.envelope, &entry.signatures);
+        verify::log_inclusion(&certified, envelope, signatures, &inclusion).map_err(|error| {
+            let node = session.node();
+            Failure::InvalidProof(format!("{node} did not prove leaf {leaf}: {error}"))
+        })?;
+        entries.push(v1::RecordedEntry {
+            entry: Some(entry.clone()),
+            inclusion: Some(inclusion),
+        });
+    }
+    Ok(v1::LotteryPage {
+        checkpoint: Some(checkpoint),
+        epoch_changes,
+        entries,
+    })
 }

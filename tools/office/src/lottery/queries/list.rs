@@ -1,5 +1,8 @@
 //! Lists the lotteries of a ledger, and finds the facts about one that depend on the others.
 
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
 use cairn_client::entries;
@@ -12,14 +15,16 @@ use cairn_ledger::lottery::others::{
     self, OtherDraws, is_running, is_uncertified_draw, ran_beside,
 };
 use cairn_proto::v1;
+use tonic::Status;
+use tonic::transport::Channel;
 
 use crate::lottery::state::{Proven, found_draws, name_in};
 
 /// Maximum number of lotteries that a node returns at once.
 const PAGE: u32 = 100;
 
-/// The proven states of all lotteries that a node lists, oldest first. There is no proof that the
-/// list is complete.
+/// The proven states of all lotteries that nodes list, oldest first. There is no proof that the
+/// list is complete, so the lists of two nodes are united.
 pub async fn list(session: &Session) -> Result<Vec<Proven>, Failure> {
     select(session, |_| true).await
 }
@@ -118,31 +123,48 @@ async fn of_organiser(
     Ok(found)
 }
 
-/// The proven states of the lotteries that are `wanted` by what the node says about them.
+/// The proven states of the lotteries that are `wanted` by what a node says about them.
 async fn select(
     session: &Session,
     wanted: impl Fn(&v1::LotteryState) -> bool,
 ) -> Result<Vec<Proven>, Failure> {
-    let mut lotteries = Vec::new();
-    let mut page_token = String::new();
+    let lists = session.ask_several("listing the lotteries", |channel| listed(channel, &wanted));
+    let mut lotteries = BTreeMap::new();
+    for ids in lists.await? {
+        for id in ids {
+            if let Entry::Vacant(place) = lotteries.entry(id) {
+                match Proven::read(session, &id).await {
+                    // The rest of this list is invented, or newer than the map.
+                    Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => break,
+                    lottery => place.insert(lottery?),
+                };
+            }
+        }
+    }
+    let mut lotteries: Vec<Proven> = lotteries.into_values().collect();
+    lotteries.sort_by_key(|lottery| lottery.state.open_leaf_index);
+    Ok(lotteries)
+}
+
+/// The ids of the `wanted` lotteries of one node. All pages are one call, so that they end with its timeout.
+async fn listed(
+    channel: Channel,
+    wanted: &impl Fn(&v1::LotteryState) -> bool,
+) -> Result<Vec<Hash>, Status> {
+    let (mut client, mut ids, mut page_token) =
+        (lottery_client(channel), Vec::new(), String::new());
     loop {
         let request = v1::ListLotteriesRequest {
             page_size: PAGE,
             page_token,
         };
-        let page = session.retry("listing the lotteries", async |channel| {
-            let mut client = lottery_client(channel);
-            client.list_lotteries(request.clone()).await
-        });
-        let page = page.await?.into_inner();
+        let page = client.list_lotteries(request).await?.into_inner();
         for listed in &page.lotteries {
             let id = Hash::from_slice(&listed.lottery_id);
-            if let Some(id) = id.filter(|_| listed.lottery.as_ref().is_none_or(&wanted)) {
-                lotteries.push(Proven::read(session, &id).await?);
-            }
+            ids.extend(id.filter(|_| listed.lottery.as_ref().is_none_or(wanted)));
         }
         if page.next_page_token.is_empty() {
-            return Ok(lotteries);
+            return Ok(ids);
         }
         page_token = page.next_page_token;
     }

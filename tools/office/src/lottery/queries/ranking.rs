@@ -1,15 +1,16 @@
-//! Lists a ranking as a node has it. Nothing is verified here.
+//! Lists a ranking as two nodes have it. Nothing is verified here.
 
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, lottery_client};
 use cairn_proto::v1;
+use tonic::Response;
 
 use crate::lottery::state::Proven;
 
 /// Maximum number of serials that a node returns at once.
 const PAGE: u32 = 10_000;
 
-/// The serials at the first `ranks` ranks of a tier, as listed by a node.
+/// The serials at the first `ranks` ranks of a tier, as listed by nodes.
 pub async fn ranking(
     session: &Session,
     lottery: &Proven,
@@ -19,19 +20,22 @@ pub async fn ranking(
     let mut serials = Vec::new();
     let mut page_token = String::new();
     while (serials.len() as u64) < ranks {
-        let request = v1::ListResultsRequest {
+        let request = &v1::ListResultsRequest {
             lottery_id: lottery.id.to_bytes(),
             tier,
             page_size: PAGE,
             page_token,
             attempt: lottery.state.attempt,
         };
-        let page = session.retry("listing the ranking", async |channel| {
+        let page = session.ask_several("listing the ranking", |channel| async move {
             let mut client = lottery_client(channel);
-            client.list_results(request.clone()).await
+            client
+                .list_results(request.clone())
+                .await
+                .map(Response::into_inner)
         });
-        let page = page.await?.into_inner();
-        let follows = page.first_rank == serials.len() as u64;
+        let page = page.await?.swap_remove(0);
+        let follows = page.first_rank == serials.len() as u64 && !page.serials.is_empty();
         serials.extend(page.serials);
         page_token = page.next_page_token;
         let ended = page_token.is_empty() && (serials.len() as u64) < ranks;

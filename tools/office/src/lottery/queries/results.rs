@@ -90,6 +90,16 @@ pub(crate) async fn certified_ranking(
     tier: u32,
     result: &v1::TierResult,
 ) -> Result<Vec<u64>, Failure> {
+    let work = || certified_ranking_once(session, lottery, tier, result);
+    session.with_each_node(work).await
+}
+
+async fn certified_ranking_once(
+    session: &Session,
+    lottery: &Proven,
+    tier: u32,
+    result: &v1::TierResult,
+) -> Result<Vec<u64>, Failure> {
     let serials = ranking(session, lottery, tier, result.entrants).await?;
     let leaves: Vec<Hash> = serials.iter().map(|serial| ranking_leaf(*serial)).collect();
     if TreeHash::Blake3.root_of(&leaves).as_bytes().as_slice() == result.ranking_root {

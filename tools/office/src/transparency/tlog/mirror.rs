@@ -51,7 +51,9 @@ pub async fn mirror(
     folder: &Path,
     progress: &dyn Progress,
 ) -> Result<Mirrored, Failure> {
-    update(session, folder, false, progress).await
+    session
+        .with_each_node(|| update(session, folder, false, progress))
+        .await
 }
 
 /// Like [`mirror`], but also reads every tile, and replaces those that are damaged.
@@ -60,7 +62,9 @@ pub async fn verify_mirror(
     folder: &Path,
     progress: &dyn Progress,
 ) -> Result<Mirrored, Failure> {
-    update(session, folder, true, progress).await
+    session
+        .with_each_node(|| update(session, folder, true, progress))
+        .await
 }
 
 async fn update(

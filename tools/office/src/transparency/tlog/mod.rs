@@ -28,6 +28,10 @@ pub async fn policy(session: &Session) -> Result<String, Failure> {
 
 /// A proof that an entry is in the log, as a C2SP tlog-proof.
 pub async fn proof(session: &Session, entry: EntryKey) -> Result<String, Failure> {
+    session.with_each_node(|| proof_once(session, entry)).await
+}
+
+async fn proof_once(session: &Session, entry: EntryKey) -> Result<String, Failure> {
     // The receipt also proves that the entry exists, and gives its leaf index.
     let (receipt, entry) = session.receipt(entry).await?;
     let (head, note) = published(session).await?;

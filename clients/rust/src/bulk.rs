@@ -1,0 +1,264 @@
+//! Submits many entries on one stream, and proves them in batches.
+//!
+//! The stream does not wait for certificates, so proofs do not slow it down. An entry is kept until it is
+//! proven. Whatever else happens to the oldest one, `decide` takes it over, and a new stream follows.
+
+use std::collections::VecDeque;
+use std::iter::Fuse;
+use std::time::Duration;
+
+use cairn_ledger::canonical;
+use cairn_proto::v1::{self, EntryState, WaitFor};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, timeout};
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Status, Streaming};
+
+use crate::decide::{Answer, committed};
+use crate::failure::Failure;
+use crate::nodes::{Link, Patience, read_message};
+use crate::session::{Session, ledger_client};
+use crate::submit::{accepted, entry_id};
+
+/// Maximum number of submitted entries without an answer: enough to fill blocks, with limited
+/// memory use.
+const IN_FLIGHT: usize = 32;
+/// The most entries that a node proves at once.
+const BATCH_ENTRIES: usize = 1_000;
+/// The most bytes of bodies that are kept for their proofs.
+const BATCH_BYTES: usize = 32 << 20;
+/// Entries are proven at least this often, so that the progress moves, and a node that drops them is soon left.
+const BATCH_INTERVAL: Duration = Duration::from_millis(500);
+
+type Progress<'a> = dyn FnMut(usize, &v1::EntryStatus) + Send + 'a;
+
+impl Session {
+    /// Submits many entries on one stream, in order, and returns the status of each. Entries are
+    /// taken from the iterator as answers arrive; `progress` is called with each status and its
+    /// index. Entries that a node does not answer or prove are submitted again through the next one.
+    ///
+    /// Stops at the first rejected entry. Later entries may be recorded all the same, so callers
+    /// that resume must read the certified state first.
+    pub async fn submit_all<I>(
+        &self,
+        entries: I,
+        wait: WaitFor,
+        progress: &mut (dyn FnMut(usize, &v1::EntryStatus) + Send),
+    ) -> Result<Vec<v1::EntryStatus>, Failure>
+    where
+        I: IntoIterator<Item = v1::SignedEntry>,
+    {
+        let queue = Queue::new(entries.into_iter(), wait);
+        self.submit_queue(queue, accepted, progress).await
+    }
+
+    /// Like [`Session::submit_all`], but waits for certificates, and goes on after a rejection.
+    #[doc(hidden)]
+    pub async fn decide_all(
+        &self,
+        entries: Vec<v1::SignedEntry>,
+    ) -> Result<Vec<v1::EntryStatus>, Failure> {
+        let queue = Queue::new(entries.into_iter(), WaitFor::Certified);
+        self.submit_queue(queue, |_| Ok(()), &mut |_, _| {}).await
+    }
+
+    async fn submit_queue<I: Iterator<Item = v1::SignedEntry>>(
+        &self,
+        mut queue: Queue<I>,
+        check: fn(&v1::EntryStatus) -> Result<(), Failure>,
+        progress: &mut Progress<'_>,
+    ) -> Result<Vec<v1::EntryStatus>, Failure> {
+        loop {
+            let link = self.choice().nodes.link();
+            let mut answer = self.stream(link, &mut queue, progress).await;
+            self.settle(link, &mut queue, progress).await;
+            if let Some((_, claim)) = queue.claimed.first() {
+                answer = Some(Ok(claim.clone()));
+            }
+            queue.take_back_claimed();
+            let Some(entry) = queue.waiting.pop_front() else {
+                return Ok(queue.answered);
+            };
+            let answered = answer.map(|answer| (link, answer));
+            let status = self.decide_after(&entry, queue.wait, answered).await;
+            let status = status.and_then(|status| check(&status).map(|()| status));
+            let what = format!("entry number {}", queue.answered.len() + 1);
+            queue.finish(status.map_err(|failure| failure.during(&what))?, progress);
+        }
+    }
+
+    /// Runs one stream to one node. Returns the node's answer for the first entry that it does not report as
+    /// accepted, or that has no proof. `None`: all are answered.
+    async fn stream<I: Iterator<Item = v1::SignedEntry>>(
+        &self,
+        link: Link,
+        queue: &mut Queue<I>,
+        progress: &mut Progress<'_>,
+    ) -> Option<Answer> {
+        let (out, requests) = mpsc::channel(BATCH_ENTRIES + IN_FLIGHT);
+        queue.waiting.iter().for_each(|entry| send(&out, entry));
+        let mut out = Some(out);
+        queue.fill(&mut out);
+        if queue.waiting.is_empty() {
+            return None;
+        }
+        let mut answers = match self.open_stream(link, requests).await {
+            Ok(answers) => answers,
+            Err(status) => return Some(Err(status)),
+        };
+        let (mut bytes, mut due) = (0, Instant::now() + BATCH_INTERVAL);
+        while let Some(id) = queue.waiting.front().map(entry_id) {
+            let limit = self.choice().nodes.stream_timeout();
+            let claim = match read_message(&mut answers, limit).await {
+                Ok(Some(answer)) => answer.status.unwrap_or_default(),
+                Ok(None) => return Some(Err(Status::unavailable("the node ended the stream"))),
+                Err(status) => return Some(Err(status)),
+            };
+            let Some(status) = committed(&id, &claim) else {
+                return Some(Ok(claim));
+            };
+            let entry = queue.waiting.pop_front()?;
+            queue.fill(&mut out);
+            self.choice().recorded();
+            if queue.wait != WaitFor::Certified {
+                queue.finish(status, progress);
+                continue;
+            }
+            bytes += entry.body.len();
+            queue.claimed.push((entry, claim));
+            if queue.claimed.len() == BATCH_ENTRIES || bytes >= BATCH_BYTES || Instant::now() >= due
+            {
+                self.settle(link, queue, progress).await;
+                if let Some((_, claim)) = queue.claimed.first() {
+                    let claim = claim.clone();
+                    queue.take_back_claimed();
+                    return Some(Ok(claim));
+                }
+                (bytes, due) = (0, Instant::now() + BATCH_INTERVAL);
+            }
+        }
+        None
+    }
+
+    async fn open_stream(
+        &self,
+        link: Link,
+        requests: mpsc::Receiver<v1::SubmitEntriesRequest>,
+    ) -> Result<Streaming<v1::SubmitEntriesResponse>, Status> {
+        let nodes = &self.choice().nodes;
+        let mut client = ledger_client(nodes.member_channel(link).await?.channel);
+        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+        let call = client.submit_entries(ReceiverStream::new(requests));
+        let patience = Patience::new(self.timeout());
+        Ok(nodes.attempt(&patience, call).await?.into_inner())
+    }
+
+    /// Finishes the claimed entries, up to the first one without a proof.
+    async fn settle<I>(&self, link: Link, queue: &mut Queue<I>, progress: &mut Progress<'_>) {
+        let Some((last, claim)) = queue.claimed.last() else {
+            return;
+        };
+        let patience = Patience::new(self.timeout());
+        if claim.state() != EntryState::Certified {
+            // This only waits for the certificate, which covers all earlier entries, too.
+            let waited = self.send_entry(link, last, WaitFor::Certified, &patience);
+            let _ = waited.await;
+        }
+        let limit = self.choice().nodes.answer_timeout(&patience);
+        if let Ok(Ok(proven)) = timeout(limit, self.prove_batch(&queue.claimed)).await {
+            queue.claimed.drain(..proven.len());
+            for status in proven {
+                queue.finish(status, progress);
+            }
+        }
+    }
+}
+
+/// Entries that are being submitted, from the oldest to the newest.
+struct Queue<I> {
+    wait: WaitFor,
+    answered: Vec<v1::EntryStatus>,
+    /// Entries without a proof, with the status that a node has reported.
+    claimed: Vec<(v1::SignedEntry, v1::EntryStatus)>,
+    /// Submitted entries without an answer.
+    waiting: VecDeque<v1::SignedEntry>,
+    entries: Fuse<I>,
+}
+
+type RequestSender = mpsc::Sender<v1::SubmitEntriesRequest>;
+
+impl<I> Queue<I> {
+    fn finish(&mut self, status: v1::EntryStatus, progress: &mut Progress<'_>) {
+        progress(self.answered.len(), &status);
+        self.answered.push(status);
+    }
+
+    /// Has the entries without a proof submitted again.
+    fn take_back_claimed(&mut self) {
+        for (entry, _) in self.claimed.drain(..).rev() {
+            self.waiting.push_front(entry);
+        }
+    }
+}
+
+impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
+    fn new(entries: I, wait: WaitFor) -> Self {
+        Queue {
+            wait,
+            answered: Vec::new(),
+            claimed: Vec::new(),
+            waiting: VecDeque::new(),
+            entries: entries.fuse(),
+        }
+    }
+
+    /// Submits new entries up to the limit. Drops `out` after the last one, which ends the stream.
+    fn fill(&mut self, out: &mut Option<RequestSender>) {
+        while self.waiting.len() < IN_FLIGHT
+            && let Some(sender) = out.as_ref()
+        {
+            match self.entries.next() {
+                Some(entry) => {
+                    send(sender, &entry);
+                    self.waiting.push_back(entry);
+                }
+                None => *out = None,
+            }
+        }
+    }
+}
+
+/// Queues an entry on the stream. The channel has room for all waiting entries, so this fails only
+/// if the stream has ended; reading the answers then reports the cause.
+fn send(out: &RequestSender, entry: &v1::SignedEntry) {
+    let _ = out.try_send(v1::SubmitEntriesRequest {
+        entry: canonical::encode(entry),
+        wait_for: WaitFor::Committed.into(),
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_queue_draws_no_more_than_may_be_on_the_way() {
+        let mut drawn = 0;
+        let entries = std::iter::repeat_with(|| {
+            drawn += 1;
+            v1::SignedEntry::default()
+        });
+        let mut queue = Queue::new(entries.take(IN_FLIGHT + 1), WaitFor::Committed);
+        let (out, mut sent) = mpsc::channel(IN_FLIGHT);
+        let mut out = Some(out);
+        queue.fill(&mut out);
+        assert_eq!(queue.waiting.len(), IN_FLIGHT);
+        assert!(out.is_some());
+        while sent.try_recv().is_ok() {}
+        queue.waiting.clear();
+        queue.fill(&mut out);
+        assert_eq!(queue.waiting.len(), 1);
+        assert!(out.is_none(), "the stream ends behind the last entry");
+        assert_eq!(drawn, IN_FLIGHT + 1);
+    }
+}

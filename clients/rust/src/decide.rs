@@ -1,0 +1,263 @@
+//! Submits one entry until its outcome is proven.
+//!
+//! The same entry goes to one node after the other, which is safe because it is recorded only once. A refusal
+//! has no proof, so it counts when a second node gives the same one, or when no other node answers.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use cairn_ledger::canonical;
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1::{self, EntryState, WaitFor};
+use futures::FutureExt as _;
+use tonic::{Request, Status};
+use tonic_types::StatusExt as _;
+
+use crate::cause::Cause;
+use crate::cause_key::NOT_CERTIFIED;
+use crate::failed_nodes;
+use crate::failure::Failure;
+use crate::members_only::is_from_replica;
+use crate::nodes::{Link, Patience, is_retryable};
+use crate::outcome::Verdict;
+use crate::session::{Session, ledger_client};
+use crate::submit::{entry_id, reject_reason, state_label};
+
+/// Maximum time for which one call waits at the node.
+const CALL_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a node is asked for the members whose cosignatures are missing, after the timeout.
+const AWAITED_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// A node's answer to a submission.
+pub(crate) type Answer = Result<v1::EntryStatus, Status>;
+
+/// What a node has said last about the entry.
+#[derive(Debug)]
+enum Said {
+    /// It has taken the entry, which has this state.
+    Open(v1::EntryStatus),
+    /// It has claimed an outcome that no node proves.
+    Unproven(Failure),
+    Refused(Failure),
+    /// It cannot take entries now, and has said why.
+    Busy,
+    /// It does not answer, or is a replica.
+    Absent,
+}
+
+/// What the nodes have said, by their numbers.
+type Answers = BTreeMap<usize, (Link, Said)>;
+
+impl Session {
+    /// Like [`Session::submit`], but returns a rejection as a result instead of a failure.
+    pub async fn decide(
+        &self,
+        entry: &v1::SignedEntry,
+        wait: WaitFor,
+    ) -> Result<v1::EntryStatus, Failure> {
+        self.decide_after(entry, wait, None).await
+    }
+
+    /// Like [`Session::decide`]. `answered` is what a node has answered already.
+    pub(crate) async fn decide_after(
+        &self,
+        entry: &v1::SignedEntry,
+        wait: WaitFor,
+        mut answered: Option<(Link, Answer)>,
+    ) -> Result<v1::EntryStatus, Failure> {
+        let (id, nodes) = (entry_id(entry), &self.choice().nodes);
+        let what = format!("submitting entry {id}");
+        let (mut backoff, mut answers) = (Patience::new(self.timeout()), Answers::new());
+        let silence = loop {
+            let (link, answer) = match answered.take() {
+                Some(answered) => answered,
+                None => {
+                    let link = nodes.link();
+                    (link, self.send_entry(link, entry, wait, &backoff).await)
+                }
+            };
+            let node = nodes.number(link);
+            let (said, error) = match answer {
+                Ok(claim) => match self.judge(link, &id, &claim, wait, &backoff).await? {
+                    Verdict::Proven(status) => {
+                        answers.remove(&node);
+                        self.name_failed(&id, answers, &status);
+                        self.choice().recorded();
+                        return Ok(status);
+                    }
+                    Verdict::Open => (Said::Open(claim), None),
+                    Verdict::Unproven(failure) => (Said::Unproven(failure), None),
+                },
+                Err(status) if is_retryable(&status) => {
+                    let before = answers.remove(&node).map(|(_, said)| said);
+                    (after_error(before, &status), Some(status))
+                }
+                Err(status) => (Said::Refused(Failure::from(status).during(&what)), None),
+            };
+            answers.insert(node, (link, said));
+            if let Some(refusal) = take_refusal(&mut answers, nodes.count()) {
+                return Err(refusal);
+            }
+            if let Some(status) = error {
+                let left = self.choice().pass_over(&what, link, &status, &mut backoff);
+                if let Err(failure) = left.await {
+                    break Some(failure);
+                }
+            } else {
+                nodes.move_on(link);
+                if !backoff.pause().await {
+                    break None;
+                }
+            }
+        };
+        Err(self.undecided(&id, answers, silence).await)
+    }
+
+    /// Sends the entry to one node, which waits for the outcome for its share of the time.
+    pub(crate) async fn send_entry(
+        &self,
+        link: Link,
+        entry: &v1::SignedEntry,
+        wait: WaitFor,
+        backoff: &Patience,
+    ) -> Answer {
+        let nodes = &self.choice().nodes;
+        let mut client = ledger_client(nodes.member_channel(link).await?.channel);
+        let mut request = Request::new(v1::SubmitEntryRequest {
+            entry: canonical::encode(entry),
+            wait_for: wait.into(),
+        });
+        request.set_timeout(nodes.answer_timeout(backoff).min(CALL_TIMEOUT));
+        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+        let call = client.submit_entry(request);
+        let answer = nodes.attempt(backoff, call).await?;
+        Ok(answer.into_inner().status.unwrap_or_default())
+    }
+
+    /// Like [`Session::verdict`], but waits for the certificate of a rejection, which nodes do not.
+    async fn judge(
+        &self,
+        link: Link,
+        id: &Hash,
+        claim: &v1::EntryStatus,
+        wait: WaitFor,
+        backoff: &Patience,
+    ) -> Result<Verdict, Failure> {
+        if let Some(status) = committed(id, claim).filter(|_| wait != WaitFor::Certified) {
+            return Ok(Verdict::Proven(status));
+        }
+        let mut turn = Patience::new(self.choice().nodes.answer_timeout(backoff));
+        loop {
+            let verdict = self.verdict(link, id, claim).boxed().await?;
+            let waits = matches!(verdict, Verdict::Open) && claim.state() == EntryState::Rejected;
+            if !waits || !turn.pause().await {
+                return Ok(verdict);
+            }
+        }
+    }
+
+    /// Names the nodes whose answers contradict the outcome.
+    fn name_failed(&self, id: &Hash, answers: Answers, outcome: &v1::EntryStatus) {
+        for (link, said) in answers.into_values() {
+            let failure = match said {
+                Said::Unproven(failure) | Said::Refused(failure) => failure,
+                Said::Open(claim) if is_in_block(&claim) && claim.height != outcome.height => {
+                    self.unproven_claim(link, id, &claim)
+                }
+                _ => continue,
+            };
+            failed_nodes::report(self.choice().nodes.url(link), &failure);
+        }
+    }
+
+    /// The failure at the timeout. `silence` says what the nodes without an answer did.
+    async fn undecided(&self, id: &Hash, answers: Answers, silence: Option<Failure>) -> Failure {
+        let weight = |(_, said): &(Link, Said)| match said {
+            Said::Open(claim) if is_in_block(claim) => 0,
+            Said::Unproven(_) => 1,
+            Said::Open(_) => 2,
+            Said::Refused(_) => 3,
+            Said::Busy | Said::Absent => 4,
+        };
+        let (link, claim) = match answers.into_values().min_by_key(weight) {
+            Some((link, Said::Open(claim))) => (link, claim),
+            Some((_, Said::Unproven(failure))) => return failure.because(Cause::Undecided(*id)),
+            Some((_, Said::Refused(failure))) => return failure,
+            _ => return silence.unwrap_or_else(|| Failure::Unknown("no node answers".to_owned())),
+        };
+        let mut awaited = Vec::new();
+        if claim.state() == EntryState::Committed {
+            let (nodes, limit) = (&self.choice().nodes, Patience::new(AWAITED_TIMEOUT));
+            let answer = nodes.attempt(&limit, self.status_at(link, id)).await;
+            awaited = answer.unwrap_or_default().awaited_cosigners;
+        }
+        let node = self.choice().nodes.url(link);
+        still_pending(node, id, &claim, &awaited)
+    }
+}
+
+/// The status of an entry that a node reports as accepted. Without a proof, it is never more than committed.
+pub(crate) fn committed(id: &Hash, claim: &v1::EntryStatus) -> Option<v1::EntryStatus> {
+    let is_accepted = matches!(claim.state(), EntryState::Committed | EntryState::Certified);
+    (is_accepted && claim.entry_id == id.0[..]).then(|| v1::EntryStatus {
+        state: EntryState::Committed.into(),
+        ..claim.clone()
+    })
+}
+
+fn is_in_block(claim: &v1::EntryStatus) -> bool {
+    matches!(claim.state(), EntryState::Committed | EntryState::Rejected)
+}
+
+/// What is known of a node after an error that may pass. Silence does not take back what it said before.
+fn after_error(before: Option<Said>, status: &Status) -> Said {
+    let has_reason = status.get_details_error_info().is_some() && !is_from_replica(status);
+    match before {
+        Some(Said::Open(claim)) if is_in_block(&claim) || !has_reason => Said::Open(claim),
+        Some(Said::Unproven(failure)) => Said::Unproven(failure),
+        _ if has_reason => Said::Busy,
+        _ => Said::Absent,
+    }
+}
+
+/// The refusal that ends the submission, if there is one.
+fn take_refusal(answers: &mut Answers, nodes: usize) -> Option<Failure> {
+    let refusals = answers.iter().filter_map(|(node, (_, said))| match said {
+        Said::Refused(failure) => Some((*node, failure.cause_key())),
+        _ => None,
+    });
+    let refusals: Vec<(usize, &str)> = refusals.collect();
+    let is_repeated = |key: &str| refusals.iter().filter(|it| it.1 == key).count() > 1;
+    let may_take_it = |(_, said): &(Link, Said)| matches!(said, Said::Open(_) | Said::Busy);
+    let is_hopeless = answers.len() == nodes && !answers.values().any(may_take_it);
+    let confirmed = refusals.iter().find(|it| is_repeated(it.1));
+    let node = confirmed.or(refusals.first().filter(|_| is_hopeless))?.0;
+    match answers.remove(&node) {
+        Some((_, Said::Refused(failure))) => Some(failure),
+        _ => None,
+    }
+}
+
+/// `awaited` are the members whose cosignatures the node lacks.
+fn still_pending(node: &str, id: &Hash, claim: &v1::EntryStatus, awaited: &[String]) -> Failure {
+    let says = format!("{node} says that entry {id}");
+    let message = match (claim.state(), awaited.join(", ")) {
+        (EntryState::Committed, awaited) if !awaited.is_empty() => format!(
+            "{says} is committed, and its certificate waits for the cosignature of {awaited} \
+             ({NOT_CERTIFIED})"
+        ),
+        (EntryState::Committed, _) => format!(
+            "{says} is committed, but it was not certified before the timeout ({NOT_CERTIFIED})"
+        ),
+        (EntryState::Rejected, _) => format!(
+            "{says} is rejected with {}, but its block was not certified before the timeout \
+             ({NOT_CERTIFIED})",
+            reject_reason(claim.reason())
+        ),
+        (state, _) => format!(
+            "entry {id} was submitted and is {}, but did not get further before the timeout",
+            state_label(state)
+        ),
+    };
+    Failure::NotFound(message).because(Cause::Undecided(*id))
+}

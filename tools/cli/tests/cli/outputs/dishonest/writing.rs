@@ -1,0 +1,128 @@
+//! One job for each way in which entries and messages reach the nodes, and one for the monitor.
+//!
+//! Ids and times differ between runs, so the result is the exit codes, and what the ledger has afterwards.
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use cairn_ledger::{canonical, entry};
+use cairn_proto::v1;
+
+use super::{Cluster, Job, Outcome};
+use crate::command::json;
+use crate::fake::genesis::REGION;
+use crate::fake::{Lie, Node};
+use crate::inbox::grant;
+use crate::scene::Scene;
+
+/// The RPCs that only these jobs use.
+pub const RPCS: [&str; 5] = [
+    "SubmitEntry",
+    "SubmitEntries",
+    "SendMessage",
+    "ListMessages",
+    "GetMessage",
+];
+
+/// Writes the files of a job, and returns its command lines.
+type Script = fn(&mut Scene) -> Vec<String>;
+
+const SCRIPTS: [(&str, Script); 8] = [
+    ("a document", document),
+    ("one entry", |scene| submit(scene, &["a"])),
+    ("a rejected entry", |scene| submit(scene, &["a document"])),
+    ("a stream of entries", |scene| {
+        submit(scene, &["a", "b", "c"])
+    }),
+    ("entries in order", issue),
+    ("a journal", journal),
+    ("a draft in the inbox", inbox),
+    ("the monitor", monitor),
+];
+
+pub fn jobs() -> Vec<Job<'static>> {
+    let job = |(name, script): (&str, Script)| Job {
+        name: name.to_owned(),
+        run: Box::new(move |lie| {
+            let (outcome, cluster) = play(script, lie);
+            (outcome, cluster.first.asked())
+        }),
+    };
+    SCRIPTS.into_iter().map(job).collect()
+}
+
+pub fn play(script: Script, lie: Option<(&str, Lie)>) -> (Outcome, Cluster) {
+    let mut scene = Scene::with_document();
+    let honest = Node::for_auditors(&scene.ledger);
+    let (cluster, mut all) = (Cluster::start(&honest, lie), Outcome::default());
+    for line in script(&mut scene) {
+        let outcome = cluster.run(Path::new(&scene.path("")), &Vec::from_iter(line.split(' ')));
+        writeln!(all.result, "{}", outcome.result.lines().last().unwrap()).unwrap();
+        all.stderr += &outcome.stderr;
+        if outcome.has_failed {
+            let is_rejected = outcome.stderr.contains("rejected by the rules");
+            all.result += if outcome.stderr.contains("EVIDENCE_EXISTS") {
+                "exists\n"
+            } else {
+                ""
+            };
+            (all.has_failed, all.claims_nothing) = (true, outcome.claims_nothing && !is_rejected);
+            break;
+        }
+    }
+    for envelope in honest.ledger().envelopes() {
+        let envelope: v1::Envelope = canonical::decode(&envelope).unwrap();
+        writeln!(all.result, "{:?}", envelope.kind()).unwrap();
+    }
+    (all, cluster)
+}
+
+fn document(scene: &mut Scene) -> Vec<String> {
+    let (file, key) = (scene.write("permit.txt", "a permit"), scene.key("notary"));
+    vec![format!("evidence record --file {file} --key {key}")]
+}
+
+pub fn submit(scene: &mut Scene, texts: &[&str]) -> Vec<String> {
+    let mut line = "entry submit".to_owned();
+    for (at, text) in texts.iter().enumerate() {
+        let entry = canonical::encode(&scene.evidence(text));
+        write!(line, " {}", scene.write(&format!("{at}.entry"), entry)).unwrap();
+    }
+    vec![line]
+}
+
+fn issue(scene: &mut Scene) -> Vec<String> {
+    let key = scene.key("authority");
+    vec![format!(
+        "code issue --key {key} --region {REGION} --count 3 --valid-days 30 --out codes.csv"
+    )]
+}
+
+pub fn journal(scene: &mut Scene) -> Vec<String> {
+    let (station, authority, id) = (scene.key("health"), scene.key("authority"), scene.id());
+    let journal = format!("--journal {} --key {station}", scene.path("day.journal"));
+    for line in [
+        format!("intake begin {journal} --region {REGION} --chain-id {id}"),
+        format!("intake register {journal} --valid-days 9 --count 1"),
+        format!("intake register {journal} --valid-days 9 --count 1"),
+    ] {
+        json(&Vec::from_iter(line.split(' ')));
+    }
+    vec![format!("intake sync {journal} --authority-key {authority}")]
+}
+
+fn inbox(scene: &mut Scene) -> Vec<String> {
+    let draft = grant(scene, cairn_client::system::now_ms() + 3_600_000);
+    let (file, id) = (
+        scene.write("a.draft", entry::write_draft(&draft)),
+        cairn_client::submit::entry_id(&draft),
+    );
+    vec![
+        format!("inbox send {file} --key {}", scene.key("notary")),
+        format!("inbox sign {id} --key {} --yes", scene.key("government")),
+    ]
+}
+
+fn monitor(_: &mut Scene) -> Vec<String> {
+    vec!["audit follow --once --copy copy".to_owned()]
+}
