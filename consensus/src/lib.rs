@@ -9,7 +9,9 @@
 //! # The path of an entry
 //!
 //! 1. **Submitted.** [`Core::submit`] takes an admitted entry. `ordering::submit` passes it to the
-//!    leader's `pending::queue`, and `pending::tracker` remembers it until it has an outcome.
+//!    leader's `pending::queue`, and `pending::tracker` remembers it until it has an outcome. If it
+//!    stays out of the blocks, `ordering::overdue` passes it to the other members, and
+//!    `leadership::omission` deposes the leader.
 //! 2. **Ordered.** On the leader, `ordering::sequencer` makes a proposal of the queued entries. Raft
 //!    replicates it (`raft::network`), and commits it once a majority has synced it (`raft::log`).
 //! 3. **Applied.** On every node, `raft::state_machine` gives the proposal to `apply::applier`, which
@@ -24,12 +26,12 @@
 //! | module | contents |
 //! |---|---|
 //! | `core` | [`Core`]: the start, requests of other members, the status |
-//! | `ordering` | the write path: submitting, forwarding, the sequencer |
-//! | `leadership` | elections after a lost leader, stepping down, leadership transfer |
+//! | `ordering` | the write path: submitting, forwarding, overdue entries, the sequencer |
+//! | `leadership` | elections after a lost leader, stepping down, deposing a leader, leadership transfer |
 //! | `recovery` | detection of a disk that was rolled back; the certified state during an outage; [`lost_disk`], [`backup`], [`fsck`], [`stopped`] |
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
-//! | `pending` | entries without an outcome: the leader's queue, waiting clients, rejections |
+//! | `pending` | entries without an outcome: the leader's queue, waiting clients, overdue entries, rejections |
 //! | `damage` | [`is_damage`]: whether an error shows damaged data |
 //! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
 //! | `snapshot` | making, keeping and verifying snapshots of the state; pending erasures |

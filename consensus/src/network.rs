@@ -16,7 +16,7 @@ pub const MAX_FRAME_BYTES: usize = 24 << 20;
 pub enum Lane {
     /// Votes, heartbeats and cosignatures. They are small, and delays could cause elections.
     Control,
-    /// Entries of the Raft log.
+    /// Entries of the Raft log, and overdue entries that followers pass to each other.
     Append,
     /// Entries that a node forwards to the leader's queue.
     Forward,

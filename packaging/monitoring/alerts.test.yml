@@ -485,6 +485,22 @@ tests:
           - labels: '{alertname="CairnLogReverted", severity="warning", instance="one"}'
             value: 1
 
+  - name: the leader has left out an entry
+    interval: 15s
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_leader_omissions_total{job="cairn", ledger="housing", instance="one"}
+        values: 0x19 1x20
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="CairnLeaderOmitsEntries", severity="critical", instance="one"}'
+            value: 1
+
   - name: entries wait in vain, one after the other for a minute, and before that a single one
     interval: 15s
     input_series:

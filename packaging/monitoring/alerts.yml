@@ -394,6 +394,19 @@ groups:
             the member: look for `a voter has lost log entries`.
           runbook: docs/emergencies.md#the-disk-is-lost-or-damaged
 
+      # Critical, because a period for objections may be running, and the leader stays if too few members agree.
+      - alert: CairnLeaderOmitsEntries
+        expr: increase(cairn_leader_omissions_total[1h]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The leader has left out an entry that node {{ $labels.instance }} checked and forwarded.
+          description: >-
+            If a majority of the members finds the same, they elect another leader, which records the entry. If only
+            this node finds it, it may be behind or badly connected. Its log names the leader and the entry: look for
+            `the leader leaves out an entry`.
+          runbook: docs/emergencies.md#a-leader-leaves-entries-out
+
       # Only where Prometheus watches all members: one that watches a single node sees no leader most of the time,
       # and hears from CairnEntriesWait.
       - alert: CairnNoLeader

@@ -51,6 +51,8 @@ fn nodes_of(seed: u64, what: What) -> u64 {
         Scenario::Storm
         | Scenario::LeaderAhead
         | Scenario::HeldBack
+        | Scenario::OmittingLeader
+        | Scenario::FalseComplaints
         | Scenario::PowerLoss
         | Scenario::Outage
         | Scenario::LostDisk => 3,

@@ -213,10 +213,30 @@ impl Ledger {
         signers: &[u64],
         nonce: u64,
     ) -> Admitted {
+        self.with_subject(kind, Bytes::new(), body, signers, nonce)
+    }
+
+    /// The revocation of the author whose key has this number, signed with the governance keys of `signers`.
+    pub fn revocation(&self, author: u64, signers: &[u64]) -> Admitted {
+        let subject = public(&key(author));
+        let body = canonical::encode(&v1::AuthorRevoke {
+            author: subject.clone(),
+        });
+        self.with_subject(v1::EntryKind::AuthorRevoke, subject, body, signers, author)
+    }
+
+    fn with_subject(
+        &self,
+        kind: v1::EntryKind,
+        subject: Bytes,
+        body: Bytes,
+        signers: &[u64],
+        nonce: u64,
+    ) -> Admitted {
         let draft = Draft {
             kind,
             visibility: v1::Visibility::Public,
-            subject: Bytes::new(),
+            subject,
             nonce: u128::from(nonce).to_be_bytes(),
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
@@ -229,6 +249,11 @@ impl Ledger {
 
     /// A document entry, which differs for each pair of numbers. All have the same length.
     pub fn evidence(&self, client: u64, number: u64) -> Admitted {
+        self.evidence_of(AUTHOR, client, number)
+    }
+
+    /// [`Ledger::evidence`], signed with the key that has the number `author`.
+    pub fn evidence_of(&self, author: u64, client: u64, number: u64) -> Admitted {
         let nonce = [client.to_be_bytes(), number.to_be_bytes()].concat();
         let document = hash::plain(&nonce);
         let body = canonical::encode(&v1::Evidence {
@@ -245,7 +270,7 @@ impl Ledger {
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
         };
-        let signed = entry::compose(&self.chain.id, draft, &key(AUTHOR), &[]);
+        let signed = entry::compose(&self.chain.id, draft, &key(author), &[]);
         admission::admit(&self.chain, signed).unwrap()
     }
 }

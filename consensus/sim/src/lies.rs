@@ -458,6 +458,7 @@ impl Liar {
                         ];
                         self.tampered(self.rng.pick(&answers)?.clone())
                     }
+                    Kind::Overdue | Kind::Accusation => Vec::new(),
                     // Accepts leadership.
                     Kind::Transfer => vec![0],
                     Kind::Cosignature => {
@@ -589,5 +590,6 @@ pub fn is_understood(lane: Lane, request: &Bytes) -> Option<bool> {
         Kind::Append => Some(again::<Sent<Append>>(body)),
         Kind::Transfer => Some(again::<Sent<Transfer>>(body)),
         Kind::Cosignature | Kind::Epochs | Kind::RollbackCheck | Kind::Cosignatures => None,
+        Kind::Overdue | Kind::Accusation => None,
     }
 }

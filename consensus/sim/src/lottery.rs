@@ -21,7 +21,7 @@ pub const WINDOW_MS: u64 = 60_000;
 /// The least time from their close to the beacon's round.
 pub const MARGIN_MS: u64 = 20_000;
 
-const REGISTRAR: u64 = AUTHOR + 1;
+pub const REGISTRAR: u64 = AUTHOR + 1;
 // The governance keys of the members with these roles.
 const INSTITUTE: u64 = OFFICES + 2;
 const NOTARY: u64 = OFFICES + 3;

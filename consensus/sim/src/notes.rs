@@ -37,10 +37,11 @@ pub enum Mark {
     LogTornByPowerLoss,
     StartedAboveItsCertificate,
     RecoveredFromALostDisk,
+    OmittingLeaderDeposed,
 }
 
 impl Mark {
-    pub const ALL: [Mark; 25] = [
+    pub const ALL: [Mark; 26] = [
         Mark::ElectedDuringInstall,
         Mark::CrashBetweenGuardAndSend,
         Mark::CrashBeforeThePointerMoved,
@@ -66,6 +67,7 @@ impl Mark {
         Mark::LogTornByPowerLoss,
         Mark::StartedAboveItsCertificate,
         Mark::RecoveredFromALostDisk,
+        Mark::OmittingLeaderDeposed,
     ];
 
     pub fn name(self) -> &'static str {
@@ -97,6 +99,7 @@ impl Mark {
                 "node served reads below uncertified blocks after a start"
             }
             Mark::RecoveredFromALostDisk => "member recovered from a lost disk",
+            Mark::OmittingLeaderDeposed => "leader that left an entry out deposed",
         }
     }
 }

@@ -82,10 +82,12 @@ pub enum Kind {
     Epochs = 6,
     RollbackCheck = 7,
     Cosignatures = 9,
+    Overdue = 10,
+    Accusation = 11,
 }
 
 impl Kind {
-    const ALL: [Kind; 8] = [
+    const ALL: [Kind; 10] = [
         Kind::Vote,
         Kind::PreVote,
         Kind::Append,
@@ -94,6 +96,8 @@ impl Kind {
         Kind::Epochs,
         Kind::RollbackCheck,
         Kind::Cosignatures,
+        Kind::Overdue,
+        Kind::Accusation,
     ];
 
     pub fn split(request: &[u8]) -> Option<(Kind, &[u8])> {

@@ -20,6 +20,7 @@ use crate::ledger_state::LedgerState;
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
+use crate::pending::waiting_time;
 use crate::snapshot::Snapshots;
 use crate::types::{
     Applied, Entry, LogId, Membership, Position, StoredMembership, from_bytes, place_of, to_bytes,
@@ -207,6 +208,10 @@ impl Applier {
         for entry in &block.dropped {
             self.tracker.dropped(&entry.entry_id, &entry.signed_hash);
         }
+        let dropped = block.dropped.iter().map(|entry| entry.signed_hash);
+        self.tracker.overdue.applied(&block.outcomes, dropped);
+        let is_full = waiting_time::is_full(&block, self.chain.limits());
+        self.tracker.waiting_time.block_applied(is_full);
         self.queue.wake();
         Ok(block.header.height)
     }

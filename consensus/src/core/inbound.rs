@@ -4,6 +4,7 @@
 //!   plausible numbers (`peers::message_checks`). An append must fit the log (`raft::follower`).
 //! - Leaders whose clocks or timestamps differ too much from this node's time are rejected, so that
 //!   they cannot commit.
+//! - A deposed leader can neither lead nor ask for votes (`leadership::omission`).
 //! - Requests of nodes that are not members (any more) are rejected, so they can neither be elected
 //!   nor lead nor cosign.
 //! - Until this node knows what it voted for and signed before (`recovery::rollback`), it neither votes nor
@@ -99,10 +100,14 @@ pub(crate) async fn handle(
         Lane::Forward => shared.submitter.forwarded(from, &request).await,
         Lane::Snapshot => {
             check_ready(shared, is_catching_up)?;
+            shared.checks.deposed.check(from)?;
             shared.receiver.handle(from, request).await
         }
         Lane::Control | Lane::Append => {
             let (kind, body) = RequestKind::split(&request).ok_or("unknown request type")?;
+            if kind.claims_leadership() {
+                shared.checks.deposed.check(from)?;
+            }
             match kind {
                 RequestKind::Append => append(shared, from, &body).await,
                 RequestKind::Vote | RequestKind::PreVote => vote(shared, from, kind, &body).await,
@@ -112,6 +117,8 @@ pub(crate) async fn handle(
                 RequestKind::RollbackCheck => rollback_check(shared, from).await,
                 RequestKind::TreeHead => tree_head(shared, &body),
                 RequestKind::Cosignatures => cosignatures(shared, &body),
+                RequestKind::Overdue => shared.submitter.passed_on(from, body).await,
+                RequestKind::Accusation => shared.omission.accused_by(from, &body),
             }
         }
     }

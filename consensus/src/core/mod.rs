@@ -422,6 +422,7 @@ impl Core {
             recovery,
             transfer: shared.receiver.meter.describe(),
             log_reversions: shared.reversions.load(Ordering::Relaxed),
+            leader_omissions: shared.omission.omissions(),
             lag: *shared.lag.borrow(),
             // Raft remembers the last leader, but nobody leads without a majority.
             leader: metrics.current_leader.filter(|_| !lost),

@@ -13,6 +13,7 @@ use tokio::task::JoinHandle;
 use crate::core::lag::Lag;
 use crate::cosign::Cosigner;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
+use crate::leadership::omission::OmissionMonitor;
 use crate::ledger_state::LedgerState;
 use crate::network::Network;
 use crate::ordering::submit::Submitter;
@@ -67,6 +68,7 @@ pub(crate) struct Shared {
     pub(crate) sync_times: SyncTimes,
     pub(crate) fast_clock_leaders: FastClockLeaders,
     pub(crate) transfer: Arc<LeadershipTransfer>,
+    pub(crate) omission: Arc<OmissionMonitor>,
     pub(crate) links: Arc<Links>,
     /// Whether this node lacks blocks that others have.
     pub(crate) lag: watch::Sender<Lag>,

@@ -23,6 +23,7 @@ use crate::apply::applier::{self, Applier};
 use crate::apply::installer::Installer;
 use crate::cosign::{Cosigner, GuardState, gossip, others, stored_certificate, stored_epochs};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
+use crate::leadership::omission::OmissionMonitor;
 use crate::ledger_state::LedgerState;
 use crate::network::MAX_FRAME_BYTES;
 use crate::ordering::recent_reads::RecentReads;
@@ -266,9 +267,12 @@ fn assemble(
         raft: raft.handle.clone(),
         network: config.network.clone(),
         links: links.clone(),
+        deposed: raft.checks.deposed.clone(),
         queue: ledger.queue.clone(),
     };
     let transfer = Arc::new(LeadershipTransfer::new(presence.clone()));
+    let (cosigner, tracker) = (ledger.cosigner.clone(), ledger.tracker.clone());
+    let omission = Arc::new(OmissionMonitor::new(presence.clone(), cosigner, tracker));
     let submitter = Submitter {
         transfer: transfer.clone(),
         presence,
@@ -329,6 +333,7 @@ fn assemble(
         sync_times: raft.sync_times,
         fast_clock_leaders: FastClockLeaders::default(),
         transfer,
+        omission,
         links,
         node_keys: config.node_keys(),
         released: AtomicBool::new(false),

@@ -52,6 +52,9 @@ pub struct CoreStatus {
     pub transfer: Option<String>,
     /// How often a voter has lost acknowledged entries while this node led.
     pub log_reversions: u64,
+    /// How often a leader has left out an entry that this node checked and forwarded, until this
+    /// node's timeout.
+    pub leader_omissions: u64,
     /// Whether this node lacks blocks that others have.
     pub lag: Lag,
     /// The `raft_id` of the leader, if known. `None` as long as too few members answer.

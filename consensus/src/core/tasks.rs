@@ -32,13 +32,15 @@ pub(super) fn spawn(
     let leadership = publisher.subscribe();
     let mut tasks = Vec::new();
     tasks.extend(spawn_raft_watchers(shared, publisher));
-    tasks.extend(spawn_monitors(config, shared, &leadership, durable));
+    tasks.extend(spawn_monitors(config, shared, &leadership, durable.clone()));
     tasks.extend(spawn_write_path(shared, &leadership));
     tasks.extend(spawn_maintenance(config, shared));
     tasks.extend(spawn_membership(shared));
     tasks.push(tokio::spawn(shared.rollback_check.clone().run()));
     tasks.push(tokio::spawn(shared.certified_state.clone().run()));
     tasks.push(spawn_eraser(config, shared));
+    tasks.push(tokio::spawn(shared.submitter.clone().follow_overdue()));
+    tasks.push(tokio::spawn(shared.omission.clone().run(durable)));
     tasks
 }
 

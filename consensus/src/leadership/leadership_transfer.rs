@@ -37,7 +37,7 @@ pub enum TransferError {
     NotLeader(u64),
     /// The member that was named cannot lead now.
     #[error(
-        "member {0} is not a voter or does not answer, so this node still leads; see cairn-node status"
+        "member {0} is not a voter, does not answer, or was deposed in the last minute, so this node still leads; see cairn-node status"
     )]
     Unfit(u64),
     /// No other member can lead now.
@@ -75,6 +75,11 @@ impl LeadershipTransfer {
     pub(crate) fn is_successor(&self, member: u64, term: u64) -> bool {
         let successor = *locked(&self.successor);
         successor.is_some_and(|(id, given_up)| id == member && term == given_up + 1)
+    }
+
+    /// Whether this node would follow `member` as its leader.
+    pub(crate) fn accepts(&self, member: u64) -> bool {
+        !self.presence.deposed.contains(member)
     }
 
     /// Gives up leadership of `term`, because this node cannot lead: hands it over to `target` or,
@@ -194,7 +199,7 @@ impl LeadershipTransfer {
         // Only a leader has replication metrics.
         let others = metrics.replication.iter().flatten();
         let mut all: Vec<_> = others
-            .filter(|(id, _)| voters.contains(id) && **id != self.me)
+            .filter(|(id, _)| voters.contains(id) && **id != self.me && self.accepts(**id))
             .filter(|(id, _)| self.presence.network.connected(**id))
             .map(|(id, matched)| (*id, self.presence.can_lead(*id), *matched))
             .collect();

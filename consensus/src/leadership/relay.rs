@@ -99,7 +99,8 @@ impl Relay {
         }
     }
 
-    /// Asks `others` for cosignatures, and adds them. Returns which members each of them reaches.
+    /// Asks `others` for cosignatures, and adds them. Returns which members each of them reaches,
+    /// if it may lead.
     async fn ask(
         &self,
         others: &BTreeSet<u64>,
@@ -131,7 +132,9 @@ impl Relay {
             };
             let cosignatures = answer.cosignatures;
             self.cosigner.add_relayed(member, wanted, cosignatures)?;
-            reaches.push((member, answer.reached.into_iter().collect()));
+            if self.transfer.accepts(member) {
+                reaches.push((member, answer.reached.into_iter().collect()));
+            }
         }
         Ok(reaches)
     }

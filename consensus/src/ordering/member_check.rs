@@ -15,8 +15,8 @@ use prost::Message as _;
 use crate::cosign::Cosigner;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::peers::liveness::Liveness;
+use crate::pending::entry::PendingEntry;
 use crate::pending::rejected::SubmitRejected;
-use crate::pending::tracker::PendingEntry;
 use crate::raft::presence::Presence;
 
 /// The members after an entry of this kind, if it changes them.
@@ -106,7 +106,7 @@ fn successor(
     }
     let members = current.members.iter().map(|member| member.raft_id);
     members
-        .filter(stays)
+        .filter(|id| stays(id) && !presence.deposed.contains(*id))
         .find(|id| presence.votes(*id) && presence.caught_up(*id) == Liveness::Up)
 }
 

@@ -23,22 +23,18 @@ use super::member_check;
 use super::recent_reads::RecentReads;
 use crate::cosign::{Cosigner, Progress};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
-use crate::network::{Clock, Lane, Network};
+use crate::network::{Clock, Network};
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::peers::quorum::Quorum;
 use crate::pending::admitted::AdmittedCache;
+use crate::pending::entry::PendingEntry;
 use crate::pending::queue::Queue;
 use crate::pending::rejected::SubmitRejected;
-use crate::pending::tracker::{PendingEntry, Tracker};
+use crate::pending::tracker::Tracker;
 use crate::raft::handle::Leadership;
 use crate::raft::presence::Presence;
 use crate::threads::Io;
 use cairn_storage::StateStore;
-
-/// The most entries in a forwarded batch. It is far shorter than a frame may be, so that a slow
-/// batch delays the next ones only a little.
-const MAX_FORWARD_ENTRIES: usize = 4096;
-const MAX_FORWARD_BYTES: usize = 4 << 20;
 
 /// Passes entries to the leader.
 pub(crate) struct Submitter {
@@ -61,7 +57,7 @@ pub(crate) struct Submitter {
     pub(crate) io: Io,
 }
 
-type Answer = Result<(), SubmitRejected>;
+pub(super) type Answer = Result<(), SubmitRejected>;
 
 /// The pause before entries that a new leader rejected are sent to it again.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
@@ -137,7 +133,7 @@ impl Submitter {
 
     /// Runs work on another thread, because verifying the signatures of a batch would delay Raft's
     /// heartbeats.
-    async fn run_blocking<T: Send + 'static>(
+    pub(super) async fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, JoinError> {
@@ -154,14 +150,7 @@ impl Submitter {
         let mut at_fault = HashMap::new();
         let queue = |signed| {
             let admitted = admission::admit(&self.chain, signed).map_err(|error| {
-                if let Some(times) = self.log_throttle.record(from, ProblemKind::Forwarded) {
-                    tracing::warn!(
-                        from,
-                        %error,
-                        times,
-                        "a member forwarded an entry that fails admission"
-                    );
-                }
+                self.log_inadmissible(from, &error.to_string());
                 SubmitRejected::Invalid
             })?;
             let author = admitted.envelope.author.clone();
@@ -183,31 +172,58 @@ impl Submitter {
         until_rejected(request.entries, queue)
     }
 
+    pub(super) fn log_inadmissible(&self, from: u64, error: &str) {
+        if let Some(times) = self.log_throttle.record(from, ProblemKind::Forwarded) {
+            tracing::warn!(
+                from,
+                %error,
+                times,
+                "a member forwarded an entry that fails admission"
+            );
+        }
+    }
+
     /// Adds an entry to this node's queue. It leads in `term`.
-    fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
+    pub(super) fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
         member_check::check(entry, term, &self.cosigner, &self.presence, &self.transfer)?;
         self.queue.push(entry, term, progress)
     }
 
     /// Prepares an entry for the queue. Returns `None` if it has an outcome, and an error if a
     /// block would leave it out, as far as this can be known in advance.
-    fn precheck(
+    pub(super) fn precheck(
         &self,
         entry: Admitted,
         awaited: bool,
     ) -> Result<Option<PendingEntry>, SubmitRejected> {
+        let is_open = self.awaits_outcome(&entry)?;
+        Ok(is_open.then(|| self.pending_entry(entry, awaited)))
+    }
+
+    /// Whether a pending entry still awaits its outcome. Fails if a block would now leave it out.
+    pub(super) fn recheck(&self, entry: &PendingEntry) -> Result<bool, SubmitRejected> {
+        let envelope = v1::Envelope::decode(entry.signed.envelope.clone());
+        self.awaits_outcome(&Admitted {
+            id: entry.id,
+            signed_hash: entry.signed_hash,
+            envelope: envelope.map_err(|_| SubmitRejected::Invalid)?,
+            signed: entry.signed.clone(),
+        })
+    }
+
+    fn awaits_outcome(&self, entry: &Admitted) -> Result<bool, SubmitRejected> {
         // A failed read is ignored here, because apply will fail for the same reason and report it.
         let Ok(state) = self.reads.state() else {
-            return Ok(Some(self.pending_entry(entry, awaited)));
+            return Ok(true);
         };
         if matches!(apply::entry_outcome(&*state, &entry.id), Ok(Some(_))) {
-            return Ok(None);
+            return Ok(false);
         }
-        let reason = apply::drop_reason(&self.chain, &*state, &entry, self.clock.now_ms());
+        let reason = apply::drop_reason(&self.chain, &*state, entry, self.clock.now_ms());
         match reason.ok().flatten() {
-            None => Ok(Some(self.pending_entry(entry, awaited))),
+            None => Ok(true),
             Some(RejectReason::ApprovalMissing) => {
-                Err(member_check::without_approval(&entry, &self.store))
+                Err(member_check::without_approval(entry, &self.store))
             }
             Some(RejectReason::AllowanceSpent) => Err(SubmitRejected::AllowanceSpent),
             Some(RejectReason::SignerUnknown) => Err(SubmitRejected::SignerUnknown),
@@ -266,7 +282,7 @@ impl Submitter {
 
     /// Waits for a leader, because there is none during an election. Entries are rejected only if
     /// no leader accepted them in time.
-    async fn send_with_retries(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
+    async fn send_with_retries(self: &Arc<Self>, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
         let until = Instant::now() + self.deadline;
         let mut leadership = self.leadership.clone();
         let mut answers = Vec::with_capacity(entries.len());
@@ -290,79 +306,12 @@ impl Submitter {
         }
     }
 
-    async fn send_to_leader(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
-        let leadership = self.leadership.borrow().clone();
-        if leadership.leading {
-            let progress = self.cosigner.progress();
-            let push = |entry| self.push(entry, leadership.term, &progress);
-            return until_rejected(entries, push);
-        }
-        let Some(leader) = leadership.leader else {
-            return vec![Err(SubmitRejected::NoLeader); entries.len()];
-        };
-        let mut answers = Vec::with_capacity(entries.len());
-        let mut rest = entries;
-        while !rest.is_empty() {
-            let mut bytes = 0;
-            let fits = rest.iter().take(MAX_FORWARD_ENTRIES).take_while(|entry| {
-                bytes += entry.bytes;
-                bytes <= MAX_FORWARD_BYTES
-            });
-            let (batch, later) = rest.split_at(fits.count().max(1));
-            answers.extend(self.forward(leader, batch).await);
-            if let Some(Err(rejected)) = answers.last()
-                && !rejected.is_caused_by_entry()
-            {
-                let rejected = *rejected;
-                answers.resize(entries.len(), Err(rejected));
-                break;
-            }
-            rest = later;
-        }
-        answers
-    }
-
-    async fn forward(&self, leader: u64, batch: &[Arc<PendingEntry>]) -> Vec<Answer> {
-        let request = v1::ForwardRequest {
-            entries: batch.iter().map(|entry| entry.signed.clone()).collect(),
-            awaited: batch.iter().any(|entry| entry.awaited),
-        };
-        let call = self
-            .network
-            .call(leader, Lane::Forward, request.encode_to_vec().into());
-        let unreachable = || vec![Err(SubmitRejected::Unreachable); batch.len()];
-        // A disconnected leader does not answer. There is no reason to wait for it once another one
-        // leads.
-        let mut leadership = self.leadership.clone();
-        let answered = tokio::select! {
-            biased;
-            answered = tokio::time::timeout(self.deadline, call) => answered,
-            _ = leadership.wait_for(|now| now.leader != Some(leader)) => return unreachable(),
-        };
-        let response = match answered {
-            Ok(Ok(response)) => response,
-            Ok(Err(error)) => {
-                tracing::debug!(leader, %error, "forwarding failed");
-                return unreachable();
-            }
-            Err(_) => return unreachable(),
-        };
-        match v1::ForwardResponse::decode(response) {
-            Ok(response) if response.rejected.len() == batch.len() => {
-                let reasons = response.rejected.iter();
-                reasons
-                    .map(|reason| SubmitRejected::from_reason(reason))
-                    .collect()
-            }
-            _ => unreachable(),
-        }
-    }
-
     fn pending_entry(&self, admitted: Admitted, awaited: bool) -> PendingEntry {
         self.admitted.insert(admitted.signed_hash);
         PendingEntry {
             id: admitted.id,
             kind: admitted.envelope.kind(),
+            author: admitted.envelope.author.clone(),
             signed_hash: admitted.signed_hash,
             bytes: admitted.signed.encoded_len(),
             signed: admitted.signed,
@@ -374,7 +323,7 @@ impl Submitter {
 
 /// Calls `queue` for the entries in order. After the first one without room, none is queued,
 /// because it may depend on that one; they get the same answer.
-fn until_rejected<T>(
+pub(super) fn until_rejected<T>(
     entries: impl IntoIterator<Item = T>,
     mut queue: impl FnMut(T) -> Answer,
 ) -> Vec<Answer> {

@@ -30,6 +30,8 @@ pub(crate) enum ProblemKind {
     Forwarded,
     /// An invalid membership change.
     Members,
+    /// Entries stay out of the blocks while it leads.
+    Overdue,
     /// Its log lacks entries that it has acknowledged.
     Reversion,
 }

@@ -3,6 +3,7 @@
 //!
 //! - `request_kind`: the first byte of a request.
 //! - `message_checks`: rejects terms, indexes, times and configurations that no honest member sends.
+//! - `deposed`: the members that are not accepted as leaders for a while.
 //! - `log_throttle`: limits the log lines that one member can cause.
 //! - `links`, `liveness`: who answers and how fast, and who therefore counts as present.
 //! - `quorum`: whether they are a majority, and can certify.
@@ -10,6 +11,7 @@
 //! - `heights`: the heights that the others say they signed.
 //! - `members_clock`: this node's clock, bounded by those of a majority.
 
+pub(crate) mod deposed;
 pub(crate) mod heights;
 pub(crate) mod key_proof;
 pub(crate) mod links;

@@ -15,6 +15,8 @@ pub(crate) enum RequestKind {
     RollbackCheck = 7,
     TreeHead = 8,
     Cosignatures = 9,
+    Overdue = 10,
+    Accusation = 11,
 }
 
 impl RequestKind {
@@ -29,9 +31,17 @@ impl RequestKind {
             7 => RequestKind::RollbackCheck,
             8 => RequestKind::TreeHead,
             9 => RequestKind::Cosignatures,
+            10 => RequestKind::Overdue,
+            11 => RequestKind::Accusation,
             _ => return None,
         };
         Some((kind, request.slice(1..)))
+    }
+
+    /// Whether its sender leads, or asks for votes.
+    pub(crate) fn claims_leadership(self) -> bool {
+        use RequestKind::{Append, PreVote, TransferLeader, Vote};
+        matches!(self, Vote | PreVote | Append | TransferLeader)
     }
 
     pub(crate) fn frame(self, body: &[u8]) -> Bytes {

@@ -2,11 +2,17 @@
 //! them.
 //!
 //! - `tracker`: on every node, the entries that were submitted to it, and their waiting clients.
+//! - `overdue`: on every node, the entries that stay out of the blocks.
+//! - `waiting_time`: for how long leaders could have recorded them.
 //! - `queue`: on the leader, the entries for the next proposals.
+//! - `entry`: what these keep of an entry.
 //! - `admitted`: entries whose signatures need not be verified again.
 //! - `rejected`: why an entry is not queued.
 
 pub(crate) mod admitted;
+pub(crate) mod entry;
+pub(crate) mod overdue;
 pub(crate) mod queue;
 pub(crate) mod rejected;
 pub(crate) mod tracker;
+pub(crate) mod waiting_time;

@@ -14,8 +14,8 @@ use tokio::time::Instant;
 
 use crate::cosign::Progress;
 use crate::locked;
+use crate::pending::entry::PendingEntry;
 use crate::pending::rejected::SubmitRejected;
-use crate::pending::tracker::PendingEntry;
 
 /// The most entries in the queue: a few full blocks. An overloaded leader therefore rejects entries
 /// within a second, instead of keeping clients waiting for a minute.
@@ -184,6 +184,7 @@ mod tests {
     fn entry(number: u8, bytes: usize) -> Arc<PendingEntry> {
         Arc::new(PendingEntry {
             kind: v1::EntryKind::Evidence,
+            author: bytes::Bytes::new(),
             id: Hash([number; 32]),
             signed_hash: Hash([number; 32]),
             signed: v1::SignedEntry::default(),

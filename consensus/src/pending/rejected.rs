@@ -23,9 +23,11 @@ pub enum SubmitRejected {
         "too many committed blocks are waiting for a certificate, because cosigning members are missing"
     )]
     TailTooLong,
-    /// The leader did not answer. Whether it queued the entry is unknown; submitting it again is
-    /// safe.
-    #[error("the leader did not answer; submitting again is safe")]
+    /// The leader did not answer, or refused the entry for a reason that this node cannot confirm. The
+    /// entry stays pending; submitting it again is safe.
+    #[error(
+        "the leader did not answer, or gave a reason that this node cannot confirm; the entry may still be recorded, and submitting it again is safe"
+    )]
     Unreachable,
     /// The leader's admission rejected the entry.
     #[error("the entry failed the leader's admission checks")]

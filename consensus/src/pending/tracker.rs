@@ -17,28 +17,15 @@ use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use crate::locked;
+use crate::pending::entry::{FORGET_AFTER, PendingEntry};
+use crate::pending::overdue::Overdue;
+use crate::pending::waiting_time::WaitingTime;
 
 /// The most pending entries of a node: those of a few seconds at the highest rate. More are
 /// rejected.
 pub const MAX_PENDING_ENTRIES: usize = 65_536;
 /// The most bytes of pending entries.
 pub const MAX_PENDING_BYTES: usize = 256 << 20;
-/// A pending entry is forgotten after this time. No call waits longer.
-const FORGET_AFTER: Duration = Duration::from_secs(60);
-
-/// An entry that was submitted and has no outcome yet.
-#[derive(Debug)]
-pub(crate) struct PendingEntry {
-    pub(crate) id: Hash,
-    pub(crate) kind: v1::EntryKind,
-    pub(crate) signed_hash: Hash,
-    pub(crate) signed: v1::SignedEntry,
-    pub(crate) bytes: usize,
-    /// Whether a client waits until it is certified.
-    pub(crate) awaited: bool,
-    /// Whether its client waits at another node.
-    pub(crate) forwarded: bool,
-}
 
 #[derive(Debug)]
 struct Pending {
@@ -70,6 +57,8 @@ pub(crate) struct EntryUpdate {
 #[derive(Debug, Default)]
 pub(crate) struct Tracker {
     inner: Mutex<Inner>,
+    pub(crate) overdue: Overdue,
+    pub(crate) waiting_time: WaitingTime,
 }
 
 impl Inner {
@@ -88,12 +77,21 @@ impl Inner {
     }
 
     fn forget_old(&mut self, now: Instant) {
+        let (before, mut oldest) = (self.pending.len(), None);
         while let Some((_, id)) = self.order.first_key_value() {
             let id = *id;
             match self.pending.get(&id) {
-                Some(p) if now.duration_since(p.submitted_at) < FORGET_AFTER => return,
+                Some(p) if now.duration_since(p.submitted_at) < FORGET_AFTER => break,
                 _ => self.remove(&id),
             }
+            oldest.get_or_insert(id);
+        }
+        if let Some(oldest) = oldest {
+            tracing::warn!(
+                entries = before - self.pending.len(),
+                %oldest,
+                "giving up entries that were not recorded within a minute; their clients have to submit them again"
+            );
         }
     }
 }
@@ -101,8 +99,9 @@ impl Inner {
 impl Tracker {
     /// Adds an entry that was submitted to this node. Returns false if there is no room.
     pub(crate) fn insert(&self, entry: &Arc<PendingEntry>) -> bool {
-        let now = Instant::now();
         let inner = &mut *locked(&self.inner);
+        // Read under the lock, so that times rise with the entries' numbers.
+        let now = Instant::now();
         inner.forget_old(now);
         if let Some(pending) = inner.pending.get_mut(&entry.id) {
             pending.entry = entry.clone();
@@ -148,12 +147,18 @@ impl Tracker {
 
     /// All pending entries, oldest first.
     pub(crate) fn all(&self) -> Vec<Arc<PendingEntry>> {
+        self.submitted_before(Instant::now())
+    }
+
+    /// The pending entries that were submitted at `cutoff` or earlier, oldest first.
+    pub(crate) fn submitted_before(&self, cutoff: Instant) -> Vec<Arc<PendingEntry>> {
         let inner = &mut *locked(&self.inner);
         inner.forget_old(Instant::now());
         inner
             .order
             .values()
             .filter_map(|id| inner.pending.get(id))
+            .take_while(|pending| pending.submitted_at <= cutoff)
             .map(|pending| pending.entry.clone())
             .collect()
     }

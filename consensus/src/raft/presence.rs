@@ -10,6 +10,7 @@ use openraft::async_runtime::Instant as _;
 use openraft::async_runtime::watch::WatchReceiver as _;
 
 use crate::network::Network;
+use crate::peers::deposed::Deposed;
 use crate::peers::key_proof;
 use crate::peers::links::Links;
 use crate::peers::liveness::{Evidence, Liveness, Purpose};
@@ -28,6 +29,7 @@ pub(crate) struct Presence {
     pub(crate) raft: RaftHandle,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) links: Arc<Links>,
+    pub(crate) deposed: Arc<Deposed>,
     /// Knows for how long this node has led.
     pub(crate) queue: Arc<Queue>,
 }

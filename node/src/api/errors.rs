@@ -19,7 +19,7 @@ pub const DOMAIN: &str = "cairn";
 pub mod reason {
     /// This node has no certified checkpoint to answer from.
     pub const NO_CERTIFIED_VIEW: &str = "NO_CERTIFIED_VIEW";
-    /// The state could not be read. The operator should check the disk.
+    /// The state could not be read, or a dry run on it failed. The node's log says why.
     pub const STATE_UNREADABLE: &str = "STATE_UNREADABLE";
     /// A request's field is missing or out of its range; the message names it.
     pub const FIELD_INVALID: &str = "FIELD_INVALID";
@@ -175,6 +175,13 @@ pub fn withheld() -> Status {
     Failure::new(Code::Unavailable, reason::VALUE_WITHHELD, message)
         .retry_in(Duration::from_secs(1))
         .into()
+}
+
+/// A dry run ended without a result.
+pub fn check_failed() -> Status {
+    let message = "this node could not check the entry against the rules, so it does not know whether they \
+                   would accept it; ask another node";
+    Failure::new(Code::Unavailable, reason::STATE_UNREADABLE, message).into()
 }
 
 /// The node stops before a stream has ended.

@@ -111,6 +111,7 @@ pub struct Metrics {
     answering_roles: Gauge,
     needed_roles: Gauge,
     log_reversions: Counter,
+    leader_omissions: Counter,
     voting: Gauge,
     equivocations: Gauge,
     log_fork: Gauge,
@@ -387,6 +388,8 @@ impl Metrics {
         registry.register("state_compacted_bytes", help, self.state_compacted.clone());
         let help = "Times that a voter lacked log entries that it had acknowledged to this leader";
         registry.register("log_reversions", help, self.log_reversions.clone());
+        let help = "Times that a leader left out an entry that this node checked and forwarded";
+        registry.register("leader_omissions", help, self.leader_omissions.clone());
         let help = "Syncs of the Raft log";
         registry.register("raft_sync_duration_seconds", help, self.syncs.0.clone());
     }
@@ -463,6 +466,7 @@ impl Metrics {
         let (activity, status) = (core.state_activity(), core.status());
         for (counter, count) in [
             (&self.log_reversions, status.log_reversions),
+            (&self.leader_omissions, status.leader_omissions),
             (&self.state_reads, activity.reads),
             (&self.state_flushed, activity.flushed_bytes),
             (&self.state_compacted, activity.compacted_bytes),

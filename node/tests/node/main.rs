@@ -3,6 +3,7 @@
 
 mod backup;
 mod catch_up;
+mod check_entry;
 mod cluster;
 mod controls;
 mod details;

@@ -15,6 +15,7 @@ pub mod lost;
 pub mod lost_disk;
 pub mod members;
 pub mod newcomer;
+pub mod omission;
 pub mod outage;
 pub mod reconfigure;
 pub mod torn;
@@ -58,10 +59,12 @@ pub enum Scenario {
     FalseCommit,
     Outage,
     LostDisk,
+    OmittingLeader,
+    FalseComplaints,
 }
 
 /// The scenarios of a campaign, by seed.
-const TURNS: [Scenario; 37] = [
+const TURNS: [Scenario; 40] = [
     Scenario::Storm,
     Scenario::Members,
     Scenario::Storm,
@@ -99,6 +102,9 @@ const TURNS: [Scenario; 37] = [
     Scenario::LostDisk,
     Scenario::Outage,
     Scenario::LostDisk,
+    Scenario::OmittingLeader,
+    Scenario::FalseComplaints,
+    Scenario::OmittingLeader,
 ];
 
 impl Scenario {
@@ -135,6 +141,8 @@ impl Scenario {
             Scenario::FalseCommit => forged::false_commit(world).await.map(|()| 0),
             Scenario::Outage => outage::scenario(world).await,
             Scenario::LostDisk => lost_disk::scenario(world).await,
+            Scenario::OmittingLeader => omission::any(world).await.map(|_| 0),
+            Scenario::FalseComplaints => omission::false_complaints(world).await.map(|()| 0),
             Scenario::TornLog => torn::torn_log(world).await,
         }
     }

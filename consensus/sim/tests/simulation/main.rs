@@ -10,6 +10,7 @@ mod forged;
 mod lost_disk;
 mod lotteries;
 mod membership;
+mod omission;
 mod outage;
 mod planted;
 mod resume;

@@ -28,6 +28,7 @@ use self::clocks::ClockSkew;
 pub(crate) use self::clocks::FastClockLeaders;
 use self::term_rate_limit::TermRateLimit;
 use crate::network::Clock;
+use crate::peers::deposed::Deposed;
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::types::{AppendAnswer, LogId, Types, Vote, VoteMessage, from_shared};
 
@@ -145,6 +146,7 @@ pub(crate) struct Sent<R> {
 #[derive(Clone)]
 pub(crate) struct MessageChecks {
     pub(crate) me: u64,
+    pub(crate) deposed: Arc<Deposed>,
     chain: Arc<Chain>,
     clock: Arc<dyn Clock>,
     term_rate_limit: Arc<TermRateLimit>,
@@ -155,6 +157,7 @@ impl MessageChecks {
     pub(crate) fn new(me: u64, chain: Arc<Chain>, clock: Arc<dyn Clock>) -> Self {
         Self {
             me,
+            deposed: Arc::default(),
             chain,
             clock,
             term_rate_limit: Arc::default(),
@@ -223,6 +226,10 @@ impl MessageChecks {
     /// Accepts or rejects a message of `member` in `term`. A later term ends the current leadership
     /// or election.
     pub(crate) fn observe_term(&self, member: u64, term: u64) -> Result<(), String> {
+        if self.term_rate_limit.is_later(term) {
+            // A deposed leader must not end the terms of its successors.
+            self.deposed.check(member)?;
+        }
         if self.term_rate_limit.allow(member, term, Instant::now()) {
             return Ok(());
         }

@@ -85,9 +85,14 @@ impl TermRateLimit {
         due
     }
 
+    /// Whether `term` is later than this node's.
+    pub(crate) fn is_later(&self, term: u64) -> bool {
+        term > self.term.load(Ordering::Relaxed)
+    }
+
     /// Whether to accept a message of `member` in `term`.
     pub(crate) fn allow(&self, member: u64, term: u64, now: Instant) -> bool {
-        if term <= self.term.load(Ordering::Relaxed) {
+        if !self.is_later(term) {
             return true;
         }
         let all = &mut *locked(&self.used);

@@ -91,31 +91,33 @@ impl Submission {
     }
 
     /// Dry run: checks an entry against the rules and the current state. This may read much, so it
-    /// runs on another thread, with the same limit as waiting for outcomes.
+    /// runs on another thread, with the same limit as waiting for outcomes. Fails if this node cannot
+    /// know the result, because clients submit what passes, and a recorded rejection is final.
     pub async fn check(&self, entry: Bytes) -> Result<DryRun, Status> {
+        // Without a view, the state may be the genesis of an old ledger, so even signers are unknown.
+        if self.core.view().is_none() {
+            return Err(errors::no_view());
+        }
         let entry = self.admit(entry)?;
         let permit = self.waiting.try_acquire();
         let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
-        self.dry_run(&entry).await.map_err(errors::state)
+        // The next block follows the applied state, which is far past the view while nothing is certified.
+        let state = Arc::new(self.core.applied_state().map_err(errors::state)?);
+        let dry_run = self.dry_run_on(state, &entry).await;
+        dry_run
+            .map_err(errors::state)?
+            .ok_or_else(errors::check_failed)
     }
 
-    async fn dry_run(&self, entry: &Admitted) -> Result<DryRun, StateError> {
-        match self.core.view() {
-            Some(view) => self.dry_run_on(view, entry).await,
-            None => Ok(DryRun::default()),
-        }
-    }
-
+    /// `None`: there is no result, because the node shuts down or a rule has panicked.
     async fn dry_run_on(
         &self,
         state: Arc<impl StateRead + Send + Sync + 'static>,
         entry: &Admitted,
-    ) -> Result<DryRun, StateError> {
+    ) -> Result<Option<DryRun>, StateError> {
         let (chain, entry, now_ms) = (self.chain.clone(), entry.clone(), self.core.now_ms());
         let run = move || apply::dry_run(&chain, &*state, &entry, now_ms);
-        // The task fails only during shutdown.
-        let dry_run = tokio::task::spawn_blocking(run).await;
-        dry_run.unwrap_or_else(|_| Ok(DryRun::default()))
+        tokio::task::spawn_blocking(run).await.ok().transpose()
     }
 
     async fn queue(&self, entry: &Admitted, wait_for: v1::WaitFor) -> Result<(), Status> {
@@ -125,9 +127,14 @@ impl Submission {
         let dry_run = match rejected {
             SubmitRejected::ApprovalMissing
             | SubmitRejected::EditionTooEarly
-            | SubmitRejected::Rule(_) => self.dry_run(entry).await.map_err(errors::state)?,
+            | SubmitRejected::Rule(_) => match self.core.view() {
+                Some(view) => self.dry_run_on(view, entry).await.map_err(errors::state)?,
+                None => None,
+            },
             _ => return Err(self.rejection(&entry.id, rejected)),
         };
+        // The entry is refused in any case. Without a result, only the details are missing.
+        let dry_run = dry_run.unwrap_or_default();
         let detail = match dry_run.rejection {
             Some(rejection) if rejected != SubmitRejected::ApprovalMissing => rejection.detail,
             _ if rejected == SubmitRejected::Rule(v1::RejectReason::MembershipStaleEpoch) => {
@@ -216,7 +223,8 @@ impl Submission {
         if !bulk {
             // It was rejected before. The present rules and state almost always give the same reason.
             let state = Arc::new(self.core.applied_state()?);
-            let rejection = self.dry_run_on(state, entry).await?.rejection;
+            let dry_run = self.dry_run_on(state, entry).await?;
+            let rejection = dry_run.and_then(|dry_run| dry_run.rejection);
             let same = rejection.filter(|rejection| rejection.reason == status.reason());
             return Ok(same.map(|rejection| rejection.detail).unwrap_or_default());
         }
