@@ -49,11 +49,11 @@ export async function gate(environment: Place): Promise<Child> {
     },
   });
   const stored = keepReader().catch(() => undefined);
-  // A fresh file where there is a network, else the one from last time.
+  // The one from last time, unless a node has one that is at least as far.
   const newest = await session?.checkpoint();
-  const trust = !session || newest instanceof Unknown ? kept() : session.ledger.trustFile();
+  const trust = !session || newest instanceof Unknown ? kept() : session.ledger.trustFile(kept());
   try {
-    if (trust) open(trust);
+    if (trust.length) open(trust);
   } catch {
     // Stored by a page of another ledger.
   }
@@ -188,6 +188,7 @@ const REASONS: { [reason: string]: [string, string] } = {
   NOT_A_PASS: ["这不是通行码", "This is no pass"],
   DAMAGED: ["没有读清，请再扫一次", "It was not read well: scan it again"],
   FORGED: ["此码是伪造的", "This pass is forged"],
+  FORK: ["此码与账本矛盾，请报告", "This pass contradicts the ledger: report it"],
   QUORUM_NOT_MET: ["此码没有足够的机构签名", "Too few institutions signed this pass"],
   OTHER_LEDGER: ["此码属于另一个账本", "This pass is of another ledger"],
   ID_CARD: ["证件与此码不符", "The ID card is not the holder's"],
@@ -226,11 +227,11 @@ function keep(trust: Uint8Array): void {
   }
 }
 
-function kept(): Uint8Array | null {
+/** Empty if there is none. */
+function kept(): Uint8Array {
   try {
-    const text = localStorage.getItem(KEPT);
-    return text ? new TextEncoder().encode(text) : null;
+    return new TextEncoder().encode(localStorage.getItem(KEPT) ?? "");
   } catch {
-    return null;
+    return new Uint8Array();
   }
 }

@@ -5,6 +5,7 @@
 //! - `facts`: what a verified proof means at a given time.
 //! - `pinned`: what a client knows of a ledger.
 //! - `equivocation`: proofs that a member cosigned two headers of one height.
+//! - `rollback`: proofs that members cosigned a lower block after a higher one.
 //! - `foreign`: a complete state, such as a snapshot from another node.
 //! - `health_codes`: passes, verified offline by gates.
 
@@ -14,4 +15,6 @@ pub mod facts;
 pub mod foreign;
 pub(crate) mod health_codes;
 pub mod pinned;
+#[doc(hidden)]
+pub mod rollback;
 pub mod verify;

@@ -18,7 +18,7 @@ pub enum Callers {
     /// Auditors, identified by certificates that the operator lists. They may read everything and
     /// write nothing.
     Auditors,
-    /// Replicas, identified like auditors. They may copy the map, and nothing else.
+    /// Replicas, identified like auditors. They may copy the map, and ask for consistency proofs.
     Replicas,
     /// The operator: whoever may open the node's socket on its machine.
     Operator,
@@ -26,6 +26,8 @@ pub enum Callers {
 
 use Callers::{Auditors, Offices, Operator, Public, Replicas};
 
+/// Everybody.
+pub const ANYBODY: &[Callers] = &[Public, Offices, Auditors, Replicas, Operator];
 /// Everybody but replicas.
 pub const ALL: &[Callers] = &[Public, Offices, Auditors, Operator];
 /// Callers that may submit entries, which authors must have signed.

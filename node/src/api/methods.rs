@@ -4,7 +4,7 @@
 
 use tonic::Status;
 
-use super::access::{ALL, COPIERS, Callers, INSIDERS, OPERATOR, WRITERS};
+use super::access::{ALL, ANYBODY, COPIERS, Callers, INSIDERS, OPERATOR, WRITERS};
 use super::limits::pools::Work::{self, Export, Read, Write};
 use super::limits::request_budget::Messages;
 use Nodes::{Any, Members};
@@ -64,7 +64,7 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.LedgerService/ListEntries",             ALL,      Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetInclusionProof",       ALL,      Read,   Members, Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/BatchGetInclusionProofs", ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetConsistencyProof",     ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetConsistencyProof",     ANYBODY,  Read,   Any,     Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetReceipt",              ALL,      Read,   Members, Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetBlock",                ALL,      Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/StreamBlocks",            ALL,      Export, Members, Messages::One,  Responses::Many),
@@ -207,7 +207,8 @@ mod tests {
             let of_the_node = method.contains("AdminService") || method.contains("Maintenance");
             assert!(may(Operator), "{method}");
             let copies = method.ends_with("/StreamMap");
-            assert_eq!(may(Replicas), copies, "{method}");
+            let shows_forks = method.ends_with("/GetConsistencyProof");
+            assert_eq!(may(Replicas), copies || shows_forks, "{method}");
             assert!(!copies || !may(Public) && !may(Auditors), "{method}");
             assert_eq!(may(Public), may(Offices), "{method}");
             assert!(!of_the_node || !may(Public) && !may(Auditors), "{method}");

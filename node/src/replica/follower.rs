@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 use futures::StreamExt as _;
 use prost::Message as _;
@@ -62,13 +63,24 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
             index,
             caught_up: false,
         };
-        let Err(end) = stream.follow(source, request).await;
+        let Err(mut end) = stream.follow(source, request).await;
         if stream.caught_up {
             (failed, needs_copy) = (0, false);
         }
         mirror.end_stream();
         failed += 1;
-        let is_invalid = matches!(end, End::Step(StepError::Invalid(_)));
+        if let End::Step(StepError::OtherRoots { target, .. }) = &end {
+            match check_history(mirror, source, target).await {
+                Ok(is_proven) => needs_copy |= !is_proven,
+                Err(conflict) => end = End::Step(conflict),
+            }
+        }
+        let is_invalid = matches!(
+            end,
+            End::Step(
+                StepError::Invalid(_) | StepError::OtherRoots { .. } | StepError::RolledBack(_)
+            )
+        );
         needs_copy |= matches!(end, End::Step(StepError::NeedsCopy(_)));
         let trouble = match end {
             End::Step(StepError::Fatal(reason)) => {
@@ -92,6 +104,27 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
         if failed.is_multiple_of(sources.len()) {
             sleep(RETRY_DELAY).await;
         }
+    }
+}
+
+/// Asks whether the log of `target` extends the view's. Fails if it is proven not to, and returns whether
+/// it is proven to. Otherwise only a whole copy can tell: the source may lie, or be of a release that
+/// refuses the call, and for some sizes no consistency proof shows a fork.
+async fn check_history(
+    mirror: &Mirror,
+    source: &impl Source,
+    target: &CertifiedCheckpoint,
+) -> Result<bool, StepError> {
+    let Some(view) = mirror.replica.view() else {
+        return Ok(false);
+    };
+    let request = v1::GetConsistencyProofRequest {
+        old_size: view.checkpoint().header().tree_size,
+        new_size: target.header().tree_size,
+    };
+    match timeout(MAX_SILENCE, source.consistency_proof(request)).await {
+        Ok(Ok(proof)) => mirror.check_consistency(view.checkpoint(), target, &proof),
+        _ => Ok(false),
     }
 }
 

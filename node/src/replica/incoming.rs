@@ -18,11 +18,20 @@ use cairn_storage::{DiskError, StateStore, StoreError};
 use super::staged::Staged;
 
 /// Why a step was not applied.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum StepError {
     /// The source sent invalid data. Another source may work.
     #[error("it sent an invalid update: {0}")]
     Invalid(String),
+    /// The changes do not lead from the view to `target`. The source lies, or has another history.
+    #[error("{error}")]
+    OtherRoots {
+        error: Box<StepError>,
+        target: Box<CertifiedCheckpoint>,
+    },
+    /// The source shows the lower certificate of a rollback, of the block at this height.
+    #[error("its block {0} was cosigned after a higher one: a rollback, or wrong clocks")]
+    RolledBack(u64),
     /// The source is left over from before a restart.
     #[error("it has a history that was abandoned: the ledger was restarted from block {0}")]
     Abandoned(u64),

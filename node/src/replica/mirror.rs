@@ -12,7 +12,7 @@ use cairn_ledger::epochs::Epochs;
 use cairn_ledger::log::{self, TreeId};
 use cairn_ledger::map::MapCache;
 use cairn_ledger::state::Writes;
-use cairn_ledger::{keyspace, members};
+use cairn_ledger::{keyspace, members, rollback};
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, StateStore, View};
 use prost::Message as _;
@@ -226,12 +226,54 @@ impl Mirror {
         // Former members' keys must not be able to certify blocks after the end of their epoch.
         let end = epochs.changes_after(epoch).first();
         let end = end.and_then(|change| epochs.certify(change.checkpoint.as_ref()?).ok());
-        if end.is_some_and(|end| end.header().height < height) {
+        if end.as_ref().is_some_and(|end| end.header().height < height) {
             return Err(invalid(format!(
                 "block {height} is certified by members whose epoch had ended"
             )));
         }
+        let view = self.replica.view();
+        for known in view.iter().map(|view| view.checkpoint()).chain(&end) {
+            self.check_no_rollback(known, &certified)?;
+        }
         Ok(certified)
+    }
+
+    /// Reports a rollback, and fails if `target` is its lower certificate. The replica goes on with the
+    /// higher one: otherwise any source could stop it with an old certificate from wrong clocks.
+    fn check_no_rollback(
+        &self,
+        known: &CertifiedCheckpoint,
+        target: &CertifiedCheckpoint,
+    ) -> Result<(), StepError> {
+        let Some(found) = rollback::between(known, target) else {
+            return Ok(());
+        };
+        let (chain, epochs) = (&self.replica.chain, self.replica.epochs());
+        conflict::record_rollback(&self.data, chain, &epochs, &found);
+        if found.lower() == target {
+            return Err(StepError::RolledBack(target.header().height));
+        }
+        Ok(())
+    }
+
+    /// Whether `proof` shows that the log of `target` extends that of `own`. If it shows the opposite,
+    /// the two conflict.
+    pub(super) fn check_consistency(
+        &self,
+        own: &CertifiedCheckpoint,
+        target: &CertifiedCheckpoint,
+        proof: &v1::ConsistencyProof,
+    ) -> Result<bool, StepError> {
+        let Ok(path) = log::read_path(&proof.path) else {
+            return Ok(false);
+        };
+        let (old_size, new_size) = (own.header().tree_size, target.header().tree_size);
+        let (with, old_root, new_root) = (TreeId::LEDGER.hash(), own.log_root(), target.log_root());
+        if with.refutes_consistency(old_size, old_root, new_size, new_root, &path) {
+            return Err(self.conflict(own, target, Some(proof)));
+        }
+        let verified = with.verify_consistency(old_size, old_root, new_size, new_root, &path);
+        Ok(verified.is_ok())
     }
 
     /// Handles a step to `target` that needs no pairs. `None`: it needs them.
@@ -254,10 +296,11 @@ impl Mirror {
             )));
         }
         let is_same = target.header_hash() == own.header_hash();
-        if !is_same
-            && (height == view.height() || target.header().tree_size < own.header().tree_size)
-        {
-            return Err(self.conflict(own, target));
+        let (size, own_size) = (target.header().tree_size, own.header().tree_size);
+        let has_other_log =
+            size < own_size || (size == own_size && target.log_root() != own.log_root());
+        if !is_same && (height == view.height() || has_other_log) {
+            return Err(self.conflict(own, target, None));
         }
         if !is_same || self.is_copy {
             return Ok(None);
@@ -285,7 +328,10 @@ impl Mirror {
 
     fn finish_changes(&self, mut incoming: Incoming) -> Result<(), StepError> {
         let writes = incoming.apply(&self.cache)?;
-        incoming.verify()?;
+        incoming.verify().map_err(|error| StepError::OtherRoots {
+            error: error.into(),
+            target: incoming.target.clone().into(),
+        })?;
         self.commit(&writes, &incoming.target)?;
         let from = self.replica.view().map_or(0, |view| view.height());
         let heights = from..incoming.target.header().height;
@@ -300,7 +346,7 @@ impl Mirror {
         if let Some(view) = self.replica.view() {
             let own = view.checkpoint();
             if log::root(&store, &TreeId::LEDGER, own.header().tree_size)? != *own.log_root() {
-                return Err(self.conflict(own, &target));
+                return Err(self.conflict(own, &target, None));
             }
         }
         let epochs = epoch_writes(&self.replica.epochs());
@@ -336,10 +382,21 @@ impl Mirror {
         Ok(())
     }
 
-    fn conflict(&self, own: &CertifiedCheckpoint, other: &CertifiedCheckpoint) -> StepError {
+    fn conflict(
+        &self,
+        own: &CertifiedCheckpoint,
+        other: &CertifiedCheckpoint,
+        proof: Option<&v1::ConsistencyProof>,
+    ) -> StepError {
         self.replica.serve(None);
         let (chain, epochs) = (&self.replica.chain, self.replica.epochs());
-        StepError::Fatal(conflict::record(&self.data, chain, &epochs, [own, other]))
+        StepError::Fatal(conflict::record(
+            &self.data,
+            chain,
+            &epochs,
+            [own, other],
+            proof,
+        ))
     }
 }
 

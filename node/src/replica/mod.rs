@@ -8,7 +8,7 @@
 //! - `source`: the connection to a source.
 //! - `mirror`: verifies steps and stores them, without a network; `incoming` collects their parts,
 //!   and `staged` stores those of a whole copy.
-//! - `conflict`: the evidence if two certified checkpoints exclude each other.
+//! - `conflict`: the evidence if two certified checkpoints exclude each other, or prove a rollback.
 //! - `state`: what the follower shares with the API.
 //! - `step`: makes steps, on members and on replicas that others follow.
 

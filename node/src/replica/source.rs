@@ -10,12 +10,13 @@ use anyhow::{Context as _, anyhow};
 use cairn_net::certificates;
 use cairn_platform::text_file::read_pem;
 use cairn_proto::v1;
+use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::replica_service_client::ReplicaServiceClient;
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use prost::Message as _;
 use tonic::Status;
-use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
+use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
 
 use crate::config::FollowConfig;
 use crate::tls::Tls;
@@ -36,6 +37,12 @@ pub trait Source {
         &self,
         request: v1::StreamMapRequest,
     ) -> impl Future<Output = Result<Parts, Status>>;
+
+    /// Calls `GetConsistencyProof`.
+    fn consistency_proof(
+        &self,
+        request: v1::GetConsistencyProofRequest,
+    ) -> impl Future<Output = Result<v1::ConsistencyProof, Status>>;
 }
 
 /// A source that is reached over the network.
@@ -79,6 +86,12 @@ impl RemoteSource {
         Ok(v1::Header::decode(checkpoint.header)?)
     }
 
+    fn channel(&self) -> Result<Channel, Status> {
+        let endpoint = self.endpoint();
+        let endpoint = endpoint.map_err(|error| Status::unavailable(format!("{error:#}")))?;
+        Ok(endpoint.connect_lazy())
+    }
+
     fn endpoint(&self) -> anyhow::Result<Endpoint> {
         let read = |path: &Path| read_pem(path).map_err(|error| anyhow!("{error}"));
         let own = &self.settings.identity;
@@ -100,11 +113,18 @@ impl RemoteSource {
 
 impl Source for RemoteSource {
     async fn stream_map(&self, request: v1::StreamMapRequest) -> Result<Parts, Status> {
-        let endpoint = self.endpoint();
-        let endpoint = endpoint.map_err(|error| Status::unavailable(format!("{error:#}")))?;
-        let client = ReplicaServiceClient::new(endpoint.connect_lazy());
+        let client = ReplicaServiceClient::new(self.channel()?);
         let mut client = client.max_decoding_message_size(MAX_PART_BYTES);
         Ok(client.stream_map(request).await?.into_inner().boxed())
+    }
+
+    async fn consistency_proof(
+        &self,
+        request: v1::GetConsistencyProofRequest,
+    ) -> Result<v1::ConsistencyProof, Status> {
+        let mut client = LedgerServiceClient::new(self.channel()?);
+        let answer = client.get_consistency_proof(request).await?;
+        Ok(answer.into_inner().proof.unwrap_or_default())
     }
 }
 

@@ -14,6 +14,7 @@ mod http;
 mod inbox;
 mod index;
 mod old_copies;
+mod other_history;
 mod power_loss;
 mod process;
 mod recovery;

@@ -28,7 +28,7 @@ Exit codes:
    4  the gate rejected a pass
   10  invalid proof
   11  a certificate lacks the quorum, or an entry lacks approvals
-  12  a fork: two certified headers that contradict each other
+  12  a fork or a rollback: two certificates that contradict each other
 With -o json, an error also has \"cause\", such as NO_QUORUM, and \"retryable\": whether trying again can help.
 
 Examples:

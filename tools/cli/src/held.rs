@@ -4,7 +4,7 @@ use std::path::Path;
 
 use cairn_client::file;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::{canonical, epochs};
+use cairn_ledger::{canonical, epochs, rollback};
 use cairn_office::audit::grpc_json;
 use cairn_proto::v1;
 use serde::Serialize;
@@ -25,6 +25,16 @@ pub fn read(path: &Path) -> Result<v1::Checkpoint, Failure> {
     let answers = grpc_json::read(&text).map_err(invalid)?;
     let checkpoint = answers.proof_checkpoint().cloned();
     checkpoint.ok_or_else(|| invalid("its proof has none".to_owned()))
+}
+
+/// Fails if the two certificates prove a rollback.
+pub fn check_no_rollback(a: &CertifiedCheckpoint, b: &CertifiedCheckpoint) -> Result<(), Failure> {
+    rollback::between(a, b).map_or(Ok(()), |found| {
+        Err(Failure::Fork(format!(
+            "{found}. Keep both checkpoints (cairn checkpoint show --out FILE, with a new file for \
+             each node), and tell the members"
+        )))
+    })
 }
 
 /// The text of a file that begins like a JSON object, in whichever encoding a shell saved it.

@@ -18,6 +18,7 @@ use crate::context::Context;
 use crate::copy::read::{self, Branch};
 use crate::event::EventType;
 use crate::peer::View;
+use crate::rollback;
 
 /// The most blocks without a certificate that nodes allow, and some.
 const MAX_UNCERTIFIED_BLOCKS: usize = 20_000;
@@ -26,6 +27,7 @@ const MAX_UNCERTIFIED_BLOCKS: usize = 20_000;
 /// are fetched.
 pub(crate) async fn compare(context: &Context<'_>, view: &View<'_>) -> Result<(), Failure> {
     let (peer, hash) = (view.peer, view.checkpoint.header_hash());
+    rollback::note_highest(context, view);
     let is_compared = peer
         .compared
         .get()
@@ -56,6 +58,11 @@ pub(crate) async fn compare(context: &Context<'_>, view: &View<'_>) -> Result<()
         }
     }
     if peer.compared.get() == Some((hash, true)) {
+        // Also for a header that was compared before, because its cosignatures are renewed.
+        if let Some(event) = rollback::find(context, view).await? {
+            peer.compared.set(Some((hash, false)));
+            return context.report(event).await;
+        }
         let verified_ms = context.verified_ms.get();
         context
             .verified_ms

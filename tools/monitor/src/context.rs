@@ -8,6 +8,7 @@ use std::time::Instant;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::system::now_ms;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_office::audit::Bodies;
 use serde_json::{Value, json};
 use tokio::sync::Notify;
@@ -46,6 +47,8 @@ pub(crate) struct Context<'a> {
     pub grew_at: Cell<Instant>,
     /// Until when the copy is known to have had everything.
     pub verified_ms: Cell<u64>,
+    /// The highest certificate that a node has shown since the start.
+    pub highest: RefCell<Option<CertifiedCheckpoint>>,
     /// Whether the copy has reached the nodes' newest block since the start.
     pub has_caught_up: Cell<bool>,
     /// Why the copy last failed to grow.

@@ -92,6 +92,7 @@ event_types! {
     MandateChanged "mandate-changed" Notice "A mandate was granted or revoked."
     BodiesErased "bodies-erased" Notice "Bodies of entries were erased."
     Resolved "resolved" Notice "What an earlier event reported has ended."
+    Rollback "rollback" Critical "Members cosigned a block as the latest after they had certified a higher one."
 }
 
 /// Something that the monitor reports. Events contain no restricted data.

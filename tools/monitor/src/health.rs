@@ -20,6 +20,7 @@ use crate::event::EventType::{
 };
 use crate::metrics::Metrics;
 use crate::peer::{Peer, is_invalid};
+use crate::rollback;
 
 /// How often the copy's `latest_as_of` is written while the ledger is idle.
 const NOTED_EVERY_MS: u64 = 10_000;
@@ -97,8 +98,11 @@ impl Health {
                 .await?;
             self.noted_ms = verified_ms;
         }
+        // A node is not behind those that have another history, or have gone back.
+        let agreeing = context.peers.iter().filter(|peer| !peer.has_diverged());
+        let agreed_ms = agreeing.filter_map(as_of_ms).fold(verified_ms, u64::max);
         for peer in &context.peers {
-            self.node(context, peer, newest_ms).await?;
+            self.node(context, peer, agreed_ms).await?;
         }
         members(context, self.is_final).await?;
         outputs(context).await?;
@@ -154,6 +158,12 @@ impl Health {
                     .resolve((NodeUnreachable, node), format!("{node} answers again"))
                     .await?;
                 if Duration::from_millis(newest_ms.saturating_sub(as_of_ms)) <= limit {
+                    // A recent certificate of a block from before a rollback is no progress.
+                    if let Some(view) = peer.view().filter(|_| context.is_raised(NodeBehind, node))
+                        && rollback::find(context, &view).await?.is_some()
+                    {
+                        return Ok(());
+                    }
                     return context
                         .resolve((NodeBehind, node), format!("{node} has caught up"))
                         .await;

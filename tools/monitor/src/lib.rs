@@ -16,6 +16,7 @@
 //! | tasks | `sync` | extends the copy from the best node |
 //! | | `resume` | resumes a replay after a missing body |
 //! | | `compare` | forks and lost history |
+//! | | `rollback` | a lower block that was cosigned after a higher one |
 //! | | `draws` | draws lotteries again if the copy is not replayed |
 //! | | `health` | silence, nodes that are away, a copy that stands still |
 //! | | `deliver` | events to files, hooks and webhooks |
@@ -45,6 +46,7 @@ mod metrics;
 mod monitor;
 mod peer;
 mod resume;
+mod rollback;
 mod sync;
 mod webhook;
 mod worker;

@@ -152,6 +152,7 @@ impl<'a> Monitor<'a> {
             grew_at: Cell::new(Instant::now()),
             verified_ms: Cell::new(tip.latest_as_of_ms),
             tip: RefCell::new(tip),
+            highest: RefCell::default(),
             has_caught_up: Cell::new(false),
             trouble: RefCell::default(),
             invalid: RefCell::default(),
@@ -281,15 +282,15 @@ impl<'a> Monitor<'a> {
 }
 
 async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure> {
-    use EventType::{Equivocation, Fork, HistoryLost, RulesViolated};
-    for event_type in [Fork, HistoryLost, RulesViolated, Equivocation] {
+    use EventType::{Equivocation, Fork, HistoryLost, Rollback, RulesViolated};
+    for event_type in [Fork, HistoryLost, Rollback, RulesViolated, Equivocation] {
         if let Some(event) = context
             .copy
             .with(move |db| outbox::first(db, event_type))
             .await?
         {
             return Ok(Some(match event_type {
-                Fork | HistoryLost => Failure::Fork(event.message),
+                Fork | HistoryLost | Rollback => Failure::Fork(event.message),
                 _ => Failure::InvalidProof(event.message),
             }));
         }

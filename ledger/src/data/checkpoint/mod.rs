@@ -236,6 +236,12 @@ impl CertifiedCheckpoint {
         self.signers.iter()
     }
 
+    /// The members who cosigned, each with the time of its cosignature.
+    pub(crate) fn cosigned(&self) -> impl Iterator<Item = (&v1::Member, u64)> {
+        let times = self.proto.cosignatures.iter().map(|it| it.cosigned_at_ms);
+        self.signers.iter().zip(times)
+    }
+
     /// The time until which this was the latest checkpoint: the largest t such that the members who
     /// cosigned at or after t satisfy the policy. In milliseconds since 1970, by the cosigners'
     /// clocks.

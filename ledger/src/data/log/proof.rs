@@ -333,6 +333,26 @@ impl TreeHash {
         same_old_root(old, old_root)?;
         same_root(new, new_root)
     }
+
+    /// Whether `path` proves that the new tree does not extend the old one: it is a valid
+    /// consistency proof for another old root. A proof that is merely invalid shows nothing. If
+    /// `old_size` is a power of two, the path omits the old root, and so cannot prove this.
+    #[doc(hidden)]
+    pub fn refutes_consistency(
+        self,
+        old_size: u64,
+        old_root: &Hash,
+        new_size: u64,
+        new_root: &Hash,
+        path: &[Hash],
+    ) -> bool {
+        let verify =
+            |old_root| self.verify_consistency(old_size, old_root, new_size, new_root, path);
+        match &verify(old_root) {
+            Err(ProofError::WrongOldRoot { computed, .. }) => verify(computed).is_ok(),
+            _ => false,
+        }
+    }
 }
 
 fn same_root(computed: Hash, expected: &Hash) -> Result<(), ProofError> {

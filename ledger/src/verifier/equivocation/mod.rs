@@ -6,7 +6,7 @@
 //! which header is on the chain.
 //!
 //! Headers of different heights can contradict each other, too. A proof of that would need all
-//! headers between them, and is not implemented.
+//! headers between them, and is not implemented. Contradicting times are in `rollback`.
 
 use bytes::Bytes;
 use cairn_proto::v1;

@@ -1,5 +1,6 @@
 //! Replicas on a simulated disk, with sources in memory that lie, stall and fork. Time is simulated.
 
+mod histories;
 mod member;
 
 use std::cell::Cell;
@@ -30,6 +31,14 @@ struct TestSource<'a>(Box<dyn Fn(Request) -> Result<Parts, Status> + 'a>);
 impl Source for TestSource<'_> {
     async fn stream_map(&self, request: Request) -> Result<Parts, Status> {
         self.0(request)
+    }
+
+    /// Like a member of a release that does not let replicas ask.
+    async fn consistency_proof(
+        &self,
+        _: v1::GetConsistencyProofRequest,
+    ) -> Result<v1::ConsistencyProof, Status> {
+        Err(Status::permission_denied("for clients"))
     }
 }
 
@@ -68,7 +77,7 @@ impl Machine {
     }
 
     /// Starts the replica, lets it follow for this many milliseconds, and kills its follower.
-    async fn run(&self, of: &Member, sources: &[TestSource<'_>], ms: u64) -> Arc<Replica> {
+    async fn run(&self, of: &Member, sources: &[impl Source], ms: u64) -> Arc<Replica> {
         let names: Vec<String> = (0..sources.len()).map(|n| n.to_string()).collect();
         let replica = Arc::new(Replica::new(of.ledger.chain.clone(), &names));
         replica.changes.keep(1 << 20);

@@ -3,7 +3,8 @@
 //! Every checkpoint is verified before it is shown, and the log of a later one is proven to extend
 //! the log of the earlier one. Two certified headers that contradict each other are a fork (exit
 //! code 12). A fork requires that members of at least two institutions cosigned both headers,
-//! unless the policy only detects forks.
+//! unless the policy only detects forks. A lower block that was cosigned after a higher one is a
+//! rollback, and has the same exit code.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -118,11 +119,12 @@ async fn extends_held(
     let held = session.with_each_node(|| session.certify(&held)).await;
     let held = held.map_err(|failure| failure.during(&name.to_string()))?;
     let holds = held.header().height;
+    let ask = || async {
+        let newest = session.checkpoint().await?;
+        held::check_no_rollback(&held, &newest).map(|()| newest)
+    };
     let newest = session
-        .first_where(
-            || session.checkpoint(),
-            |newest| newest.header().height >= holds,
-        )
+        .first_where(ask, |newest| newest.header().height >= holds)
         .await?;
     let has = newest.header().height;
     if has < holds {
@@ -178,7 +180,7 @@ async fn is_newer(
         return Ok(true);
     };
     if next.header().height < last.header().height {
-        return Ok(false);
+        return held::check_no_rollback(last, next).map(|()| false);
     }
     extends(session, last, next).await?;
     Ok(next.header().height > last.header().height)
@@ -284,6 +286,11 @@ async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure
             return Err(report_fork(session, evidence, lowest, &theirs));
         }
         extends(session, lowest, checkpoint).await?;
+    }
+    for (at, (_, one)) in seen.iter().enumerate() {
+        for (_, other) in &seen[..at] {
+            held::check_no_rollback(one, other)?;
+        }
     }
     let comparison = Comparison {
         same_chain: true,

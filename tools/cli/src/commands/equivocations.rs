@@ -2,13 +2,16 @@
 //! cosigned two headers for one height.
 //!
 //! Only verified proofs are reported. Records of a node that prove nothing are skipped, with the
-//! reason. A file can be verified offline with the chain id alone.
+//! reason. A file can be verified offline with the chain id alone, and so can the evidence of a
+//! rollback.
 
 use std::path::{Path, PathBuf};
 
 use cairn_client::{file, session};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::equivocation::{self, Proven};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::rollback::{self, Rollback};
 use cairn_office::equivocations;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
@@ -32,12 +35,12 @@ pub struct Evidence {
 /// `cairn audit evidence …`
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Verify files with proofs of equivocation offline; exit code 10 if one is invalid
+    /// Verify files with proofs of equivocation or of a rollback offline; exit code 10 if one is invalid
     #[command(
         after_help = "Example:\n  cairn audit evidence verify sample.evidence --chain-id \"$CAIRN_CHAIN_ID\""
     )]
     Verify {
-        /// Files written by cairn audit evidence --out, or by cairn checkpoint compare --evidence
+        /// Files from cairn audit evidence --out, cairn checkpoint compare --evidence, a monitor or a replica
         #[arg(value_name = "FILE", required = true)]
         files: Vec<PathBuf>,
     },
@@ -55,6 +58,17 @@ struct EquivocationView {
     differs_in: Vec<&'static str>,
 }
 
+/// A proof of a rollback, as it is printed.
+#[derive(Debug, Serialize)]
+struct RollbackView {
+    message: String,
+    cosigned_both: Vec<String>,
+    lower_height: u64,
+    lower_latest_as_of: String,
+    higher_height: u64,
+    higher_certified_by: String,
+}
+
 /// The proofs of a node or of a file.
 #[derive(Debug, Serialize)]
 struct Report {
@@ -63,6 +77,8 @@ struct Report {
     #[serde(skip_serializing_if = "Option::is_none")]
     file: Option<String>,
     equivocations: Vec<EquivocationView>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rollback: Option<RollbackView>,
     /// Reasons why records of the node were skipped.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[serde(rename = "passed_over")]
@@ -72,6 +88,9 @@ struct Report {
 /// What a proof of equivocation does not prove.
 const NOT_PROVEN: &str = "whether the institution did it, lost its key, or ran its node from an old \
                          copy; and which of the two headers belongs to the chain";
+
+/// What a proof of a rollback does not prove.
+const ROLLBACK_NOT_PROVEN: &str = "whether the members ran their nodes from old copies, lost their keys, or set their clocks back";
 
 impl Evidence {
     /// Runs the command.
@@ -101,22 +120,49 @@ async fn show(global: &Global, out: Option<&Path>) -> Result<(), Failure> {
 
 fn verify(global: &Global, files: &[PathBuf]) -> Result<(), Failure> {
     let pinned = pinned_chain_id(global)?;
-    let mut reports = Vec::with_capacity(files.len());
-    for path in files {
-        let name = path.display().to_string();
-        let verified = equivocation::verify_file(&pinned, &file::read(path)?);
-        let (chain, proven) = verified.map_err(|error| {
-            Failure::InvalidProof(format!(
-                "{name} is not a file with proofs of equivocation: {error}"
-            ))
-        })?;
-        reports.push(Report::of(&chain, Some(name), &proven));
-    }
+    let reports = files.iter().map(|path| verify_file(&pinned, path));
+    let reports: Vec<Report> = reports.collect::<Result<_, _>>()?;
     // Print only after all files were verified, so that no output looks like a success.
     for report in &reports {
         output::print(global, report, Report::table);
     }
     Ok(())
+}
+
+fn verify_file(pinned: &Hash, path: &Path) -> Result<Report, Failure> {
+    let (name, bytes) = (path.display().to_string(), file::read(path)?);
+    let no_rollback =
+        |why: &str| Failure::InvalidProof(format!("{name} proves no rollback: {why}"));
+    let evidence = rollback::read_file(pinned, &bytes);
+    if let Some(evidence) = evidence.map_err(|error| no_rollback(&error.to_string()))? {
+        let found = rollback::between(&evidence.lower, &evidence.higher);
+        let found =
+            found.ok_or_else(|| no_rollback("honest members can make both certificates"))?;
+        return Ok(Report {
+            rollback: Some(RollbackView::of(&found)),
+            ..Report::of(&evidence.chain, Some(name), &[])
+        });
+    }
+    let (chain, proven) = equivocation::verify_file(pinned, &bytes).map_err(|error| {
+        Failure::InvalidProof(format!(
+            "{name} is not a file with proofs of equivocation: {error}"
+        ))
+    })?;
+    Ok(Report::of(&chain, Some(name), &proven))
+}
+
+impl RollbackView {
+    fn of(found: &Rollback<'_>) -> RollbackView {
+        let (lower, higher) = (found.lower(), found.higher());
+        RollbackView {
+            message: found.to_string(),
+            cosigned_both: found.institutions().into_iter().map(Into::into).collect(),
+            lower_height: lower.header().height,
+            lower_latest_as_of: timestamp(lower.latest_as_of_ms()),
+            higher_height: higher.header().height,
+            higher_certified_by: timestamp(higher.certified_by_ms()),
+        }
+    }
 }
 
 impl EquivocationView {
@@ -173,6 +219,7 @@ impl Report {
             ledger: chain.genesis.name.clone(),
             file,
             equivocations: proven.iter().map(EquivocationView::of).collect(),
+            rollback: None,
             skipped: Vec::new(),
         }
     }
@@ -183,6 +230,15 @@ impl Report {
         lines.extend(self.file.iter().map(|file| line("file", file)));
         let skipped = self.skipped.iter();
         lines.extend(skipped.map(|why| line("passed over", format!("no proof: {why}"))));
+        if let Some(view) = &self.rollback {
+            lines.extend([
+                line("proven", &view.message),
+                line("higher block certified by", &view.higher_certified_by),
+                line("lower block latest as of", &view.lower_latest_as_of),
+                line("it does not show", ROLLBACK_NOT_PROVEN),
+            ]);
+            return lines;
+        }
         if self.equivocations.is_empty() {
             lines.push(line("result", "this node has no proof against any member"));
             return lines;

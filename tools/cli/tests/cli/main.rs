@@ -34,6 +34,7 @@ mod passes;
 mod profiles;
 mod proofs;
 mod public_list;
+mod rollback;
 mod saved;
 mod scene;
 mod search;

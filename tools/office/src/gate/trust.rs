@@ -12,6 +12,7 @@ use cairn_client::file::{self, Locked};
 use cairn_client::session::Session;
 use cairn_ledger::code::{self, DAY_MS};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::rollback;
 use cairn_ledger::trust::{Trust, UpdateError};
 use cairn_proto::v1;
 
@@ -80,7 +81,14 @@ pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trus
         rejections,
     };
     let trust = Trust::of(file).map_err(|error| Failure::Failed(error.to_string()))?;
-    write(&file::lock(out)?, &trust)?;
+    let locked = file::lock(out)?;
+    // Any other file is replaced.
+    if out.is_file()
+        && let Ok(own) = read(out, None)
+    {
+        check_no_rollback(out, &own, &trust)?;
+    }
+    write(&locked, &trust)?;
     Ok(trust)
 }
 
@@ -91,6 +99,7 @@ pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust,
     let locked = file::lock(path)?;
     let own = read(path, pinned)?;
     let newer = read(newer, pinned)?;
+    check_no_rollback(path, &own, &newer)?;
     let trust = match own.updated(&newer) {
         Ok(trust) => trust,
         Err(UpdateError::NothingNew) => own,
@@ -98,6 +107,19 @@ pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust,
     };
     write(&locked, &trust)?;
     Ok(trust)
+}
+
+/// Fails if `newer` has the lower certificate of a rollback. Without the higher one in `own`, a gate would accept
+/// the passes of that block.
+fn check_no_rollback(path: &Path, own: &Trust, newer: &Trust) -> Result<(), Failure> {
+    let (own, newer) = (own.own().newest(), newer.own().newest());
+    match rollback::between(own, newer) {
+        Some(found) if found.higher() == own => Err(Failure::Fork(format!(
+            "{found}. {} has the higher block, and stays as it is: keep using it, and tell the institutions",
+            path.display()
+        ))),
+        _ => Ok(()),
+    }
 }
 
 fn write(locked: &Locked, trust: &Trust) -> Result<(), Failure> {

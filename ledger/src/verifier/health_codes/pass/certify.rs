@@ -3,9 +3,10 @@
 //! The header is rebuilt from the pass, the trust file and the map root that the proof leads to. If
 //! the cosignatures match it, they cover every part of the pass. Verified certificates are cached,
 //! so that further passes of the same checkpoint need only a map proof. Certified blocks must not
-//! contradict each other, the blocks of the trust file, or those of earlier passes.
+//! contradict each other, the blocks of the trust file, or those of earlier passes. Of two
+//! certificates that prove a rollback, the lower one is rejected, whichever came first.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use bytes::Bytes;
 use cairn_proto::v1;
@@ -16,6 +17,7 @@ use crate::data::chain;
 use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
 use crate::encoding::canonical;
 use crate::verifier::health_codes::trust::{Position, TrustedLedger};
+use crate::verifier::rollback;
 
 /// The most cached certificates per ledger. Gates mostly see those of the last minutes.
 pub const MAX_WARM: usize = 256;
@@ -54,9 +56,10 @@ pub enum UncertifiedError {
         /// The last block of that epoch.
         end: u64,
     },
-    /// The certified block contradicts another certified one.
+    /// The certified block contradicts another certified one, or was cosigned after a higher one.
     #[error(
-        "the pass is of a forked chain: its block {height} contradicts block {known}, which is certified too; keep it as evidence, and tell the institutions"
+        "the pass is of a forked chain{}: its block {height} contradicts block {known}, which is certified too; keep it as evidence, and tell the institutions",
+        if height < known { ", a rollback, or wrong clocks" } else { "" }
     )]
     Forked {
         /// Of the pass.
@@ -89,6 +92,14 @@ pub struct Certified {
 }
 
 impl Certified {
+    fn of(certificate: &CertifiedCheckpoint) -> Certified {
+        Certified {
+            position: Position::of(certificate),
+            latest_as_of_ms: certificate.latest_as_of_ms(),
+            detect_only: certificate.detect_only() || certificate.members_detect_only(),
+        }
+    }
+
     /// The height of the certified block.
     pub fn height(&self) -> u64 {
         self.position.height
@@ -103,9 +114,10 @@ impl Certified {
 /// Certificates of one ledger that were verified before.
 #[derive(Debug, Clone, Default)]
 pub(super) struct MapCache {
-    by_key: BTreeMap<Hash, Certified>,
-    /// Keys, the oldest first.
-    order: VecDeque<Hash>,
+    /// With their keys, the oldest first.
+    recent: VecDeque<(Hash, CertifiedCheckpoint)>,
+    /// The highest one, which no number of other passes displaces.
+    highest: Option<CertifiedCheckpoint>,
 }
 
 impl MapCache {
@@ -118,28 +130,52 @@ impl MapCache {
         tolerance_ms: u64,
     ) -> Result<Certified, UncertifiedError> {
         let key = pass.certificate_key(map_root);
-        if let Some(certified) = self.by_key.get(&key) {
-            return Ok(*certified);
+        if let Some((_, cached)) = self.recent.iter().rfind(|(known, _)| *known == key) {
+            return Ok(Certified::of(cached));
         }
-        let certified = certified(ledger, pass, map_root)?;
+        let certificate = certificate(ledger, pass, map_root)?;
+        let certified = Certified::of(&certificate);
         check_epoch(ledger, &certified, tolerance_ms)?;
-        let known = ledger.pins();
-        let mut known = known.chain(self.by_key.values().map(|warm| warm.position));
-        if let Some(known) = known.find(|known| known.contradicts(&certified.position)) {
-            return Err(UncertifiedError::Forked {
-                height: certified.position.height,
-                known: known.height,
-            });
+        if let Some(known) = self.contradicted(ledger, &certificate) {
+            let height = certified.height();
+            return Err(UncertifiedError::Forked { height, known });
         }
-        if self.order.len() == MAX_WARM
-            && let Some(oldest) = self.order.pop_front()
-        {
-            self.by_key.remove(&oldest);
+        // These are verified again if they are shown again, and then rejected.
+        self.recent
+            .retain(|(_, cached)| !is_rolled_back(cached, &certificate));
+        if self.recent.len() == MAX_WARM {
+            self.recent.pop_front();
         }
-        self.order.push_back(key);
-        self.by_key.insert(key, certified);
+        let highest = self.highest.as_ref();
+        if highest.is_none_or(|highest| highest.header().height < certified.height()) {
+            self.highest = Some(certificate.clone());
+        }
+        self.recent.push_back((key, certificate));
         Ok(certified)
     }
+
+    /// The height of a known block because of which `certificate` does not count.
+    fn contradicted(
+        &self,
+        ledger: &TrustedLedger,
+        certificate: &CertifiedCheckpoint,
+    ) -> Option<u64> {
+        let recent = self.recent.iter().map(|(_, cached)| cached);
+        let position = Position::of(certificate);
+        let mut positions = ledger.pins().chain(recent.clone().map(Position::of));
+        if let Some(known) = positions.find(|known| known.contradicts(&position)) {
+            return Some(known.height);
+        }
+        let mut known = recent.chain(&self.highest).chain([ledger.newest()]);
+        let higher = known.find(|known| is_rolled_back(certificate, known))?;
+        Some(higher.header().height)
+    }
+}
+
+/// Whether `certificate` is the lower one of a rollback that it proves with `other`.
+fn is_rolled_back(certificate: &CertifiedCheckpoint, other: &CertifiedCheckpoint) -> bool {
+    certificate.header().height < other.header().height
+        && rollback::between(certificate, other).is_some()
 }
 
 impl Pass {
@@ -194,11 +230,11 @@ impl Pass {
     }
 }
 
-fn certified(
+fn certificate(
     ledger: &TrustedLedger,
     pass: &Pass,
     map_root: &Hash,
-) -> Result<Certified, UncertifiedError> {
+) -> Result<CertifiedCheckpoint, UncertifiedError> {
     let (epoch, epochs) = (pass.head.epoch, ledger.epochs());
     let known = epochs.newest().epoch;
     let members = epochs.set(epoch);
@@ -206,18 +242,13 @@ fn certified(
     if pass.head.next_members_hash == Some(chain::members_hash(members)) {
         return Err(UncertifiedError::NoChange);
     }
-    let certified: CertifiedCheckpoint = epochs
+    epochs
         .certify(&pass.checkpoint(ledger, members, map_root))
         .map_err(|error| match error {
             CertifyError::QuorumNotMet { .. } => UncertifiedError::QuorumNotMet(error),
             _ if claims_restart(ledger, pass) => UncertifiedError::UnknownEpoch { epoch, known },
             error => UncertifiedError::Forged(error),
-        })?;
-    Ok(Certified {
-        position: Position::of(&certified),
-        latest_as_of_ms: certified.latest_as_of_ms(),
-        detect_only: certified.detect_only() || certified.members_detect_only(),
-    })
+        })
 }
 
 /// Whether the block of a pass is later than the trust file's, but not after it in one history. A pass names its

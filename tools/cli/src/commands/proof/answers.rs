@@ -173,6 +173,7 @@ fn extends(
     newer: &CertifiedCheckpoint,
     proof: Option<&v1::ConsistencyProof>,
 ) -> Result<(), Failure> {
+    held::check_no_rollback(older, newer)?;
     let (old, new) = (older.header(), newer.header());
     if new.height < old.height {
         return Err(Failure::Usage(format!(

@@ -45,8 +45,8 @@ Example:
 Example:
   cairn trust update handed-over.trust --trust gate.trust
 
-The newer file can come from anybody: a file of another ledger, an older file and a fork are rejected,
-and no ledger is removed from the gate's file.")]
+The newer file can come from anybody: a file of another ledger, an older file, a fork and a rollback are
+rejected, and no ledger is removed from the gate's file.")]
     Update(update::Update),
 }
 

@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod certificates;
+mod rollback;
 
 use super::super::certify::UncertifiedError;
 use super::super::testing::{City, DAY, HOUR, ID_CARD, NOW, SALT, code_of, file, green};
