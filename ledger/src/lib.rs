@@ -19,7 +19,7 @@
 //! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
 //! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`spelling`] |
 //! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`], [`inbox_access`] |
-//! | `verifier` | checks what others present | [`verify`], [`blocks`], [`facts`], [`pinned`], [`equivocation`], `rollback`, [`foreign`]; health codes: [`pass`], [`trust`] |
+//! | `verifier` | checks what others present | [`verify`], [`blocks`], `public_rules`, [`facts`], [`pinned`], [`equivocation`], `rollback`, [`foreign`]; health codes: [`pass`], [`trust`] |
 //!
 //! Unit tests are beside their modules. `testing` is their ledger in memory, and `tests` checks the
 //! golden files in `ledger/vectors`.
@@ -63,7 +63,7 @@ pub use governance::{authors, epochs, members, upgrade};
 pub use runtime::{allowance, idempotency, signers};
 pub use verifier::health_codes::{pass, trust};
 #[doc(hidden)]
-pub use verifier::rollback;
+pub use verifier::{public_rules, rollback};
 pub use verifier::{blocks, equivocation, facts, foreign, pinned, verify};
 
 #[cfg(test)]

@@ -166,7 +166,9 @@ impl<'a> Blocks<'a> {
         // has a tag and a length.
         let most = 2 * self.session.chain.limits().max_block_bytes as usize;
         let follows = part.header == block.header && !entries.is_empty();
-        if !follows || proposal.encoded_len() > most {
+        let outcomes = block.outcomes.len() + part.outcomes.len();
+        let has_too_many = outcomes > self.session.chain.limits().max_block_entries as usize;
+        if !follows || has_too_many || proposal.encoded_len() > most {
             let message = "the node sent a part that does not continue the previous one";
             return Err(Failure::InvalidProof(message.to_owned()));
         }

@@ -2,6 +2,7 @@
 //!
 //! - `verify`: receipts and other proofs.
 //! - `blocks`: consecutive blocks, for complete lists of entries.
+//! - `public_rules`: signers, approvals and mandates in blocks that are not replayed.
 //! - `facts`: what a verified proof means at a given time.
 //! - `pinned`: what a client knows of a ledger.
 //! - `equivocation`: proofs that a member cosigned two headers of one height.
@@ -15,6 +16,8 @@ pub mod facts;
 pub mod foreign;
 pub(crate) mod health_codes;
 pub mod pinned;
+#[doc(hidden)]
+pub mod public_rules;
 #[doc(hidden)]
 pub mod rollback;
 pub mod verify;

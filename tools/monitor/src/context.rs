@@ -1,9 +1,9 @@
-//! What the monitor's tasks share. They are futures of one task, so they need no locks.
+//! What the monitor's tasks share. They are futures of one task, so only what spans an `await` needs a lock.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
@@ -11,14 +11,15 @@ use cairn_client::system::now_ms;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_office::audit::Bodies;
 use serde_json::{Value, json};
-use tokio::sync::Notify;
+use tokio::sync::{Mutex, Notify};
 
 use crate::config::Config;
 use crate::copy::gaps::Gap;
-use crate::copy::read::Tip;
-use crate::copy::{LedgerCopy, outbox};
+use crate::copy::read::{self, Tip};
+use crate::copy::{LedgerCopy, outbox, public_check};
 use crate::event::{Event, EventType};
 use crate::feed::Tolerated;
+use crate::flapping::Flapping;
 use crate::peer::Peer;
 use crate::worker::Worker;
 
@@ -40,7 +41,12 @@ pub(crate) struct Context<'a> {
     pub tolerated: Tolerated,
     /// Whether the caller wants a replay.
     pub replays: bool,
+    /// The longest wait for one step of a node's turn, if no other node can take over.
+    pub longest_wait: Duration,
     pub tip: RefCell<Tip>,
+    /// Held by the task that changes the copy's last block, or the state after it.
+    pub appending: Mutex<()>,
+    pub public_check: RefCell<public_check::Progress>,
     /// The blocks that the replay has skipped.
     pub gaps: RefCell<Vec<Gap>>,
     /// When the copy last grew, or else when the monitor started.
@@ -51,12 +57,15 @@ pub(crate) struct Context<'a> {
     pub highest: RefCell<Option<CertifiedCheckpoint>>,
     /// Whether the copy has reached the nodes' newest block since the start.
     pub has_caught_up: Cell<bool>,
+    /// The node whose turn it is to send blocks.
+    pub awaited: RefCell<Option<String>>,
     /// Why the copy last failed to grow.
     pub trouble: RefCell<Option<Failure>>,
     /// The first false answer since the start.
     pub invalid: RefCell<Option<String>>,
     /// The names of the conditions that were reported and have not ended.
     pub conditions: RefCell<BTreeSet<String>>,
+    pub flapping: RefCell<Flapping>,
     /// By name, the outputs that have not taken their next event: since when, and why.
     pub waiting_outputs: RefCell<BTreeMap<String, (Instant, String)>>,
     /// A node has shown a certificate.
@@ -68,6 +77,29 @@ pub(crate) struct Context<'a> {
 impl Context<'_> {
     pub fn height(&self) -> u64 {
         self.tip.borrow().height()
+    }
+
+    /// How many blocks after the genesis were replayed.
+    pub fn replayed_blocks(&self) -> u64 {
+        let gaps = self.gaps.borrow();
+        let skipped = gaps.iter().map(|it| it.last_height + 1 - it.first_height);
+        let replayed_height = self.tip.borrow().replayed_height;
+        replayed_height.saturating_sub(skipped.sum())
+    }
+
+    /// Whether nothing shows that the nodes serve restricted bodies to this monitor.
+    pub fn may_be_public(&self) -> bool {
+        self.tolerated.withheld && !self.tip.borrow().has_restricted
+    }
+
+    /// Whether the copy has this block.
+    pub async fn has_block(&self, checkpoint: &CertifiedCheckpoint) -> Result<bool, Failure> {
+        let height = checkpoint.header().height;
+        if height > self.height() {
+            return Ok(false);
+        }
+        let (_, ours) = self.copy.with(move |db| read::header(db, height)).await?;
+        Ok(ours == checkpoint.header_hash())
     }
 
     pub fn event(
@@ -109,7 +141,11 @@ impl Context<'_> {
         details: Value,
     ) -> Result<(), Failure> {
         let name = condition(event_type, about);
-        if self.conditions.borrow_mut().insert(name.clone()) {
+        let begins = self.conditions.borrow_mut().insert(name.clone());
+        self.flapping
+            .borrow_mut()
+            .seen(&name, begins, Instant::now());
+        if begins {
             let mut event = self.event(
                 event_type,
                 &format!("{about}:{}", now_ms()),
@@ -125,14 +161,15 @@ impl Context<'_> {
         Ok(())
     }
 
-    /// Reports the end of a condition, if it was raised.
+    /// Reports the end of a condition, if it was raised, and is not flapping.
     pub async fn resolve(
         &self,
         (event_type, about): (EventType, &str),
         message: impl Into<String>,
     ) -> Result<(), Failure> {
         let name = condition(event_type, about);
-        if self.conditions.borrow_mut().remove(&name) {
+        let may_end = self.flapping.borrow().may_end(&name, Instant::now());
+        if may_end && self.conditions.borrow_mut().remove(&name) {
             let (chain_id, message) = (self.copy.chain.id, message.into());
             let resolved = self
                 .copy
@@ -145,7 +182,16 @@ impl Context<'_> {
 
     /// Reports that a node sent `what`, such as blocks, that do not verify.
     pub async fn invalid_answer(&self, peer: &Peer, what: &str, why: &str) -> Result<(), Failure> {
-        let node = &peer.address;
+        self.invalid_answer_of(&peer.address, what, why).await
+    }
+
+    /// Like [`Context::invalid_answer`], for a node that may no longer be asked.
+    pub async fn invalid_answer_of(
+        &self,
+        node: &str,
+        what: &str,
+        why: &str,
+    ) -> Result<(), Failure> {
         let message = format!("{node} sent {what} that do not verify: {why}");
         self.invalid
             .borrow_mut()

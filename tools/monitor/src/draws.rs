@@ -1,7 +1,10 @@
 //! Draws lotteries again where no replay does it.
 //!
 //! A node proves the lottery's state, and the entries come from the copy, so none can be left out.
-//! The check is that of `cairn lottery recompute`.
+//! The check is that of `cairn lottery recompute`. Proofs are small, so all nodes are asked at once, and none can
+//! delay it.
+
+use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
@@ -17,12 +20,17 @@ use cairn_office::lottery::history::History;
 use cairn_office::lottery::record::{Record, kind_of};
 use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
 use serde_json::json;
 
 use crate::context::Context;
 use crate::copy::read;
 use crate::event::EventType;
-use crate::peer::{Peer, View};
+use crate::peer::{Peer, View, is_invalid};
+
+/// What nodes send here, in messages.
+const PROOFS: &str = "proofs";
 
 /// Checks the lotteries that have new entries. `reach` returns when the copy has a block, or false
 /// if it will not. Returns why some lottery is left for later, if one is.
@@ -31,49 +39,93 @@ pub(crate) async fn check_all(
     reach: impl AsyncFn(u64) -> Result<bool, Failure>,
 ) -> Result<Option<Failure>, Failure> {
     let mut left = None;
-    for id in context.copy.with(read::unchecked_lotteries).await? {
-        let mut failure = Some(Failure::Unknown("no node is up to date".to_owned()));
-        let is_useful = |view: &View<'_>| !view.peer.has_diverged();
-        for view in context
-            .peers
-            .iter()
-            .filter_map(Peer::view)
-            .filter(is_useful)
-        {
-            failure = check(context, view.session, &id, &reach).await?;
-            if failure.is_none() {
-                break;
-            }
-        }
+    let views = context.peers.iter().filter_map(Peer::view);
+    let mut views: Vec<_> = views.filter(|it| !it.peer.has_diverged()).collect();
+    for (id, last_leaf) in context.copy.with(read::unchecked_lotteries).await? {
+        let failure = match state(context, &mut views, (&id, last_leaf), &reach).await? {
+            Ok(lottery) => check(context, &views, lottery).await?,
+            Err(failure) => Some(failure),
+        };
         left = left.or(failure.map(|it| it.during(&format!("lottery {id} was not drawn again"))));
     }
     Ok(left)
 }
 
-/// Checks one lottery. Returns the node's failure if it did not provide what is needed.
+/// The first answer that verifies, with the position of its node. Otherwise the last node's failure.
+async fn first_proof<'a, T, F: Future<Output = Result<T, Failure>>>(
+    context: &Context<'_>,
+    views: &[View<'a>],
+    ask: impl Fn(&'a Session) -> F,
+) -> Result<Result<(usize, T), Failure>, Failure> {
+    let answers = views.iter().enumerate().map(|(at, view)| {
+        let answer = ask(view.session);
+        async move { (at, answer.await) }
+    });
+    let mut answers: FuturesUnordered<_> = answers.collect();
+    let mut failure = Failure::Unknown("no node is up to date".to_owned());
+    while let Some((at, answer)) = answers.next().await {
+        let peer = views[at].peer;
+        match answer {
+            Ok(proven) => {
+                context.valid_answer(peer, PROOFS).await?;
+                return Ok(Ok((at, proven)));
+            }
+            Err(why) => {
+                if is_invalid(&why) {
+                    context
+                        .invalid_answer(peer, PROOFS, &why.to_string())
+                        .await?;
+                }
+                failure = why.during(&peer.address);
+            }
+        }
+    }
+    Ok(Err(failure))
+}
+
+/// The lottery's state after its entry at `last_leaf`, in a block of the copy. A node whose proof is of another block
+/// is removed from `views`.
+async fn state(
+    context: &Context<'_>,
+    views: &mut Vec<View<'_>>,
+    (id, last_leaf): (&Hash, u64),
+    reach: &impl AsyncFn(u64) -> Result<bool, Failure>,
+) -> Result<Result<Proven, Failure>, Failure> {
+    loop {
+        let ask = |session| async move {
+            let lottery = Proven::read(session, id).await?;
+            if lottery.checkpoint.header().tree_size <= last_leaf {
+                let message =
+                    format!("the node proves a state before the entry at leaf {last_leaf}");
+                return Err(Failure::Unknown(message));
+            }
+            Ok(lottery)
+        };
+        let (at, lottery) = match first_proof(context, views, ask).await? {
+            Ok(found) => found,
+            Err(failure) => return Ok(Err(failure)),
+        };
+        let height = lottery.checkpoint.header().height;
+        if reach(height).await? && context.has_block(&lottery.checkpoint).await? {
+            return Ok(Ok(lottery));
+        }
+        let node = &views.remove(at).peer.address;
+        if views.is_empty() {
+            let message =
+                format!("{node}: the copy does not have the block of its state, {height}");
+            return Ok(Err(Failure::Unknown(message)));
+        }
+    }
+}
+
+/// Checks one lottery. Returns a node's failure if none provided what is needed.
 async fn check(
     context: &Context<'_>,
-    session: &Session,
-    id: &Hash,
-    reach: &impl AsyncFn(u64) -> Result<bool, Failure>,
+    views: &[View<'_>],
+    lottery: Proven,
 ) -> Result<Option<Failure>, Failure> {
-    let lottery = match Proven::read(session, id).await {
-        Ok(lottery) => lottery,
-        Err(failure) => return Ok(Some(failure)),
-    };
-    let (id, header) = (*id, lottery.checkpoint.header().clone());
+    let (id, header) = (lottery.id, lottery.checkpoint.header().clone());
     let height = header.height;
-    let is_ours = reach(height).await?
-        && context
-            .copy
-            .with(move |db| read::header(db, height))
-            .await?
-            .0
-            == header;
-    if !is_ours {
-        let message = format!("the copy does not have the block of its state, {height}");
-        return Ok(Some(Failure::Unknown(message)));
-    }
     let entries = context
         .copy
         .with(move |db| read::lottery_entries(db, &id, header.tree_size));
@@ -94,8 +146,9 @@ async fn check(
         );
         Some((EventType::DrawUnchecked, message))
     } else {
-        let (voided, names) = match proven_parts(session, &lottery, &entries).await {
-            Ok(parts) => parts,
+        let ask = |session| proven_parts(session, &lottery, &entries);
+        let (voided, names) = match first_proof(context, views, ask).await? {
+            Ok((_, parts)) => parts,
             Err(failure) => return Ok(Some(failure)),
         };
         let (chain, epochs) = (
@@ -145,8 +198,14 @@ async fn proven_parts(
     let rules = lottery.state.rules.iter();
     let offices = rules.flat_map(|it| [&it.notary, &it.registrar, &it.institute]);
     let keys = signatures.map(|it| &it.public_key).chain(offices);
-    let keys: Vec<Bytes> = keys.chain([&lottery.state.organiser]).cloned().collect();
-    let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
+    let keys: BTreeSet<Bytes> = keys.chain([&lottery.state.organiser]).cloned().collect();
+    let receipts = authors::receipts(session, keys.iter().cloned()).await?;
+    let names = Names::of(&session.chain, &receipts)?;
+    // With a proof from before a key was registered, the draw would seem to break the rules.
+    if let Some(key) = keys.iter().find(|key| names.get(key).is_empty()) {
+        let message = format!("the node lacks the author of the key {}", hex::encode(key));
+        return Err(Failure::Unknown(message));
+    }
     Ok((voided, names))
 }
 

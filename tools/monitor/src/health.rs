@@ -297,6 +297,8 @@ async fn silence(context: &Context<'_>, newest_ms: u64) -> Result<(), Failure> {
 async fn stall(context: &Context<'_>) -> Result<(), Failure> {
     let height = context.height();
     let why = context.trouble.borrow().as_ref().map(ToString::to_string);
+    let awaited = context.awaited.borrow().clone();
+    let why = why.or(awaited.map(|node| format!("{node} has not sent the next blocks yet")));
     let why = why.unwrap_or_else(|| "no node that is recent continues its history".to_owned());
     let message =
         format!("the copy stands still at block {height}, and nothing later is checked: {why}");

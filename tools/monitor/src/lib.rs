@@ -13,11 +13,14 @@
 //! | layer | module | content |
 //! |---|---|---|
 //! | service | `monitor` | starts the tasks below, for ever or once |
-//! | tasks | `sync` | extends the copy from the best node |
+//! | | `follow` | repeats them for ever |
+//! | tasks | `sync` | extends the copy |
+//! | | `source` | whose turn it is to send blocks |
 //! | | `resume` | resumes a replay after a missing body |
 //! | | `compare` | forks and lost history |
 //! | | `rollback` | a lower block that was cosigned after a higher one |
 //! | | `draws` | draws lotteries again if the copy is not replayed |
+//! | | `unreplayed` | signers, approvals and mandates if the copy is not replayed |
 //! | | `health` | silence, nodes that are away, a copy that stands still |
 //! | | `deliver` | events to files, hooks and webhooks |
 //! | | `context` | what the tasks share |
@@ -28,6 +31,7 @@
 //! | | `webhook` | the formats and answers of web servers and chat robots |
 //! | | `metrics` | Prometheus metrics |
 //! | base | `config`, `event` | the TOML file; the types of events |
+//! | | `deadline`, `flapping` | limits on the time and the events that a node can cause |
 //! | | `worker` | the threads that verify blocks and write the copy |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -37,17 +41,22 @@ mod compare;
 mod config;
 mod context;
 mod copy;
+mod deadline;
 mod deliver;
 mod draws;
 mod event;
 mod feed;
+mod flapping;
+mod follow;
 mod health;
 mod metrics;
 mod monitor;
 mod peer;
 mod resume;
 mod rollback;
+mod source;
 mod sync;
+mod unreplayed;
 mod webhook;
 mod worker;
 

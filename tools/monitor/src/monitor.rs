@@ -4,41 +4,35 @@ use std::cell::{Cell, RefCell};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use cairn_client::failure::Failure;
+use cairn_client::nodes::Nodes;
 use cairn_client::session;
 use cairn_client::settings::Settings;
+use cairn_ledger::chain::Chain;
 use cairn_office::audit::Bodies;
 use futures::FutureExt as _;
-use futures::future::{join_all, try_join_all};
-use serde_json::json;
-use tokio::sync::Notify;
-use tokio::time::{sleep, timeout};
+use futures::future::{join_all, select_ok, try_join_all};
+use tokio::sync::{Mutex, Notify};
+use tokio::time::sleep;
 
 use crate::config::Config;
 use crate::context::{Console, Context};
 use crate::copy::gaps::Gap;
-use crate::copy::{LedgerCopy, erased, gaps, outbox};
+use crate::copy::{LedgerCopy, erased, gaps, outbox, public_check};
 use crate::event::EventType;
 use crate::feed::Tolerated;
+use crate::follow::{self, ERASED_IN_USE, POLL_EVERY};
 use crate::health::Health;
 use crate::metrics::Metrics;
 use crate::peer::{Peer, View};
 use crate::worker::Worker;
-use crate::{compare, deliver, draws, resume, sync};
+use crate::{compare, deliver, draws, resume, sync, unreplayed};
 
-/// How often each node is asked for its certificate, and health is checked.
-const POLL_EVERY: Duration = Duration::from_secs(1);
-/// How often each node is asked for proofs of equivocation.
-const EQUIVOCATIONS_EVERY: Duration = Duration::from_secs(60);
-/// The pause between checks of lotteries. Results come in many batches, and one draw checks them all.
-const DRAWS_EVERY: Duration = Duration::from_secs(10);
-/// The pause after no node has sent its state.
-const RESUME_EVERY: Duration = Duration::from_secs(600);
-/// The shortest time between two rewrites of the copy, so that many erasures share one.
-const VACUUM_EVERY: Duration = Duration::from_secs(1_800);
-const ERASED_IN_USE: &str = "erased bodies stay in the copy's files while a query is open; they are removed after it has ended";
+/// The longest wait for one step of a node's turn, in timeouts of a call. With the usual timeout, it is enough for the
+/// 64 MiB that may lie between two certificates, at 2 Mbit/s.
+const TIMEOUTS_PER_STEP: u32 = 5;
 
 /// What a monitor works with.
 #[derive(Debug)]
@@ -80,6 +74,10 @@ pub struct Summary {
     pub tree_size: u64,
     /// The last block that was replayed.
     pub replayed_height: u64,
+    /// How many blocks after the genesis were replayed.
+    pub replayed_blocks: u64,
+    /// Why signers, approvals and mandates are not checked in all other blocks, if they are not.
+    pub public_check_stopped: Option<String>,
     /// Why later blocks are not replayed, if they are not.
     pub replay_stopped: Option<String>,
     /// The blocks up to that one that were not replayed.
@@ -114,7 +112,7 @@ impl<'a> Monitor<'a> {
         }
         let path = &options.copy;
         if path.symlink_metadata().is_err() {
-            LedgerCopy::create(path, &session::connect(settings).await?.chain)?;
+            LedgerCopy::create(path, &*genesis(settings).await?)?;
         }
         if options.checks_all {
             console.note(&format!("verifying all of {} again", path.display()));
@@ -141,7 +139,10 @@ impl<'a> Monitor<'a> {
         };
         let context = Context {
             gaps: RefCell::new(copy.with(gaps::all).await?),
+            public_check: RefCell::new(copy.with(public_check::progress).await?),
             replays: options.replays,
+            longest_wait: settings.timeout.saturating_mul(TIMEOUTS_PER_STEP),
+            appending: Mutex::new(()),
             copy,
             verifier: Worker::start("verify", ())?,
             config: Arc::new(options.config),
@@ -154,13 +155,16 @@ impl<'a> Monitor<'a> {
             tip: RefCell::new(tip),
             highest: RefCell::default(),
             has_caught_up: Cell::new(false),
+            awaited: RefCell::default(),
             trouble: RefCell::default(),
             invalid: RefCell::default(),
             conditions: RefCell::new(conditions.into_iter().collect()),
+            flapping: RefCell::default(),
             waiting_outputs: RefCell::default(),
             polled: Notify::new(),
             recorded: Notify::new(),
         };
+        resume::check_earlier_state(&context).await?;
         Ok(Monitor { context })
     }
 
@@ -175,6 +179,8 @@ impl<'a> Monitor<'a> {
             height: tip.height(),
             tree_size: tip.cursor.header().tree_size,
             replayed_height: tip.replayed_height,
+            replayed_blocks: context.replayed_blocks(),
+            public_check_stopped: context.public_check.borrow().stopped.clone(),
             replay_stopped: tip.replay_stopped.clone(),
             gaps: context.gaps.borrow().clone(),
             latest_as_of_ms: context.verified_ms.get(),
@@ -204,12 +210,14 @@ impl<'a> Monitor<'a> {
         };
         let mut tasks = vec![
             watching.boxed_local(),
-            keep_syncing(context).boxed_local(),
-            keep_drawing(context).boxed_local(),
-            keep_purging(context).boxed_local(),
+            follow::keep_syncing(context).boxed_local(),
+            follow::keep_resuming(context).boxed_local(),
+            follow::keep_checking_unreplayed(context).boxed_local(),
+            follow::keep_drawing(context).boxed_local(),
+            follow::keep_purging(context).boxed_local(),
         ];
         let (peers, outputs) = (context.peers.iter(), context.config.outputs.iter());
-        tasks.extend(peers.map(|peer| keep_polling(context, peer).boxed_local()));
+        tasks.extend(peers.map(|peer| follow::keep_polling(context, peer).boxed_local()));
         tasks.extend(outputs.map(|it| deliver::keep_delivering(context, it).boxed_local()));
         try_join_all(tasks).await.map(drop)
     }
@@ -221,31 +229,43 @@ impl<'a> Monitor<'a> {
     pub async fn once(&self) -> Result<Result<(), Failure>, Failure> {
         let context = &self.context;
         let catch_up = async || {
-            join_all(context.peers.iter().map(Peer::poll)).await;
+            // A node that has not answered costs its timeout only once.
+            let answering = context
+                .peers
+                .iter()
+                .filter(|it| it.failure.borrow().is_none());
+            join_all(answering.map(Peer::poll)).await;
             while sync::round(context, false).await? {}
             Ok::<_, Failure>(())
         };
         catch_up().await?;
-        let unresumed = match resume::is_needed(context).await? {
-            true => resume::resume(context).await?,
-            false => None,
-        };
         let reach = async |height| {
             if context.height() < height {
                 catch_up().await?;
             }
             Ok(context.height() >= height)
         };
-        let undrawn = draws::check_all(context, reach).await?;
-        vacuum(context).await;
+        let deliver_all = || {
+            let outputs = context.config.outputs.iter();
+            try_join_all(outputs.map(|it| deliver::deliver(context, it)))
+        };
+        let unresumed = if resume::is_needed(context).await? {
+            // The transfer can be long. An output that fails is tried again below.
+            deliver_all().await?;
+            resume::resume(context, &reach).await?
+        } else {
+            None
+        };
+        let undrawn = draws::check_all(context, &reach).await?;
+        unreplayed::check(context).await?;
+        follow::vacuum(context).await;
         if !context.copy.with(erased::replace_pages).await? {
             context.console.note(ERASED_IN_USE);
         }
         let views: Vec<_> = context.peers.iter().filter_map(Peer::view).collect();
         try_join_all(views.iter().map(|it| compare::equivocations(context, it))).await?;
         Health::new(true).check(context).await?;
-        let outputs = context.config.outputs.iter();
-        let undelivered = try_join_all(outputs.map(|it| deliver::deliver(context, it))).await?;
+        let undelivered = deliver_all().await?;
 
         let unanswered = match (&views[..], context.peers.first()) {
             ([], Some(peer)) => peer.failure.take().map(|it| it.during("no node answers")),
@@ -272,7 +292,7 @@ impl<'a> Monitor<'a> {
                     .to_owned(),
             ));
         }
-        let why = unresumed.filter(|_| !context.tolerated.withheld)?;
+        let why = unresumed.filter(|_| !context.may_be_public())?;
         Some(Failure::Failed(format!(
             "the rules are not checked after block {}, because a body is missing, and no node has sent its \
              state: {why}. Try again, or accept that with --no-replay",
@@ -298,106 +318,14 @@ async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure>
     Ok(context.invalid.take().map(Failure::InvalidProof))
 }
 
-async fn keep_polling(context: &Context<'_>, peer: &Peer) -> Result<(), Failure> {
-    let mut list_at = Instant::now();
-    loop {
-        peer.poll().await;
-        context.polled.notify_one();
-        if let Some(view) = peer.view().filter(|_| list_at <= Instant::now()) {
-            compare::equivocations(context, &view).await?;
-            list_at = Instant::now() + EQUIVOCATIONS_EVERY;
-        }
-        sleep(POLL_EVERY).await;
-    }
-}
-
-async fn keep_syncing(context: &Context<'_>) -> Result<(), Failure> {
-    let mut resume_at = Instant::now();
-    loop {
-        let is_due = context.has_caught_up.get() && resume_at <= Instant::now();
-        if is_due
-            && resume::is_needed(context).await?
-            && let Some(why) = resume::resume(context).await?
-        {
-            resume_at = Instant::now() + RESUME_EVERY;
-            if !context.tolerated.withheld {
-                context
-                    .console
-                    .note(&format!("note: the replay is not resumed yet: {why}"));
-            }
-        }
-        let had_caught_up = context.has_caught_up.get();
-        let fetched = sync::round(context, true).await?;
-        if context.has_caught_up.get() && !had_caught_up {
-            let height = context.height();
-            context
-                .console
-                .note(&format!("the copy is at block {height}; following"));
-        }
-        if !fetched {
-            let _ = timeout(POLL_EVERY, context.polled.notified()).await;
-        }
-    }
-}
-
-async fn keep_purging(context: &Context<'_>) -> Result<(), Failure> {
-    let (mut vacuum_at, mut is_noted) = (Instant::now(), false);
-    loop {
-        sleep(POLL_EVERY).await;
-        // The first copy of a ledger may meet many erasures.
-        if context.has_caught_up.get() && vacuum_at <= Instant::now() && vacuum(context).await {
-            vacuum_at = Instant::now() + VACUUM_EVERY;
-        }
-        let is_in_use = !context.copy.with(erased::replace_pages).await?;
-        if is_in_use && !is_noted {
-            context.console.note(ERASED_IN_USE);
-        }
-        is_noted = is_in_use;
-    }
-}
-
-/// Returns whether there was something to do. A failure, such as too little space, does not end the monitor.
-async fn vacuum(context: &Context<'_>) -> bool {
-    let done = context.copy.with(erased::vacuum).await;
-    done.unwrap_or_else(|failure| {
-        let text = format!(
-            "erased bodies may still be in the copy's files, and are removed later: {failure}"
-        );
-        context.console.note(&text);
-        true
-    })
-}
-
-async fn keep_drawing(context: &Context<'_>) -> Result<(), Failure> {
-    let reach = async |height| {
-        let deadline = Instant::now() + context.config.silence;
-        while context.height() < height && Instant::now() < deadline {
-            sleep(POLL_EVERY / 4).await;
-        }
-        Ok(context.height() >= height)
+/// The genesis, from whichever node sends the pinned one first.
+async fn genesis(settings: &Settings) -> Result<Arc<Chain>, Failure> {
+    // Fails if no node is named.
+    Nodes::new(settings)?;
+    let ask = |node: &String| {
+        let alone = settings.alone(node, settings.timeout);
+        async move { session::connect(&alone).await }.boxed_local()
     };
-    while !context.has_caught_up.get() {
-        sleep(POLL_EVERY / 4).await;
-    }
-    let condition = (EventType::DrawUnchecked, "nodes");
-    let mut checked_at = Instant::now();
-    loop {
-        match draws::check_all(context, &reach).await? {
-            None => {
-                checked_at = Instant::now();
-                context
-                    .resolve(condition, "all lotteries are drawn again")
-                    .await?;
-            }
-            // Nodes could otherwise hide a false draw by not proving its state.
-            Some(why) if checked_at.elapsed() > context.config.silence => {
-                let details = json!({ "error": why.to_string() });
-                context
-                    .raise(condition, None, why.to_string(), details)
-                    .await?;
-            }
-            Some(_) => {}
-        }
-        sleep(DRAWS_EVERY).await;
-    }
+    let (session, _) = select_ok(settings.nodes.iter().map(ask)).await?;
+    Ok(session.chain)
 }

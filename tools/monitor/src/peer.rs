@@ -17,6 +17,17 @@ use crate::feed::Dispute;
 
 /// A node that has not answered after this time is asked again.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+/// A node that has the next blocks waits at least this long for the one whose turn it is.
+pub(crate) const MIN_TAKEOVER: Duration = Duration::from_secs(2);
+
+/// How a node's turn to send blocks has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TurnEnd {
+    Delivered,
+    /// It was slow, and another node took over.
+    Overtaken,
+    Failed,
+}
 
 pub(crate) struct Peer {
     pub address: String,
@@ -36,8 +47,10 @@ pub(crate) struct Peer {
     pub compared: Cell<Option<(Hash, bool)>>,
     /// It is not asked for blocks before this time.
     pub rests_until: Cell<Instant>,
-    /// When it was last asked for blocks, and whether that failed.
-    pub used: Cell<Option<(bool, Instant)>>,
+    /// How its last turn to send blocks has ended, and when.
+    pub last_turn: Cell<Option<(TurnEnd, Instant)>>,
+    /// How long it waits for another node before it takes over.
+    pub takeover: Cell<Duration>,
     /// The block from it that the rules did not compute, and when.
     pub dispute: RefCell<Option<(Dispute, Instant)>>,
 }
@@ -58,7 +71,8 @@ impl Peer {
             answered_at: Cell::new(Instant::now()),
             compared: Cell::default(),
             rests_until: Cell::new(Instant::now()),
-            used: Cell::default(),
+            last_turn: Cell::default(),
+            takeover: Cell::new(MIN_TAKEOVER),
             dispute: RefCell::default(),
         })
     }
@@ -102,6 +116,11 @@ impl Peer {
             session: self.session.get()?,
             checkpoint: checkpoint.filter(|_| self.failure.borrow().is_none())?,
         })
+    }
+
+    /// Whether its last turn to send blocks has failed.
+    pub fn has_failed(&self) -> bool {
+        matches!(self.last_turn.get(), Some((TurnEnd::Failed, _)))
     }
 
     /// Whether it was found to have another history than the copy.

@@ -1,4 +1,4 @@
-//! Extends the copy from the best node, and finds out whose fault a bad block is.
+//! Extends the copy from one node after another, and finds out whose fault a bad block is.
 //!
 //! A certificate does not cover all that the rules read: not the certificate that a block carries, nor
 //! the approvals of rejected entries. So members are blamed for a block that the rules do not compute
@@ -9,17 +9,17 @@ use std::time::{Duration, Instant};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::session::rejected;
 use cairn_ledger::canonical;
 use serde_json::json;
 
-use crate::compare;
 use crate::context::Context;
+use crate::deadline::Deadline;
 use crate::event::EventType;
-use crate::feed::{Dispute, Fault, Feed, Tolerated};
-use crate::peer::{Peer, View, is_invalid};
+use crate::feed::{Dispute, Fault, Feed, Needs, Tolerated};
+use crate::peer::{Peer, TurnEnd, View, is_invalid};
+use crate::{compare, source};
 
-/// After this time, all nodes are compared again, and the next one sends blocks.
+/// After this time, the next node sends blocks.
 const TURN: Duration = Duration::from_secs(20);
 /// A node that did not answer is not asked for blocks for this time.
 const SHORT_REST: Duration = Duration::from_secs(2);
@@ -30,27 +30,17 @@ const BLOCKS: &str = "blocks";
 
 /// Compares all nodes, and fetches blocks from one that has more. Returns false if there is none.
 pub(crate) async fn round(context: &Context<'_>, retries: bool) -> Result<bool, Failure> {
+    let _appending = context.appending.lock().await;
     let views: Vec<View<'_>> = context.peers.iter().filter_map(Peer::view).collect();
     for view in &views {
         compare::compare(context, view).await?;
     }
-    let Some(source) = source(context, &views, retries) else {
+    let Some(source) = source::next(context, &views, retries) else {
         settle_disputes(context, retries).await?;
         catch_up(context, &views).await?;
         return Ok(false);
     };
-    let fault = fetch(context, source).await?;
-    source
-        .peer
-        .used
-        .set(Some((fault.is_some(), Instant::now())));
-    match fault {
-        Some(fault) => blame(context, source, fault).await?,
-        None => {
-            context.trouble.replace(None);
-            context.valid_answer(source.peer, BLOCKS).await?;
-        }
-    }
+    turn(context, source, retries).await?;
     // On a busy ledger, the next certificates of these nodes are beyond the copy again.
     for view in &views {
         compare::compare(context, view).await?;
@@ -60,51 +50,82 @@ pub(crate) async fn round(context: &Context<'_>, retries: bool) -> Result<bool, 
     Ok(true)
 }
 
-/// Of the nodes that have more, one that has not failed and has the most; of these, the one whose
-/// turn was longest ago.
-fn source<'a>(context: &Context<'_>, views: &'a [View<'a>], retries: bool) -> Option<&'a View<'a>> {
-    let is_useful = |view: &&View<'_>| {
-        let peer = view.peer;
-        let has_failed = peer.used.get().is_some_and(|(failed, _)| failed);
-        view.height() > context.height()
-            && peer.compared.get() != Some((view.checkpoint.header_hash(), false))
-            && (!has_failed || (retries && peer.rests_until.get() <= Instant::now()))
+/// Lets one node send blocks.
+async fn turn(context: &Context<'_>, source: &View<'_>, retries: bool) -> Result<(), Failure> {
+    let peer = source.peer;
+    let takeover = || source::takeover(context, peer, retries);
+    let deadline = Deadline::new(context.longest_wait, &takeover);
+    context.awaited.replace(Some(peer.address.clone()));
+    let fault = match fetch(context, source, &deadline).await? {
+        Some(Fault::OtherParent) => other_parent(context, source, &deadline).await?,
+        fault => fault,
     };
-    views.iter().filter(is_useful).min_by_key(|view| {
-        let (failed, at) = view.peer.used.get().unzip();
-        let failed_lately =
-            failed == Some(true) && at.is_some_and(|at| at.elapsed() < 2 * LONG_REST);
-        (failed_lately, Reverse(view.height()), at)
-    })
+    context.awaited.replace(None);
+    let end = match &fault {
+        None => TurnEnd::Delivered,
+        Some(Fault::Node(failure)) if deadline.is_overtaken() && failure.is_retryable() => {
+            TurnEnd::Overtaken
+        }
+        Some(_) => TurnEnd::Failed,
+    };
+    source::end_turn(context, peer, end, &deadline);
+    match fault {
+        Some(fault) => blame(context, peer, fault).await,
+        None => {
+            context.trouble.replace(None);
+            context.valid_answer(peer, BLOCKS).await
+        }
+    }
+}
+
+/// Finds out why a node's blocks do not follow the copy. The fault stays as it is if the node proves a fork.
+async fn other_parent(
+    context: &Context<'_>,
+    source: &View<'_>,
+    deadline: &Deadline<'_>,
+) -> Result<Option<Fault>, Failure> {
+    let comparing = async { Ok(compare::other_parent(context, source).await) };
+    Ok(Some(
+        match deadline
+            .wait("the blocks of its own history", comparing)
+            .await
+        {
+            Ok(compared) => compared?.map_or(Fault::OtherParent, Fault::Node),
+            Err(too_slow) => {
+                // The fork may have been noted, but not reported.
+                source.peer.compared.set(None);
+                Fault::Node(too_slow)
+            }
+        },
+    ))
 }
 
 /// Adds the node's blocks for one turn. The next batch is verified while one is written.
-pub(crate) async fn fetch(
+async fn fetch(
     context: &Context<'_>,
     source: &View<'_>,
+    deadline: &Deadline<'_>,
 ) -> Result<Option<Fault>, Failure> {
     let tip = context.tip.borrow().clone();
     let mut epochs = tip.epochs;
-    if let Err(error) = epochs.extend_all(&source.session.epoch_changes()) {
+    if epochs.extend_all(&source.session.epoch_changes()).is_err() {
         // Its members follow from a history that the copy does not have.
-        return Ok(Some(match compare::other_parent(context, source).await? {
-            Some(_) => Fault::Node(rejected(error.into())),
-            None => Fault::OtherParent,
-        }));
+        return Ok(Some(Fault::OtherParent));
     }
     let tolerated = Tolerated {
-        withheld: context.tolerated.withheld && !tip.has_restricted,
+        withheld: context.may_be_public(),
         ..context.tolerated
     };
-    let bodies = tip
-        .replay_stopped
-        .is_none()
-        .then_some((&context.bodies, tolerated));
+    let needs = match tip.replay_stopped {
+        None => Needs::Replay(&context.bodies, tolerated),
+        Some(_) => Needs::without_replay(tolerated.withheld || !context.replays),
+    };
     let mut feed = Feed::new(
-        (source.session, &context.verifier),
+        (source.session, deadline),
+        &context.verifier,
         tip.cursor,
         (&source.checkpoint, epochs),
-        bodies,
+        needs,
     );
     let (started, mut next) = (Instant::now(), Some(feed.next().await?));
     while let Some(batch) = next.take() {
@@ -143,15 +164,11 @@ pub(crate) async fn fetch(
     Ok(None)
 }
 
-async fn blame(context: &Context<'_>, source: &View<'_>, fault: Fault) -> Result<(), Failure> {
-    let peer = source.peer;
+async fn blame(context: &Context<'_>, peer: &Peer, fault: Fault) -> Result<(), Failure> {
     peer.rests_until.set(Instant::now() + LONG_REST);
     let failure = match fault {
         Fault::Node(failure) => failure,
-        Fault::OtherParent => match compare::other_parent(context, source).await? {
-            Some(failure) => failure,
-            None => return Ok(()),
-        },
+        Fault::OtherParent => return Ok(()),
         Fault::Disputed(dispute) => {
             peer.dispute.replace(Some((*dispute, Instant::now())));
             return Ok(());
@@ -234,11 +251,7 @@ async fn settle_disputes(context: &Context<'_>, waits: bool) -> Result<(), Failu
         }
         _ => String::new(),
     };
-    let resumed = match context.gaps.borrow().is_empty() {
-        true => "",
-        false => ". The replay was resumed from one node's state, whose indexes no root covers",
-    };
-    let message = format!("{cause}{doubt}{resumed}. The copy ends before this block");
+    let message = format!("{cause}{doubt}. The copy ends before this block");
     let details = json!({
         "header_hash": about,
         "nodes": nodes,
@@ -256,7 +269,11 @@ async fn settle_disputes(context: &Context<'_>, waits: bool) -> Result<(), Failu
 
 /// Builds the indexes when the copy has reached the nodes for the first time.
 async fn catch_up(context: &Context<'_>, views: &[View<'_>]) -> Result<(), Failure> {
-    let agreeing = views.iter().filter(|view| !view.peer.has_diverged());
+    // A node that shows a certificate, but not its blocks, must not keep the other tasks from beginning.
+    let agreeing = views
+        .iter()
+        .filter(|view| !view.peer.has_diverged())
+        .filter(|view| view.height() <= context.height() || !view.peer.has_failed());
     let newest = agreeing.map(View::height).max();
     if !context.has_caught_up.get() && newest.is_some_and(|newest| newest <= context.height()) {
         context.copy.build_indexes().await?;

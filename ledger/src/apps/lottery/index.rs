@@ -66,6 +66,12 @@ fn be32(bytes: &[u8]) -> Option<u32> {
     bytes.try_into().ok().map(u32::from_be_bytes)
 }
 
+/// Lists the lottery that was opened at `leaf_index`.
+pub(super) fn put_lottery(state: &mut Overlay<'_>, leaf_index: u64, lottery_id: &Hash) {
+    let key = keyspace::key(keyspace::LOTTERY_INDEX, &[&leaf_index.to_be_bytes()]);
+    state.put(key, lottery_id.to_bytes());
+}
+
 fn chunk_key(lottery_id: &Hash, first_serial: u64) -> Vec<u8> {
     let serial = first_serial.to_be_bytes();
     keyspace::key(keyspace::ROSTER_CHUNK, &[&lottery_id.0, &serial])

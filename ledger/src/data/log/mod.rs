@@ -23,6 +23,7 @@ pub use proof::{
 };
 pub use range::prove_range;
 pub use tile_cache::TileCache;
+pub(crate) use tree::last_tiles;
 pub use tree::{append, append_kept_leaves, hashes, root};
 
 use std::fmt;

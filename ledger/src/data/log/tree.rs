@@ -18,7 +18,7 @@ use super::tile::{self, ReadTile, SPAN, Tile, WIDTH};
 use super::{TileCache, TreeHash, TreeId};
 use crate::crypto::hash::Hash;
 use crate::data::keyspace;
-use crate::data::state::{Overlay, StateError, StateRead};
+use crate::data::state::{Overlay, StateError, StateRead, Writes};
 
 /// Tile levels that a tree of up to 2^64 - 1 leaves has.
 const LEVELS: usize = 16;
@@ -83,6 +83,21 @@ fn append_tiles(
         fresh = above;
     }
     Ok(fold_edge(with, &edge))
+}
+
+/// The root of a tree with `size` leaves, and the tiles that [`append`] reads. The root covers all of these.
+pub(crate) fn last_tiles(
+    state: &dyn StateRead,
+    tree: &TreeId,
+    size: u64,
+) -> Result<(Hash, Writes), StateError> {
+    let edge = read_edge(state, tree, size)?;
+    let begun = (0u8..).zip(&edge).filter(|(_, tile)| !tile.is_empty());
+    let tiles = begun.map(|(level, tile)| {
+        let index = (size >> (SPAN * u32::from(level))) / WIDTH as u64;
+        (tile_key(tree, level, index), tile.encode())
+    });
+    Ok((fold_edge(tree.hash(), &edge), tiles.collect()))
 }
 
 /// The root of the first `size` leaves of `tree`.

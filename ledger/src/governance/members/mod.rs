@@ -179,6 +179,16 @@ pub(crate) fn note_certificate(
     Ok(())
 }
 
+/// Takes the last change of members as certified, for a check that does not have the certificates in blocks.
+pub(crate) fn assume_certified(ctx: &mut Ctx<'_, '_>) -> Result<(), StateError> {
+    let state = v1::MembershipState {
+        pending: false,
+        ..in_force(ctx)?
+    };
+    ctx.map_put(NAMESPACE, &[], canonical::encode(&state));
+    Ok(())
+}
+
 pub(crate) static KINDS: [Kind; 3] = [
     kind!(MembershipPreparation: MembershipPreparation, Public => prepare_or_withdraw),
     kind!(MembershipChange: MembershipChange, Public => change),

@@ -8,9 +8,9 @@
 //! in the map. All data are read in the order of their keys and in parts, so the memory needed does
 //! not grow with the ledger.
 //!
-//! Not verified: indexes of lotteries, and the trees of rosters, rankings and acts. Their roots are
-//! in the map, but only a replay of the rules can compute them (`cairn audit replay`). If one is
-//! wrong, this node computes another header than the others, which the next certificate reveals.
+//! Not verified: indexes of lotteries, and the trees of rosters, rankings and acts. If one is
+//! wrong, a node computes another header than the others, which the next certificate reveals. An auditor
+//! would take that for broken rules, and so computes them again with `indexes`.
 //!
 //! `plan` divides the work into parts, `blocks`, `tiles` and `history` check them with a `cursor`, and `tally`
 //! adds up their results.
@@ -18,6 +18,8 @@
 mod blocks;
 mod cursor;
 mod history;
+#[doc(hidden)]
+pub mod indexes;
 mod plan;
 mod tally;
 mod tiles;

@@ -177,8 +177,8 @@ pub(super) fn stop_replay(db: &Connection, why: &str) -> Result<()> {
 
 fn replay_stopped(chain: &Chain, height: u64, why: &str) -> Event {
     let message = format!(
-        "{why}. Until the replay is resumed, the log, certificates and signatures are verified and lotteries \
-         are drawn again; it is not checked that other entries obey the rules"
+        "{why}. Until the replay is resumed, the log, certificates, signers, approvals and mandates are \
+         verified and lotteries are drawn again; other rules are not checked"
     );
     let details = json!({ "replayed_height": height - 1 });
     let about = height.to_string();

@@ -2,10 +2,12 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
-use cairn_ledger::state::StateRead as _;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::foreign::indexes;
+use cairn_ledger::state::{StateError, StateRead as _};
 use cairn_office::audit::replay::Store as _;
 use cairn_proto::v1;
-use rusqlite::{Connection, params};
+use rusqlite::{Connection, OptionalExtension as _, params};
 use serde::Serialize;
 
 use super::error::Result;
@@ -22,6 +24,11 @@ pub(super) const SCHEMA: &str = "
         entries INTEGER NOT NULL,
         node TEXT NOT NULL
     ) STRICT;";
+
+/// The blocks after which the indexes in the state of the replay were found to be true.
+pub(super) const CHECKED: &str =
+    "CREATE TABLE IF NOT EXISTS checked_indexes (height INTEGER PRIMARY KEY) STRICT";
+const NOTE_CHECKED: &str = "REPLACE INTO checked_indexes SELECT height FROM copy";
 
 /// Records that are copied at once. Each may be the body of the largest entry.
 const COPIED_RECORDS: usize = 64;
@@ -115,14 +122,36 @@ pub(crate) fn resume(
     db.execute_batch(
         "UPDATE copy SET replay_stopped = NULL, replayed_height = height, has_restricted = TRUE",
     )?;
-    let row = params![
-        gap.first_height,
-        gap.last_height,
-        gap.first_leaf,
-        gap.entries,
-        node
-    ];
-    db.execute("INSERT INTO replay_gaps VALUES (?, ?, ?, ?, ?)", row)?;
-    outbox::add(db, event)?;
+    db.execute_batch(NOTE_CHECKED)?;
+    // A state that was dropped can be replaced before the next block.
+    if gap.first_height <= gap.last_height {
+        let row = params![
+            gap.first_height,
+            gap.last_height,
+            gap.first_leaf,
+            gap.entries,
+            node
+        ];
+        db.execute("INSERT INTO replay_gaps VALUES (?, ?, ?, ?, ?)", row)?;
+        outbox::add(db, event)?;
+    }
     Ok(transaction.commit()?)
+}
+
+/// Checks the indexes of the replay's state, if they came from a node and were never checked. If they are false,
+/// returns that node and what is wrong.
+pub(crate) fn false_indexes(db: &Connection, chain: &Chain) -> Result<Option<(String, String)>> {
+    let unchecked = "SELECT node FROM replay_gaps, copy WHERE replay_stopped IS NULL
+        AND last_height > (SELECT coalesce(max(height), 0) FROM checked_indexes) ORDER BY last_height DESC";
+    let Some(node) = db.query_row(unchecked, [], |row| row.get(0)).optional()? else {
+        return Ok(None);
+    };
+    let state = DiskState::new(db);
+    let check = |index: &indexes::Index| index.check(&state, &state).map(drop);
+    match indexes::list(chain, &state).and_then(|all| all.iter().try_for_each(check)) {
+        Ok(()) => db.execute_batch(NOTE_CHECKED)?,
+        Err(error @ StateError::Corrupt { .. }) => return Ok(Some((node, error.to_string()))),
+        Err(error) => return Err(error.into()),
+    }
+    Ok(None)
 }

@@ -12,6 +12,8 @@
 //! | `outbox` | events, and which outputs have got them |
 //! | `state` | the state of the replay |
 //! | `gaps` | blocks that the replay has skipped |
+//! | `public_check` | signers, approvals and mandates in blocks that are not replayed |
+//! | `space` | how large a node's state may be |
 //! | `migrate` | copies of earlier releases |
 //! | `erased` | removes erased bodies from the files |
 //! | `error` | failures |
@@ -26,8 +28,10 @@ pub(crate) mod gaps;
 mod migrate;
 mod open;
 pub(crate) mod outbox;
+pub(crate) mod public_check;
 pub(crate) mod read;
 mod rows;
+pub(crate) mod space;
 mod state;
 
 use std::fs::File;

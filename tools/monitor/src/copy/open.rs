@@ -12,7 +12,7 @@ use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};
 use super::migrate::{self, FIRST_VERSION, VERSION};
-use super::{append, check, erased, gaps, read, state};
+use super::{acts, append, check, erased, gaps, public_check, read, state};
 
 /// SQLite's `application_id`, which is at byte 68 of the file.
 const APPLICATION_ID: [u8; 4] = *b"CRNM";
@@ -111,7 +111,15 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     db.set_transaction_behavior(TransactionBehavior::Immediate);
     db.execute_batch(SETTINGS)?;
     db.execute_batch(state::CACHE_SIZE)?;
-    db.execute_batch(erased::SCHEMA)?;
+    // Earlier releases ignore these, so they need no new version of the tables.
+    for added in [
+        erased::SCHEMA,
+        gaps::CHECKED,
+        public_check::SCHEMA,
+        acts::LOTTERY_INDEX,
+    ] {
+        db.execute_batch(added)?;
+    }
     migrate::from(&db, version)?;
     db.set_prepared_statement_cache_capacity(64);
     Ok((chain, db, lock))

@@ -11,6 +11,8 @@ use crate::event::{Event, EventType};
 
 /// Events that are read at once.
 const PAGE: usize = 256;
+/// Equivocations that are reported of one member. One is proof enough, and a member can sign any number of them.
+const MAX_EQUIVOCATIONS: u64 = 16;
 
 fn parse(json: &str) -> Result<Event> {
     serde_json::from_str(json).map_err(|error| CopyError::damaged("an event", error))
@@ -18,6 +20,15 @@ fn parse(json: &str) -> Result<Event> {
 
 /// Adds an event, unless one with its id was added before.
 pub(crate) fn add(db: &Connection, event: &Event) -> Result<()> {
+    if event.event_type == EventType::Equivocation {
+        let mut count = db.prepare_cached(
+            "SELECT count(*) FROM events WHERE type = 'equivocation' AND json ->> '$.details.member' = ?",
+        )?;
+        let member = event.details["member"].as_u64();
+        if count.query_row([member], |row| row.get::<_, u64>(0))? >= MAX_EQUIVOCATIONS {
+            return Ok(());
+        }
+    }
     let json = serde_json::to_string(event).map_err(std::io::Error::from)?;
     let mut insert = db.prepare_cached(
         "INSERT INTO events (id, type, severity, height, time, message, json)

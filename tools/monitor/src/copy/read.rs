@@ -91,6 +91,14 @@ pub(crate) fn header(db: &Connection, height: u64) -> Result<(v1::Header, Hash)>
     Ok((decode("a header", bytes)?, hash))
 }
 
+/// Whether a node has withheld a restricted body that was not erased.
+pub(crate) fn has_withheld(db: &Connection) -> Result<bool> {
+    let mut withheld = db.prepare_cached(
+        "SELECT 1 FROM records WHERE visibility = 'restricted' AND body_status = 'withheld'",
+    )?;
+    Ok(withheld.exists([])?)
+}
+
 /// The proof that a block is certified.
 #[derive(Debug, Clone)]
 pub(crate) struct Branch {
@@ -118,13 +126,14 @@ pub(crate) fn branch(db: &Connection, height: u64) -> Result<Branch> {
     })
 }
 
-/// The lotteries whose roster is complete, and which have entries that were not checked.
-pub(crate) fn unchecked_lotteries(db: &Connection) -> Result<Vec<Hash>> {
+/// The lotteries whose roster is complete, and which have entries that were not checked, each with the leaf of its
+/// last entry.
+pub(crate) fn unchecked_lotteries(db: &Connection) -> Result<Vec<(Hash, u64)>> {
     let mut list = db.prepare_cached(
-        "SELECT unhex(id) FROM lotteries WHERE status != 'open'
+        "SELECT unhex(id), last_leaf FROM lotteries WHERE status != 'open'
         AND last_leaf > max(coalesce(checked_leaf, -1), coalesce(tried_leaf, -1)) ORDER BY last_leaf",
     )?;
-    let ids = list.query_map([], |row| row.get(0).map(Hash))?;
+    let ids = list.query_map([], |row| Ok((Hash(row.get(0)?), row.get(1)?)))?;
     Ok(ids.collect::<rusqlite::Result<_>>()?)
 }
 

@@ -97,12 +97,12 @@ impl<C: Borrow<Connection>> DiskState<C> {
     }
 }
 
-fn unreadable(error: rusqlite::Error) -> StateError {
+pub(super) fn unreadable(error: rusqlite::Error) -> StateError {
     StateError::Io(error.to_string())
 }
 
 /// A key above all that begin with `prefix`, and not above any other greater one.
-fn end_of(prefix: &[u8]) -> Vec<u8> {
+pub(super) fn end_of(prefix: &[u8]) -> Vec<u8> {
     match prefix.iter().rposition(|byte| *byte < u8::MAX) {
         Some(at) => [&prefix[..at], &[prefix[at] + 1]].concat(),
         // No key is this long.

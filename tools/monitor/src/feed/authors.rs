@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::hash::Hash;
 use cairn_ledger::signers::{KEY_NAMESPACE, NAMESPACE};
 use cairn_proto::v1::{self, EntryKind};
 
-use super::{Replay, Verified};
+use super::{Replay, Verified, lookup};
 
 /// What the map says, after the blocks of a batch or later.
 #[derive(Default)]
@@ -26,39 +27,34 @@ pub(super) async fn prove(
     blocks: &[Verified],
     proven: &mut BTreeSet<Bytes>,
 ) -> Result<Authors, Failure> {
-    let mut authors = Authors::default();
+    let (mut keys, mut withheld) = (Vec::new(), BTreeSet::new());
     let unreplayed = blocks
         .iter()
         .filter(|it| !matches!(it.replay, Replay::Yes(_)));
     for entry in unreplayed.flat_map(|block| &block.entries) {
         for v1::Signature { public_key, .. } in &entry.signed.signatures {
             // A copy, because the key would keep its block in memory.
-            if proven.contains(public_key) || !proven.insert(Bytes::copy_from_slice(public_key)) {
-                continue;
+            if !proven.contains(public_key) && proven.insert(Bytes::copy_from_slice(public_key)) {
+                keys.extend(Hash::from_slice(public_key));
             }
-            let owner: Option<v1::AuthorKey> =
-                session.map_message(KEY_NAMESPACE, public_key).await?;
-            let id = owner.map(|it| it.author).filter(|id| id != public_key);
-            authors.ids.extend(id.map(|id| (public_key.clone(), id)));
         }
         let is_about_author = [EntryKind::AuthorRegister, EntryKind::AuthorRekey];
         if is_about_author.contains(&entry.envelope.kind())
             && entry.outcome.rejected == 0
             && entry.signed.body.is_empty()
         {
-            let id = entry.envelope.subject.clone();
-            let lacking = || {
-                Failure::Unknown(format!(
-                    "the node's map lacks the author {}",
-                    hex::encode(&id)
-                ))
-            };
-            let author = session
-                .map_message(NAMESPACE, &id)
-                .await?
-                .ok_or_else(lacking)?;
-            authors.withheld.insert(id, author);
+            withheld.extend(Hash::from_slice(&entry.envelope.subject));
         }
+    }
+    let (mut authors, height) = (Authors::default(), lookup::last_height(blocks));
+    for (key, owner) in lookup::all::<v1::AuthorKey>(session, height, KEY_NAMESPACE, keys).await? {
+        let id = owner.map(|it| it.author).filter(|id| id[..] != key.0);
+        authors.ids.extend(id.map(|id| (key.to_bytes(), id)));
+    }
+    for (id, author) in lookup::all(session, height, NAMESPACE, withheld).await? {
+        let lacking = || Failure::Unknown(format!("the node's map lacks the author {id}"));
+        let author = author.ok_or_else(lacking)?;
+        authors.withheld.insert(id.to_bytes(), author);
     }
     Ok(authors)
 }

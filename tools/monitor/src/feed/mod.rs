@@ -3,6 +3,7 @@
 //! They are fetched here, and `verify` checks them on another thread than the one that writes the copy.
 
 mod authors;
+mod lookup;
 mod verify;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -19,15 +20,16 @@ use cairn_ledger::checkpoint::{CertifiedCheckpoint, header_hash};
 use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{canonical, header};
+use cairn_ledger::{canonical, header, public_rules};
 use cairn_office::audit::Bodies;
+use cairn_office::missing::Missing;
 use cairn_proto::v1::{self, EntryKind};
-use futures::{StreamExt as _, stream};
 use prost::Message as _;
 
 pub(crate) use self::authors::Authors;
 pub(crate) use self::verify::{Dispute, Fault, Replay, Verified, body_json, dispute};
 use self::verify::{Received, verify};
+use crate::deadline::Deadline;
 use crate::worker::Worker;
 
 /// The memory of one batch, by [`weight`]. A batch is one transaction, and larger ones rewrite the
@@ -37,16 +39,32 @@ const BATCH_WEIGHT: usize = 32 << 20;
 const MAX_UNCERTIFIED_WEIGHT: usize = 1 << 30;
 /// A node that is slow ends its batch after this time, so that another node gets a turn.
 const BATCH_TIME: Duration = Duration::from_secs(5);
-/// A node that needs longer for one certified block is left.
-const MAX_BATCH_TIME: Duration = Duration::from_secs(300);
-/// States of orders that are requested at once.
-const PARALLEL_LOOKUPS: usize = 16;
 
 /// Which missing bodies end the replay. Any other one is a fault of the node.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Tolerated {
     pub withheld: bool,
     pub erased: bool,
+}
+
+/// Which bodies a node has to send besides the public ones.
+#[derive(Clone, Copy)]
+pub(crate) enum Needs<'a> {
+    /// All, unless the folder has them.
+    Replay(&'a Bodies, Tolerated),
+    /// Those without which signers, approvals and mandates cannot be checked.
+    PublicRules,
+    Nothing,
+}
+
+impl Needs<'_> {
+    pub fn without_replay(may_withhold: bool) -> Self {
+        if may_withhold {
+            Needs::Nothing
+        } else {
+            Needs::PublicRules
+        }
+    }
 }
 
 /// Consecutive blocks, and why no more follow.
@@ -61,6 +79,8 @@ pub(crate) struct Batch {
 
 pub(crate) struct Feed<'a> {
     session: &'a Session,
+    /// Every request to the node waits through it.
+    deadline: &'a Deadline<'a>,
     verifier: &'a Worker<()>,
     blocks: Blocks<'a>,
     target: &'a CertifiedCheckpoint,
@@ -68,8 +88,7 @@ pub(crate) struct Feed<'a> {
     cursor: Cursor,
     /// The blocks after the cursor that were received.
     received: VecDeque<Received>,
-    /// None once blocks are not replayed.
-    bodies: Option<(&'a Bodies, Tolerated)>,
+    needs: Needs<'a>,
     /// The keys whose authors need no proof.
     known_keys: BTreeSet<Bytes>,
 }
@@ -77,22 +96,24 @@ pub(crate) struct Feed<'a> {
 impl<'a> Feed<'a> {
     /// The blocks after `cursor` up to `target`, whose members `epochs` must know.
     pub fn new(
-        (session, verifier): (&'a Session, &'a Worker<()>),
+        (session, deadline): (&'a Session, &'a Deadline<'a>),
+        verifier: &'a Worker<()>,
         cursor: Cursor,
         (target, epochs): (&'a CertifiedCheckpoint, Epochs),
-        bodies: Option<(&'a Bodies, Tolerated)>,
+        needs: Needs<'a>,
     ) -> Feed<'a> {
         let first_authors = session.chain.genesis.authors.iter();
         Feed {
             known_keys: first_authors.map(|it| it.public_key.clone()).collect(),
             session,
+            deadline,
             verifier,
             blocks: Blocks::new(session, cursor.header().height + 1, target.header().height),
             target,
             epochs: Arc::new(epochs),
             cursor,
             received: VecDeque::new(),
-            bodies,
+            needs,
         }
     }
 
@@ -103,9 +124,8 @@ impl<'a> Feed<'a> {
 
     /// The next batch. It has blocks or a fault; after a fault, the feed cannot be used.
     pub async fn next(&mut self) -> Result<Batch, Failure> {
-        let receiving = tokio::time::timeout(MAX_BATCH_TIME, self.receive()).await;
-        let too_slow = || Failure::Unknown("the node sends blocks too slowly".to_owned());
-        let mut fault = receiving.unwrap_or_else(|_| Err(too_slow())).err();
+        let deadline = self.deadline;
+        let mut fault = deadline.wait("its blocks", self.receive()).await.err();
         let certified = self.received.iter().rposition(|it| it.checkpoint.is_some());
         let received = self.received.drain(..certified.map_or(0, |at| at + 1));
         let mut received: Vec<_> = received.map(|it| (it, Replay::No)).collect();
@@ -119,8 +139,11 @@ impl<'a> Feed<'a> {
         let mut fault = invalid.or(fault.map(Fault::Node));
         let proven = async {
             let authors = authors::prove(self.session, &blocks, &mut self.known_keys).await?;
-            Ok((authors, self.orders(&mut blocks).await?))
+            let orders = self.orders(&mut blocks).await?;
+            self.require_bodies(&blocks)?;
+            Ok((authors, orders))
         };
+        let proven = deadline.wait("the proofs of authors and orders", proven);
         let (authors, orders) = proven.await.unwrap_or_else(|failure| {
             blocks.clear();
             fault = Some(Fault::Node(failure));
@@ -193,12 +216,17 @@ impl<'a> Feed<'a> {
         &mut self,
         received: &mut Vec<(Received, Replay)>,
     ) -> (usize, Option<Failure>) {
-        let Some((bodies, tolerated)) = self.bodies else {
+        let Needs::Replay(bodies, tolerated) = self.needs else {
             return (0, None);
         };
         for at in 0..received.len() {
             let (Received { block, .. }, replay) = &mut received[at];
-            let Err(failure) = bodies.complete(self.session, block).await else {
+            let completing = bodies.complete(self.session, block);
+            let Err(failure) = self
+                .deadline
+                .wait("why a body is missing", completing)
+                .await
+            else {
                 continue;
             };
             let height = self.cursor.header().height + 1 + at as u64;
@@ -213,10 +241,25 @@ impl<'a> Feed<'a> {
                 return (at, Some(failure));
             }
             *replay = Replay::Stops(failure.to_string());
-            self.bodies = None;
+            self.needs = Needs::without_replay(tolerated.withheld);
             return (at, None);
         }
         (received.len(), None)
+    }
+
+    /// Fails if the node could end the check of signers, approvals and mandates by a body that it has withheld.
+    fn require_bodies(&self, blocks: &[Verified]) -> Result<(), Failure> {
+        let is_lacking = |entry: &&BlockEntry| {
+            matches!(self.needs, Needs::PublicRules)
+                && entry.outcome.rejected == 0
+                && entry.envelope.body_len > 0
+                && entry.signed.body.is_empty()
+                && public_rules::needs_body(entry.envelope.kind())
+        };
+        let lacking = blocks.iter().flat_map(|it| &it.entries).find(is_lacking);
+        lacking.map_or(Ok(()), |entry| {
+            Err(Failure::from(Missing::Withheld).during(&format!("entry {}", entry.id)))
+        })
     }
 
     /// Proves the states of the orders that no replay computes. An order's body is restricted, but
@@ -225,19 +268,15 @@ impl<'a> Feed<'a> {
         &self,
         blocks: &mut [Verified],
     ) -> Result<BTreeMap<Hash, v1::OrderState>, Failure> {
+        let height = lookup::last_height(blocks);
         let is_unreplayed = |block: &&mut Verified| !matches!(block.replay, Replay::Yes(_));
         let mut blocks: Vec<_> = blocks.iter_mut().filter(is_unreplayed).collect();
         let entries = blocks.iter().flat_map(|block| &block.entries);
         let ids: BTreeSet<Hash> = entries.filter_map(order_of).collect();
-        let prove = |id: Hash| async move {
-            let state = self.session.map_message(ORDER_NAMESPACE, id.as_bytes());
-            (id, state.await)
-        };
-        let mut answers = stream::iter(ids).map(prove).buffered(PARALLEL_LOOKUPS);
         let mut states: BTreeMap<Hash, v1::OrderState> = BTreeMap::new();
-        while let Some((id, answer)) = answers.next().await {
+        for (id, state) in lookup::all(self.session, height, ORDER_NAMESPACE, ids).await? {
             let lacking = || Failure::Unknown(format!("the node's map lacks the order {id}"));
-            states.insert(id, answer?.ok_or_else(lacking)?);
+            states.insert(id, state.ok_or_else(lacking)?);
         }
         for block in &mut blocks {
             for (entry, json) in block.entries.iter_mut().zip(&mut block.json) {

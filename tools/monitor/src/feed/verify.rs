@@ -137,6 +137,14 @@ fn verify_block(
         let id = entry.id;
         return Err(invalid(format!("the public body of entry {id} is missing")));
     }
+    // No root covers the signatures of a rejected entry, and the copy stores them.
+    let is_padded = |entry: &&BlockEntry| entry.signed.signatures.len() > admission::MAX_SIGNATURES;
+    if let Some(entry) = entries.iter().find(is_padded) {
+        return Err(invalid(format!(
+            "entry {} has too many signatures",
+            entry.id
+        )));
+    }
     let certified = checkpoint.map(|checkpoint| epochs.certify_once(chain, &checkpoint));
     let certified = certified.transpose();
     let certified = certified.map_err(|error| Fault::Node(uncertified(error)))?;

@@ -16,7 +16,7 @@ use super::{ACTS_OF_NAMESPACE, COUNTER_NAMESPACE, DAY_MS, counter_key};
 use crate::crypto::hash::Hash;
 use crate::data::log::TreeHash;
 use crate::data::log::{self, LogError, ProofError, TreeId};
-use crate::data::state::{StateError, StateRead};
+use crate::data::state::{StateError, StateRead, Writes};
 use crate::data::{keyspace, map};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -50,6 +50,26 @@ pub(super) fn append(
     };
     ctx.map_put(ACTS_OF_NAMESPACE, authority, canonical::encode(&log));
     Ok(())
+}
+
+/// The tiles of `claimed` with which the log of `authority` continues, if they have the root in the map of `state`.
+pub(crate) fn last_tiles(
+    state: &dyn StateRead,
+    claimed: &dyn StateRead,
+    authority: &[u8],
+) -> Result<Writes, StateError> {
+    let certified: Option<v1::AuthorityLog> = map::message(state, ACTS_OF_NAMESPACE, authority)?;
+    let Some(certified) = certified else {
+        return Ok(Writes::new());
+    };
+    let (root, tiles) = log::last_tiles(claimed, &tree_of(authority)?, certified.size)?;
+    if certified.root != root.0[..] {
+        return Err(StateError::Corrupt {
+            place: format!("the acts of {}", hex::encode(authority)),
+            detail: "their tiles do not have the root in the map".to_owned(),
+        });
+    }
+    Ok(tiles)
 }
 
 /// Counts `act`, an order or its effect, for the day of its block.

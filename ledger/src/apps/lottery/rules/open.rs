@@ -12,10 +12,9 @@ use super::{
 };
 use crate::apps::lottery::identity::IdentityRule;
 use crate::apps::lottery::unit::plain_name;
-use crate::apps::lottery::{LISTED_UNIT_NAMESPACE, beacon, listed_unit_key, rounds, units};
+use crate::apps::lottery::{LISTED_UNIT_NAMESPACE, beacon, index, listed_unit_key, rounds, units};
 use crate::crypto::bls;
 use crate::data::edition;
-use crate::data::keyspace;
 use crate::data::log::TreeHash;
 use crate::data::state::StateError;
 use crate::encoding::visible;
@@ -130,8 +129,7 @@ pub(super) fn open(
         ..Default::default()
     };
     save(ctx, &entry.id, lottery)?;
-    let key = keyspace::key(keyspace::LOTTERY_INDEX, &[&ctx.leaf_index.to_be_bytes()]);
-    ctx.state.put(key, entry.id.to_bytes());
+    index::put_lottery(ctx.state, ctx.leaf_index, &entry.id);
     Ok(())
 }
 

@@ -12,7 +12,7 @@ use crate::apps::lottery::publication::{self, public_ranks};
 use crate::apps::lottery::{index, prove, recompute, rounds};
 use crate::crypto::hash::Hash;
 use crate::data::log::{self, TreeId};
-use crate::data::state::{StateError, StateRead};
+use crate::data::state::{Overlay, StateError, StateRead};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
@@ -20,26 +20,26 @@ use crate::runtime::rule::AuthenticatedEntry;
 /// Draws the lottery once the seed is known: stores rankings, ranks, trees and results of all tiers, and
 /// of the order of choice.
 pub(super) fn draw(
-    ctx: &mut Ctx<'_, '_>,
+    state: &mut Overlay<'_>,
     id: &Hash,
     lottery: &mut v1::LotteryState,
     seed: &Hash,
 ) -> Result<(), StateError> {
-    let mut entrants = index::entrants(ctx.state, id, lottery.rows)?;
+    let mut entrants = index::entrants(state, id, lottery.rows)?;
     entrants.remove(lottery.removed.iter().copied());
     let rules = rules_of(lottery)?;
     let rounds = rounds::draw(seed, rules, &entrants);
     let mut results = Vec::new();
     for (tier, round) in (0u32..).zip(&rounds) {
-        index::put_ranking(ctx.state, id, lottery.attempt, tier, &round.ranking);
+        index::put_ranking(state, id, lottery.attempt, tier, &round.ranking);
         let tree = TreeId::ranking(id, lottery.attempt, tier);
         let leaves = recompute::ranking_leaves(&round.ranking);
-        let root = log::append_kept_leaves(ctx.state, &tree, 0, &leaves)?;
+        let root = log::append_kept_leaves(state, &tree, 0, &leaves)?;
         results.push(recompute::tier_result(round, &root));
     }
     let tiers = rounds.iter().take(rules.tiers.len());
     let rankings = tiers.map(|round| &round.ranking);
-    index::put_ranks(ctx.state, id, lottery.attempt, entrants.rows(), rankings);
+    index::put_ranks(state, id, lottery.attempt, entrants.rows(), rankings);
     lottery.seed = seed.to_bytes();
     lottery.stage = LotteryStage::Drawing as i32;
     lottery.results = results;

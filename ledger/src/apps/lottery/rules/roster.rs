@@ -22,6 +22,7 @@ use crate::apps::lottery::{REMOVED_NAMESPACE, index, rounds, row_key};
 use crate::crypto::hash::Hash;
 use crate::data::edition;
 use crate::data::log::{self, TreeId};
+use crate::data::state::{Overlay, StateError};
 use crate::encoding::canonical;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
@@ -67,17 +68,28 @@ pub(super) fn chunk(
         return Err(RejectReason::RosterDuplicateTag.into());
     }
 
-    roster.put(ctx.state, columns.tags())?;
-    let leaves: Vec<Hash> = columns.rows().map(|row| row.leaf_hash()).collect();
-    // Proving a row reads its chunk, which also contains the neighbouring rows.
-    let root = log::append_kept_leaves(ctx.state, &TreeId::roster(&id), first, &leaves)?;
+    let root = put_rows(ctx.state, &id, &roster, ctx.leaf_index, &columns)?;
     ctx.rosters.keep(drawn_root(&root, &lottery.removed), tags);
-    index::put_chunk(ctx.state, &id, first, ctx.leaf_index, &columns);
     lottery.rows = first + new;
     lottery.tickets = tickets;
     lottery.roster_root = root.to_bytes();
     save(ctx, &id, lottery)?;
     Ok(())
+}
+
+/// Adds the rows of the chunk at `leaf_index` to the indexes of `roster`, and returns the root of all rows.
+pub(super) fn put_rows(
+    state: &mut Overlay<'_>,
+    id: &Hash,
+    roster: &Roster<'_>,
+    leaf_index: u64,
+    columns: &Columns<'_>,
+) -> Result<Hash, StateError> {
+    roster.put(state, columns.tags())?;
+    index::put_chunk(state, id, roster.rows, leaf_index, columns);
+    let leaves: Vec<Hash> = columns.rows().map(|row| row.leaf_hash()).collect();
+    // Proving a row reads its chunk, which also contains the neighbouring rows.
+    log::append_kept_leaves(state, &TreeId::roster(id), roster.rows, &leaves)
 }
 
 pub(super) fn freeze(
@@ -193,7 +205,7 @@ pub(super) fn correct(
     Ok(())
 }
 
-fn roster_of(lottery: &v1::LotteryState) -> Roster<'_> {
+pub(super) fn roster_of(lottery: &v1::LotteryState) -> Roster<'_> {
     // Opening the lottery has already written the root of an empty roster.
     let root = Hash::from_slice(&lottery.roster_root).unwrap_or_default();
     Roster {

@@ -177,7 +177,7 @@ pub(super) fn contribution(
     });
     if closed && close::awaited(rules_of(&lottery)?, &lottery).is_empty() {
         let seed = recompute::seed_of(&ctx.chain.id, &id, &lottery, None)?;
-        results::draw(ctx, &id, &mut lottery, &seed)?;
+        results::draw(ctx.state, &id, &mut lottery, &seed)?;
     }
     save(ctx, &id, lottery)?;
     Ok(())
@@ -246,7 +246,7 @@ pub(super) fn beacon_round(
     let seed = recompute::seed_of(&ctx.chain.id, &id, &lottery, Some(&randomness))?;
 
     lottery.beacon_signature = given.signature;
-    results::draw(ctx, &id, &mut lottery, &seed)?;
+    results::draw(ctx.state, &id, &mut lottery, &seed)?;
     save(ctx, &id, lottery)?;
     Ok(())
 }

@@ -24,7 +24,7 @@ const MAX_WAITING_NOTES: usize = 1_000;
     about = "Keep a verified copy of the ledger in SQLite, compare all nodes, and report events",
     after_help = "Name the nodes of all members with --node. On an auditors' listener, every block is \
                   replayed by the ledger's rules. On the public listener, that ends at the first \
-                  restricted body; log, certificates and signatures are still verified, and \
+                  restricted body; log, certificates, signers, approvals and mandates are still verified, and \
                   lotteries are drawn again. Without --once, it runs until it is stopped. Tables \
                   and events are described in docs/monitor.md.\n\nExamples:\n  cairn audit follow \
                   --copy ledger.sqlite --once\n  cairn audit follow --copy ledger.sqlite --once \
@@ -47,7 +47,7 @@ pub struct Follow {
     /// Folder with bodies that nodes no longer have: one file per body, named by the entry's id
     #[arg(long, value_name = "FOLDER")]
     bodies: Option<PathBuf>,
-    /// Begin a copy that is never replayed: verify log, certificates, signatures and draws only
+    /// Begin a copy that is never replayed: verify log, certificates, signers, mandates and draws only
     #[arg(long, conflicts_with = "bodies")]
     no_replay: bool,
     /// First verify all of the stored copy again; a small one always is
@@ -148,17 +148,24 @@ impl Console for Terminal<'_> {
 }
 
 fn checked(summary: &Summary) -> String {
-    let gaps = summary.gaps.iter().map(|gap| format!(", except {gap}"));
-    let gaps: String = gaps.collect();
-    match &summary.replay_stopped {
-        None => format!("every block is replayed by the ledger's rules{gaps}"),
-        Some(why) => format!(
-            "blocks are replayed up to {} only{gaps}: {why}.\nFor later ones, log, certificates and \
-             signatures are verified, and lotteries are drawn again.\nIt is not checked that other \
-             entries obey the rules; that needs an auditors' listener",
-            count(summary.replayed_height)
-        ),
+    if summary.replay_stopped.is_none() && summary.gaps.is_empty() {
+        return "every block is replayed by the ledger's rules".to_owned();
     }
+    let mut skipped: Vec<String> = summary.gaps.iter().map(ToString::to_string).collect();
+    if let Some(why) = &summary.replay_stopped {
+        let last = count(summary.replayed_height);
+        skipped.push(format!("the blocks after {last}: {why}"));
+    }
+    let until = summary.public_check_stopped.as_ref();
+    let until = until.map_or(String::new(), |why| format!(" up to a point: {why}"));
+    format!(
+        "{} of {} blocks are replayed by the ledger's rules: all except {}.\nIn the others, log, certificates \
+         and signatures are verified, and lotteries are drawn again.\nSigners, approvals and mandates are \
+         checked{until}.\nIt is not checked that their entries obey the other rules",
+        count(summary.replayed_blocks),
+        count(summary.height),
+        skipped.join(", and ")
+    )
 }
 
 fn table(summary: &Summary, global: &Global) -> Vec<(String, String)> {

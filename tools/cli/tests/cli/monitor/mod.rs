@@ -4,11 +4,17 @@
 //! - `events`: what entries cause, and its delivery, also across kills.
 //! - `model`: random histories, compared with the ledger's state.
 //! - `findings`: forks, lost history, altered blocks, broken rules and silence.
+//! - `dishonest`: one node that stalls, never ends, or answers from the past.
+//! - `gaps`: the state from which a replay is resumed, and what is checked in the blocks before it.
+//! - `winners`: events about who wins a lottery, and about rejected lists of codes.
 //! - `auditor`, `stories`: the command with its folder; ledgers for these tests.
 
 pub mod auditor;
 mod copies;
+mod dishonest;
 mod events;
 mod findings;
+mod gaps;
 mod model;
 pub mod stories;
+mod winners;

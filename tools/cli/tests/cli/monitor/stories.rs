@@ -11,6 +11,9 @@ use crate::fake::genesis::{AUTHORITY, CREATED_MS, HEALTH, MEMBERS, OFFICES, REGI
 use crate::fake::{Ledger, Node, stream};
 use crate::scene::codes::{DAY, GRANTERS, Order, complete_order, issue};
 
+/// The cosigning keys after a restart.
+pub const NEW_KEYS: [u8; 4] = [101, 102, 103, 104];
+
 /// Records a document, and returns its entry.
 pub fn document(ledger: &mut Ledger, title: &str, visibility: v1::Visibility) -> v1::SignedEntry {
     let body = v1::Evidence {
@@ -38,6 +41,15 @@ pub fn city() -> Ledger {
     let mut ledger = Ledger::new();
     document(&mut ledger, "Minutes", v1::Visibility::Public);
     issue(&mut ledger, REGION, 1..=200, CREATED_MS + 30 * DAY);
+    ledger
+}
+
+/// Block 1 issues the codes 1 to 200, and block 2 erases their list. A new copy cannot replay either.
+pub fn with_erasure(mut ledger: Ledger) -> Ledger {
+    ledger.restricted = Some(EntryKind::CodeIssue);
+    issue(&mut ledger, REGION, 1..=200, u64::MAX);
+    let block = apply::read_block(&ledger.state, 1, Bodies::All).unwrap();
+    erase(&mut ledger, &block.unwrap().proposal.unwrap().entries[0]);
     ledger
 }
 
@@ -90,7 +102,7 @@ pub fn join(ledger: &mut Ledger) {
     );
 }
 
-fn certificate(ledger: &Ledger, header: Bytes, keys: [u8; 4]) -> v1::Checkpoint {
+pub fn certificate(ledger: &Ledger, header: Bytes, keys: [u8; 4]) -> v1::Checkpoint {
     let sign = |n| {
         cosign(
             &key(n),
@@ -109,7 +121,6 @@ fn certificate(ledger: &Ledger, header: Bytes, keys: [u8; 4]) -> v1::Checkpoint 
 
 /// The ledger after new members have restarted it from its newest block.
 pub fn restarted(base: &Ledger) -> Ledger {
-    const NEW_KEYS: [u8; 4] = [101, 102, 103, 104];
     let mut ledger = base.clone();
     let mut next = members::newest(&ledger.state).unwrap().unwrap();
     next.epoch += 1;

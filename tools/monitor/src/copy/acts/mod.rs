@@ -4,7 +4,7 @@
 //! is withheld still causes its event, with fewer details.
 //!
 //! - `governance`: members, rules, authors, mandates and erasure.
-//! - `lotteries`: their status, voids and replaced units.
+//! - `lotteries`: their status, and what can change who wins.
 //! - `orders`: orders, their effects, and unusual days.
 //! - `later_rules`: entries that only an earlier edition of the rules accepts.
 //! - `act`: one entry, and how its events are written.
@@ -26,6 +26,7 @@ use rusqlite::Connection;
 use serde_json::json;
 
 use self::act::{Act, Reporter};
+pub(super) use self::lotteries::INDEX as LOTTERY_INDEX;
 pub(super) use self::orders::{OrderStates, lapse};
 use super::error::Result;
 use super::rows::{self, Signers};
@@ -71,7 +72,9 @@ impl<'a> Acts<'a> {
         watched_keys(&act)?;
         later_rules::entry(&act, details)?;
         match (entry.envelope.kind(), rows::reason(entry)) {
-            (EntryKind::StatusOrder, Some(reason)) => orders::rejected(&act, reason),
+            (EntryKind::StatusOrder | EntryKind::StatusChunk, Some(reason)) => {
+                orders::rejected(&act, reason)
+            }
             (_, Some(_)) => Ok(()),
             (EntryKind::StatusOrder, None) => orders::order(&act),
             (EntryKind::StatusChunk, None) => {

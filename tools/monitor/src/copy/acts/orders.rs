@@ -39,7 +39,13 @@ pub(super) type Day = (String, String, u64);
 
 pub(super) fn rejected(act: &Act<'_>, reason: &str) -> Result<()> {
     let name = act.name_of(&act.signers.author)?;
-    let message = format!("an order of {name} was rejected: {reason}");
+    let message = match act.entry.envelope.kind() {
+        v1::EntryKind::StatusChunk => {
+            let order = act.subject();
+            format!("a list of codes by {name} for the order {order} was rejected: {reason}")
+        }
+        _ => format!("an order of {name} was rejected: {reason}"),
+    };
     act.report(
         EventType::OrderRejected,
         message,

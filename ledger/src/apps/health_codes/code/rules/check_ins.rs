@@ -17,18 +17,28 @@ use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 
-pub(super) fn record(
-    ctx: &mut Ctx<'_, '_>,
+/// The rule of `region`, if the entry is signed by one of its stations alone.
+pub(super) fn station_rule(
+    ctx: &Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
-    given: v1::CheckIn,
-) -> Result<(), RuleError> {
+    region: &str,
+) -> Result<v1::RegionRule, RuleError> {
     no_approvals(entry)?;
-    let rule = rule_of(ctx, &given.region)?;
+    let rule = rule_of(ctx, region)?;
     require(rule.check_ins > 0, RejectReason::RegionRuleMissing)?;
     require(
         rule.stations.contains(&entry.author),
         RejectReason::CheckInWrongStation,
     )?;
+    Ok(rule)
+}
+
+pub(super) fn record(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::CheckIn,
+) -> Result<(), RuleError> {
+    let rule = station_rule(ctx, entry, &given.region)?;
     only_eases(ctx, &rule)?;
     let codes = codes_of(&given.codes)?;
     let waited = ctx.timestamp_ms.checked_sub(given.observed_at_ms);

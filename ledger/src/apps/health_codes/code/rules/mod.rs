@@ -16,7 +16,7 @@ mod orders;
 mod recognition;
 mod regions;
 
-use cairn_proto::v1::{self, RejectReason, Role};
+use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
 use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key};
 use crate::crypto::hash::Hash;
@@ -28,7 +28,7 @@ use crate::runtime::rejection::{
     Decided, Rejection, RuleError, require, require_field, require_with,
 };
 use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, kind, no_approvals};
+use crate::runtime::rule::{Kind, decode_body, kind, no_approvals};
 
 #[doc(hidden)]
 pub use easing::ends_early;
@@ -69,6 +69,30 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(OrderRejection: OrderRejection, Public, about order_id => recognition::reject_order),
 ];
 
+/// For the kinds whose rules read codes or earlier bodies: checks only that the signers may make the entry, and
+/// writes nothing. An empty body counts as unknown.
+pub(crate) fn authorise(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<(), RuleError> {
+    let has_body = !entry.body.is_empty();
+    match entry.envelope.kind() {
+        EntryKind::StatusChunk => return orders::authorise_chunk(ctx, entry),
+        EntryKind::BodyErasure => return Ok(mandates::signed_by_granters(ctx, entry)?),
+        EntryKind::CodeIssue if has_body => {
+            let issue: v1::CodeIssue = decode_body(ctx, entry)?;
+            mandate(ctx, entry, &issue.region)?;
+        }
+        EntryKind::CodeIssue => require_authority(ctx, entry)?,
+        EntryKind::CheckIn if has_body => {
+            let given: v1::CheckIn = decode_body(ctx, entry)?;
+            check_ins::station_rule(ctx, entry, &given.region)?;
+        }
+        _ => {}
+    }
+    Ok(no_approvals(entry)?)
+}
+
 /// The mandate of `authority` for `region`, if it is valid now.
 fn in_force(
     ctx: &Ctx<'_, '_>,
@@ -90,15 +114,19 @@ fn granted(
     Ok(state.and_then(|state| Some((state.mandate?, state.leaf_index))))
 }
 
+fn require_authority(ctx: &Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>) -> Result<(), RuleError> {
+    let author = ctx.author(&entry.author)?;
+    let authority = author.is_some_and(|author| author.role() == Role::Authority);
+    Ok(require(authority, RejectReason::RoleNotAllowed)?)
+}
+
 /// The author's valid mandate for `region`; rejects the entry if there is none.
 fn mandate(
     ctx: &Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     region: &str,
 ) -> Result<v1::Mandate, RuleError> {
-    let author = ctx.author(&entry.author)?;
-    let authority = author.is_some_and(|author| author.role() == Role::Authority);
-    require(authority, RejectReason::RoleNotAllowed)?;
+    require_authority(ctx, entry)?;
     let mandate = in_force(ctx, &entry.author, region)?;
     let none = || {
         Rejection::new(

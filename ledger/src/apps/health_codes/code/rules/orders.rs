@@ -172,13 +172,7 @@ pub(super) fn chunk(
     entry: &AuthenticatedEntry<'_>,
     chunk: v1::StatusChunk,
 ) -> Result<(), RuleError> {
-    let found = ctx.map_message(ORDER_NAMESPACE, &chunk.order_id)?;
-    let mut state: v1::OrderState = found.ok_or(RejectReason::OrderUnknown)?;
-    require(
-        state.authority == entry.author,
-        RejectReason::OutsideMandate,
-    )?;
-    no_approvals(entry)?;
+    let mut state = own_order(ctx, entry, &chunk.order_id)?;
     require(!state.applied, RejectReason::OrderComplete)?;
     let codes = codes_of(&chunk.codes)?;
     require_field(
@@ -242,6 +236,31 @@ pub(super) fn chunk(
     ctx.state.extend(effects.replaced);
     ctx.map_put_many(effects.changed);
     Ok(())
+}
+
+/// The order that a chunk continues. Only its authority may sign the chunk.
+fn own_order(
+    ctx: &Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    order_id: &[u8],
+) -> Result<v1::OrderState, RuleError> {
+    let found = ctx.map_message(ORDER_NAMESPACE, order_id)?;
+    let state: v1::OrderState = found.ok_or(RejectReason::OrderUnknown)?;
+    require(
+        state.authority == entry.author,
+        RejectReason::OutsideMandate,
+    )?;
+    no_approvals(entry)?;
+    Ok(state)
+}
+
+/// The part of a chunk's rule that needs neither its body nor any code.
+pub(super) fn authorise_chunk(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<(), RuleError> {
+    let state = own_order(ctx, entry, &entry.envelope.subject)?;
+    recheck_mandate(ctx, &state, order_of(&state)?).map(drop)
 }
 
 /// The last code that an unfinished order has so far. It comes from the newest chunk, because the
