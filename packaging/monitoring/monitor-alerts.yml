@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: Events wait for {{ $labels.output }}.
           description: >-
-            They are kept, and delivered in order when it takes them. The monitor's log has the error.
+            They are kept, and delivered when it takes them. The monitor's log has any error.
           runbook: docs/monitor.md#what-to-do
 
       - alert: CairnMonitorNodeDown

@@ -12,8 +12,8 @@ use cairn_office::audit::spikes::Unusual;
 use cairn_proto::v1::CodeStatus;
 use serde::Deserialize;
 
-use crate::event::{Event, EventType, status_word};
-use crate::webhook::{Format, Webhook};
+use crate::event::{EventType, status_word};
+use crate::webhook::{Format, Url, Webhook};
 
 /// Members renew the newest certificate every 3 s. A change of leader and a restart of a node fit in.
 const SILENCE: Duration = Duration::from_secs(60);
@@ -39,16 +39,12 @@ pub struct Config {
 pub(crate) struct Output {
     /// Identifies it in the copy and in metrics. It shows no secret of a URL or a command.
     pub name: String,
+    /// The names that it had, or would have had, before it got this one.
+    pub former_names: Vec<String>,
     pub target: Target,
     pub types: Vec<EventType>,
     /// The ids of events that it will never take.
     pub skipped: Vec<String>,
-}
-
-impl Output {
-    pub fn gets(&self, event: &Event) -> bool {
-        self.types.contains(&event.event_type) && !self.skipped.contains(&event.id)
-    }
 }
 
 #[derive(Debug, Clone)]
@@ -108,6 +104,7 @@ impl Default for UnusualDays {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FileOutput {
+    name: Option<String>,
     path: PathBuf,
     events: Option<Vec<String>>,
 }
@@ -115,6 +112,7 @@ struct FileOutput {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct HookOutput {
+    name: Option<String>,
     command: Vec<String>,
     events: Option<Vec<String>>,
     #[serde(default)]
@@ -124,8 +122,11 @@ struct HookOutput {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WebhookOutput {
-    url: String,
+    name: Option<String>,
+    url: Option<String>,
+    url_file: Option<PathBuf>,
     token_file: Option<PathBuf>,
+    secret_file: Option<PathBuf>,
     #[serde(default)]
     format: Format,
     events: Option<Vec<String>>,
@@ -146,7 +147,7 @@ impl Config {
 
     /// Relative paths begin in `folder`.
     fn parse(text: &str, folder: &Path) -> Result<Config, String> {
-        let given: ConfigFile = toml::from_str(text).map_err(|error| error.to_string())?;
+        let given: ConfigFile = toml::from_str(text).map_err(|error| syntax_error(text, &error))?;
         let silence = given.silence.as_deref().map(|text| {
             let ms = duration::parse(text).filter(|ms| *ms > 0);
             ms.ok_or_else(|| format!("silence: {text:?} is not a duration such as \"2 minutes\""))
@@ -174,66 +175,113 @@ impl Config {
     }
 }
 
+/// Says where and what the mistake is. The library's own text quotes the line, which may have a secret URL.
+fn syntax_error(text: &str, error: &toml::de::Error) -> String {
+    let words = error.message().split(' ');
+    let words = words.map(|word| {
+        if word.contains("://") {
+            "(a URL)"
+        } else {
+            word
+        }
+    });
+    let message = words.collect::<Vec<_>>().join(" ");
+    match error.span().and_then(|span| text.get(..span.start)) {
+        Some(before) => format!("line {}: {message}", before.split('\n').count()),
+        None => message,
+    }
+}
+
 fn outputs(given: ConfigFile, folder: &Path) -> Result<Vec<Output>, String> {
-    let default = given.events;
-    let types = |own: &Option<Vec<String>>| selected(own.as_ref().or(default.as_ref()));
-    // The name does not depend on the order of the outputs, because the copy counts deliveries by it.
-    let name = |kind: &str, shown: &str, whole: &str| {
+    // Default names do not depend on the order of the outputs, because the copy counts deliveries by them.
+    let default_name = |kind: &str, shown: &str, whole: &str| {
         let digest = hash::plain(whole.as_bytes());
         format!("{kind} {shown} {}", hex::encode(&digest.0[..4]))
     };
-    let mut all = vec![Output {
-        name: "stdout".to_owned(),
-        target: Target::Console,
-        types: types(&None)?,
-        skipped: Vec::new(),
-    }];
-    for file in given.file {
+    let mut all: Vec<Output> = Vec::new();
+    let mut add = |name: Option<String>,
+                   default_names: Vec<String>,
+                   events: Option<Vec<String>>,
+                   skipped: Vec<String>,
+                   target: Target| {
+        if let Some(name) = name.as_ref().filter(|it| it.trim().is_empty()) {
+            return Err(format!(
+                "name: {name:?} is empty; write one such as \"duty\""
+            ));
+        }
+        let mut names: Vec<String> = name.into_iter().chain(default_names).collect();
+        let is_same = |other: &&Output| {
+            names.contains(&other.name) || other.former_names.iter().any(|it| names.contains(it))
+        };
+        if let Some(Output { name, .. }) = all.iter().find(is_same) {
+            return Err(format!(
+                "{name} is named twice; give each receiver one list of events, and a name of its own"
+            ));
+        }
         all.push(Output {
-            name: format!("file {}", file.path.display()),
-            target: Target::File(folder.join(&file.path)),
-            types: types(&file.events)?,
-            skipped: Vec::new(),
+            name: names.remove(0),
+            former_names: names,
+            target,
+            types: selected(events.as_ref().or(given.events.as_ref()))?,
+            skipped,
         });
+        Ok(())
+    };
+    let stdout = vec!["stdout".to_owned()];
+    add(None, stdout, None, Vec::new(), Target::Console)?;
+    for file in given.file {
+        let names = vec![format!("file {}", file.path.display())];
+        let target = Target::File(folder.join(&file.path));
+        add(file.name, names, file.events, Vec::new(), target)?;
     }
     for mut hook in given.hook {
         let whole = hook.command.join("\0");
         let program = hook.command.first_mut();
         let program = program.ok_or("hook: command needs a program, such as [\"./notify\"]")?;
-        let name = name("hook", program, &whole);
+        let names = vec![default_name("hook", program, &whole)];
         if program.contains(std::path::is_separator) {
             *program = folder.join(&program).display().to_string();
         }
-        all.push(Output {
-            name,
-            types: types(&hook.events)?,
-            skipped: hook.skip,
-            target: Target::Hook(hook.command),
-        });
+        let target = Target::Hook(hook.command);
+        add(hook.name, names, hook.events, hook.skip, target)?;
     }
-    for webhook in given.webhook {
-        let uri = webhook.url.parse::<cairn_net::http::Uri>().ok();
-        let uri = uri.filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
-        let host = uri.as_ref().and_then(cairn_net::http::Uri::host);
-        let host = host.ok_or("webhook: url must be a URL that begins with https:// or http://")?;
-        all.push(Output {
-            name: name("webhook", host, &webhook.url),
-            types: types(&webhook.events)?,
-            skipped: webhook.skip,
-            target: Target::Webhook(Webhook {
-                url: webhook.url,
-                token_file: webhook.token_file.map(|path| folder.join(path)),
-                format: webhook.format,
-            }),
-        });
-    }
-    for (at, output) in all.iter().enumerate() {
-        if all[..at].iter().any(|other| other.name == output.name) {
-            let name = &output.name;
-            return Err(format!("{name} is named twice; give it one list of events"));
-        }
+    for (number, given) in (1..).zip(given.webhook) {
+        let invalid = |what| format!("webhook {number}: {what}");
+        let webhook = given.webhook(folder).map_err(invalid)?;
+        let (url, host) = webhook.url.read().map_err(invalid)?;
+        let by_file = given.url_file.map(|it| format!("webhook {}", it.display()));
+        let by_url = default_name("webhook", &host, &url);
+        let names = by_file.into_iter().chain([by_url]).collect();
+        let target = Target::Webhook(webhook);
+        add(given.name, names, given.events, given.skip, target)?;
     }
     Ok(all)
+}
+
+impl WebhookOutput {
+    fn webhook(&self, folder: &Path) -> Result<Webhook, String> {
+        let in_folder = |key: &str, path: &Option<PathBuf>| match path {
+            // Errors quote paths.
+            Some(path) if path.to_string_lossy().contains("://") => {
+                Err(format!("{key} must be the path of a file, and not a URL"))
+            }
+            _ => Ok(path.as_ref().map(|path| folder.join(path))),
+        };
+        let url = match (&self.url, in_folder("url_file", &self.url_file)?) {
+            (Some(url), None) => Url::Given(url.clone()),
+            (None, Some(path)) => Url::InFile(path),
+            _ => return Err("write either url or url_file".to_owned()),
+        };
+        let webhook = Webhook {
+            url,
+            token_file: in_folder("token_file", &self.token_file)?,
+            secret_file: in_folder("secret_file", &self.secret_file)?,
+            format: self.format,
+        };
+        // A mistake shows at the start, and not at the first alarm.
+        webhook.key()?;
+        Ok(webhook)
+    }
 }
 
 /// The types that these names of types and of severities select. All without a list.
@@ -276,11 +324,26 @@ mod tests {
     #[test]
     fn the_examples_of_the_manual_and_the_package_are_valid() {
         let manual = include_str!("../../../docs/monitor.md");
-        let example = manual.split("```toml\n").nth(1).unwrap();
-        let config = parse(example.split("```").next().unwrap()).unwrap();
-        assert_eq!(config.outputs.len(), 4);
-        assert!(config.since_ms > 0);
-        parse(include_str!("../../../packaging/monitor.toml")).unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in [
+            ("webhook.url", "https://a.example"),
+            ("webhook.secret", "SEC"),
+        ] {
+            std::fs::write(folder.path().join(name), text).unwrap();
+        }
+        let read = |text: &str| Config::parse(text, folder.path()).unwrap();
+        let examples = manual.split("```toml\n").skip(1);
+        let examples = examples.map(|it| read(it.split("```").next().unwrap()));
+        let examples: Vec<Config> = examples.collect();
+        assert_eq!([0, 1].map(|it| examples[it].outputs.len()), [4, 2]);
+        assert!(examples[0].since_ms > 0);
+
+        let package = include_str!("../../../packaging/monitor.toml");
+        assert_eq!(read(package).outputs.len(), 1);
+        let (_, receivers) = package.split_once("Add receivers:").unwrap();
+        let credentials = "/run/credentials/cairn-monitor.service/";
+        let receivers = receivers.replace("\n# ", "\n").replace(credentials, "");
+        assert_eq!(read(&receivers).outputs.len(), 4);
     }
 
     #[test]
@@ -307,6 +370,22 @@ mod tests {
             ("[[hook]]\ncommand = []", "needs a program"),
             ("[[webhook]]\nurl = 'a.example'", "begins with https://"),
             ("[[file]]\npath = 'a'\n[[file]]\npath = 'a'", "twice"),
+            ("[[file]]\npath = 'a'\nname = 'stdout'", "twice"),
+            (
+                "[[file]]\npath = 'a'\nname = 'b'\n[[file]]\npath = 'a'",
+                "twice",
+            ),
+            ("[[file]]\npath = 'a'\nname = ' '", "is empty"),
+            ("[[webhook]]\nname = 'a'", "either url or url_file"),
+            (
+                "[[webhook]]\nurl = 'a'\nurl_file = 'b'",
+                "either url or url_file",
+            ),
+            (
+                "[[webhook]]\nurl_file = 'missing'",
+                "webhook 1: cannot read",
+            ),
+            ("\n\nsilence = 60", "line 3: "),
         ] {
             let error = parse(text).unwrap_err();
             assert!(error.contains(said), "{text}: {error}");

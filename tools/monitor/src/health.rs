@@ -251,7 +251,7 @@ async fn members(context: &Context<'_>, is_final: bool) -> Result<(), Failure> {
 
 /// Reports an output that takes nothing, to the other outputs.
 async fn outputs(context: &Context<'_>) -> Result<(), Failure> {
-    for Output { name, .. } in &context.config.outputs {
+    for output @ Output { name, .. } in &context.config.outputs {
         let waiting = context.waiting_outputs.borrow().get(name).cloned();
         match waiting {
             Some((since, why)) if since.elapsed() > context.config.silence => {
@@ -262,8 +262,9 @@ async fn outputs(context: &Context<'_>) -> Result<(), Failure> {
             }
             Some(_) => {}
             None => {
-                let name_again = name.clone();
-                let has_all = move |db: &_| Ok(outbox::undelivered(db, &name_again)?.is_empty());
+                let (output, all) = (output.clone(), outbox::Queue::All);
+                let has_all =
+                    move |db: &_| Ok(outbox::undelivered(db, &output, all, 1)?.is_empty());
                 if context.is_raised(OutputFailing, name) && context.copy.with(has_all).await? {
                     context
                         .resolve((OutputFailing, name), format!("{name} takes events again"))

@@ -28,7 +28,7 @@
 //! | | `copy` | the SQLite file: tables, the replay's state, checks for damage |
 //! | | `feed` | one node's blocks, verified up to a certificate |
 //! | | `certified_state` | a node's whole state, verified |
-//! | | `webhook` | the formats and answers of web servers and chat robots |
+//! | | `webhook` | requests to web servers and chat robots: texts, signatures, answers |
 //! | | `metrics` | Prometheus metrics |
 //! | base | `config`, `event` | the TOML file; the types of events |
 //! | | `deadline`, `flapping` | limits on the time and the events that a node can cause |

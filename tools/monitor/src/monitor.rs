@@ -96,6 +96,11 @@ pub struct Monitor<'a> {
 }
 
 impl<'a> Monitor<'a> {
+    #[cfg(test)]
+    pub(crate) fn context(&self) -> &Context<'a> {
+        &self.context
+    }
+
     /// Opens the copy. A new one needs a node that answers, for the genesis.
     pub async fn open(
         settings: &Settings,
@@ -131,6 +136,8 @@ impl<'a> Monitor<'a> {
                 .await?;
             tip = copy.tip().await?;
         }
+        let outputs = options.config.outputs.clone();
+        copy.with(move |db| outbox::prepare(db, &outputs)).await?;
         let conditions = copy.with(outbox::conditions).await?;
         let is_operator = settings.nodes.iter().any(|node| node.starts_with("unix:"));
         let tolerated = Tolerated {

@@ -1,7 +1,4 @@
-//! Delivers the copy's events to one output, in order and at least once.
-//!
-//! An event is marked after the output has accepted it, so a crash in between repeats it. An output
-//! that fails holds back only its own events.
+//! Gives events to a file or to a hook.
 
 use std::fs::OpenOptions;
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
@@ -10,120 +7,13 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use cairn_client::failure::Failure;
 use cairn_client::file;
-use tokio::sync::oneshot;
-use tokio::time::{sleep, timeout};
 
-use crate::config::{Output, Target};
-use crate::context::Context;
-use crate::copy::outbox;
 use crate::event::Event;
 use crate::webhook::ACCEPT_WITHIN;
 
-const FIRST_PAUSE: Duration = Duration::from_millis(250);
-const MAX_PAUSE: Duration = Duration::from_secs(60);
-
-/// Delivers for ever. Ends only if the copy fails.
-pub(crate) async fn keep_delivering(context: &Context<'_>, output: &Output) -> Result<(), Failure> {
-    let mut pause = FIRST_PAUSE;
-    loop {
-        // Created first, so that it sees events that are recorded meanwhile.
-        let recorded = context.recorded.notified();
-        match deliver(context, output).await? {
-            None => {
-                pause = FIRST_PAUSE;
-                let _ = timeout(MAX_PAUSE, recorded).await;
-            }
-            Some(failure) => {
-                context.console.note(&format!("note: {failure}"));
-                sleep(pause).await;
-                pause = MAX_PAUSE.min(pause * 2);
-            }
-        }
-    }
-}
-
-/// Delivers all that the output has not got. Returns the output's failure, if it has one.
-pub(crate) async fn deliver(
-    context: &Context<'_>,
-    output: &Output,
-) -> Result<Option<Failure>, Failure> {
-    loop {
-        let name = output.name.clone();
-        let events = context
-            .copy
-            .with(move |db| outbox::undelivered(db, &name))
-            .await?;
-        if events.is_empty() {
-            return Ok(None);
-        }
-        let is_selected = |(_, event): &(u64, Event)| output.gets(event);
-        // Lines are written together. Programs get one event at a time, and each is marked at once.
-        let is_single = matches!(output.target, Target::Hook(_) | Target::Webhook(_));
-        for part in events.split_inclusive(|event| is_single && is_selected(event)) {
-            let selected = part.iter().filter(|event| is_selected(event));
-            let selected: Vec<Event> = selected.map(|(_, event)| event.clone()).collect();
-            let (name, id) = (&output.name, selected.first().map(|it| it.id.clone()));
-            if let Some(id) = id {
-                let waits = |why: String| {
-                    let mut all = context.waiting_outputs.borrow_mut();
-                    let since = all.get(name).map_or_else(Instant::now, |(since, _)| *since);
-                    all.insert(name.clone(), (since, why));
-                };
-                if !context.waiting_outputs.borrow().contains_key(name) {
-                    waits(format!("{name} has not taken the event {id} yet"));
-                }
-                if let Err(why) = send(context, &output.target, selected).await {
-                    let message =
-                        format!("{name} did not take the event {id}, which is kept for it: {why}");
-                    waits(message.clone());
-                    return Ok(Some(Failure::Failed(message)));
-                }
-            }
-            context.waiting_outputs.borrow_mut().remove(name);
-            let (name, number) = (output.name.clone(), part[part.len() - 1].0);
-            context
-                .copy
-                .with(move |db| outbox::mark_delivered(db, &name, number))
-                .await?;
-        }
-    }
-}
-
-async fn send(context: &Context<'_>, target: &Target, events: Vec<Event>) -> io::Result<()> {
-    match target.clone() {
-        Target::Console => {
-            let print = context.console.printer();
-            detached(move || {
-                events.iter().for_each(print);
-                Ok(())
-            })
-            .await
-        }
-        Target::File(path) => detached(move || append(&path, events.into_iter())).await,
-        Target::Webhook(webhook) => {
-            detached(move || events.iter().try_for_each(|event| webhook.post(event))).await
-        }
-        Target::Hook(command) => {
-            for event in &events {
-                run(&command, event).await?;
-            }
-            Ok(())
-        }
-    }
-}
-
-/// Works on a thread that nobody joins, so that an output that hangs delays neither others nor the end of
-/// the monitor.
-async fn detached(work: impl FnOnce() -> io::Result<()> + Send + 'static) -> io::Result<()> {
-    let (done, result) = oneshot::channel();
-    thread::Builder::new().spawn(move || drop(done.send(work())))?;
-    result.await.map_err(io::Error::other)?
-}
-
 /// The file is opened each time, so it can be rotated.
-fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
+pub(super) fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
     let mut lines: String = events
         .map(|event| event.line())
         .collect::<io::Result<_>>()?;
@@ -168,7 +58,7 @@ impl Drop for Hook {
     }
 }
 
-async fn run(command: &[String], event: &Event) -> io::Result<()> {
+pub(super) async fn run(command: &[String], event: &Event) -> io::Result<()> {
     let line = event.line()?;
     let mut hook = Command::new(&command[0]);
     #[cfg(unix)]
