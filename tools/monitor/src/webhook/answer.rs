@@ -60,7 +60,7 @@ pub(super) fn check(format: Format, answer: &Answer) -> Result<(), Rejection> {
     let too_fast = |pause| (Cause::Other, pause, "; it got too many requests");
     let because = |cause, advice| (cause, Duration::ZERO, advice);
     let (cause, pause, advice) = match (format, answer.status.as_u16(), code) {
-        (Json, 200..300, _) => because(Cause::Other, ", but not with success; check its format"),
+        (Json, 200..=299, _) => because(Cause::Other, ", but not with success; check its format"),
         (Json, ..) => because(Cause::Other, ""),
         (DingTalk, _, Some(130_101 | 410_100)) => too_fast(DINGTALK_BLOCK),
         (WeCom, _, Some(45_009)) | (Feishu, _, Some(11_232)) | (_, 429, _) => too_fast(RATE_WINDOW),
@@ -70,7 +70,7 @@ pub(super) fn check(format: Format, answer: &Answer) -> Result<(), Rejection> {
         ),
         (DingTalk, _, Some(300_001 | 300_005 | 400_101))
         | (WeCom, _, Some(93_000))
-        | (_, 300..400 | 401 | 404 | 410, _) => because(Cause::Other, "; check its URL"),
+        | (_, 300..=399 | 401 | 404 | 410, _) => because(Cause::Other, "; check its URL"),
         (DingTalk, _, Some(430_101..=430_104)) => because(Cause::Text, "; it refuses the content"),
         (_, 408 | 500.., _) | (_, _, Some(-1)) => because(Cause::Server, ""),
         _ => because(
