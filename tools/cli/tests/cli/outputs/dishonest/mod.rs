@@ -40,10 +40,13 @@ const NOT_WALKED: &[(&str, &str)] = &[
 /// Most of the time is spent waiting for nodes that stall.
 const THREADS: usize = 6;
 
+/// Does a job, with a lie in one RPC if there is one. Also returns the RPCs that the first node was asked.
+type Run<'a> = dyn Fn(Option<(&str, Lie)>) -> (Outcome, BTreeSet<String>) + Sync + 'a;
+
 /// Something that a user does.
 struct Job<'a> {
     name: String,
-    run: Box<dyn Fn(Option<(&str, Lie)>) -> (Outcome, BTreeSet<String>) + Sync + 'a>,
+    run: Box<Run<'a>>,
 }
 
 #[derive(Debug, Default)]
