@@ -7,13 +7,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use cairn_client::failure::Failure;
-use cairn_client::nodes::Nodes;
 use cairn_client::session;
 use cairn_client::settings::Settings;
-use cairn_ledger::chain::Chain;
 use cairn_office::audit::Bodies;
 use futures::FutureExt as _;
-use futures::future::{join_all, select_ok, try_join_all};
+use futures::future::{join_all, try_join_all};
 use tokio::sync::{Mutex, Notify};
 use tokio::time::sleep;
 
@@ -117,7 +115,7 @@ impl<'a> Monitor<'a> {
         }
         let path = &options.copy;
         if path.symlink_metadata().is_err() {
-            LedgerCopy::create(path, &*genesis(settings).await?)?;
+            LedgerCopy::create(path, &session::connect(settings).await?.chain)?;
         }
         if options.checks_all {
             console.note(&format!("verifying all of {} again", path.display()));
@@ -323,16 +321,4 @@ async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure>
         }
     }
     Ok(context.invalid.take().map(Failure::InvalidProof))
-}
-
-/// The genesis, from whichever node sends the pinned one first.
-async fn genesis(settings: &Settings) -> Result<Arc<Chain>, Failure> {
-    // Fails if no node is named.
-    Nodes::new(settings)?;
-    let ask = |node: &String| {
-        let alone = settings.alone(node, settings.timeout);
-        async move { session::connect(&alone).await }.boxed_local()
-    };
-    let (session, _) = select_ok(settings.nodes.iter().map(ask)).await?;
-    Ok(session.chain)
 }

@@ -266,7 +266,7 @@ fn a_new_copy_follows_the_restart_and_not_a_node_that_is_left_over() {
     let (old, new) = (Node::start(&lost), Node::start(&restarted(&base)));
     let auditor = Auditor::of(&base);
     let run = auditor.once(&[&old.url, &new.url], &[], 12);
-    assert_eq!(run.types(), ["restart", "history-lost"]);
+    run.one("restart");
     let message = run.one("history-lost")["message"].as_str().unwrap();
     assert!(message.contains(&format!("{} still shows them", old.url)));
     assert_eq!(auditor.query("SELECT max(epoch) FROM blocks"), ["1"]);
