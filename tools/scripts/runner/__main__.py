@@ -63,7 +63,8 @@ def run_selected(run: Run, options: argparse.Namespace, names: list[str]) -> Non
     else:
         known = {**stages.ALL, **campaigns.long_runs(campaigns.new_seed())}
         tier = stages.ALL if options.all else stages.QUICK if options.quick else stages.DEFAULT
-        run.stages({name: known[name] for name in stages.with_builds(options.stage or list(tier))})
+        chosen = {name: known[name] for name in stages.with_builds(options.stage or list(tier))}
+        run.stages(stages.compiling_ahead(chosen))
         if tier is stages.DEFAULT and not options.stage:
             run.report.note = "tools/test --all adds: " + ", ".join(name for name in stages.ALL if name not in tier)
 

@@ -37,6 +37,7 @@ class Run:
         self.report = Report()
         self.began = time.monotonic()
         self.folders: list[Path] = []
+        self.idle_work: subprocess.Popen[bytes] | None = None
 
     def stages(self, stages: Mapping[str, Stage], on_pass: Callable[[str], None] = lambda _name: None) -> None:
         """Goes on after a failed test, so that one run shows all failures."""
@@ -84,6 +85,24 @@ class Run:
             reader.seek(0)
             return process.returncode, reader.read()
 
+    def begin_idle_work(self, line: str) -> None:
+        """Runs a shell command only while a processor is idle. It fills caches, so a later stage reports its errors."""
+        quiet = subprocess.DEVNULL
+        command = ["chrt", "--idle", "0", "sh", "-c", line]
+        self.idle_work = subprocess.Popen(command, stdin=quiet, stdout=quiet, stderr=quiet, start_new_session=True)
+        # Linux may give each session the same share of the processors, whatever the priority of its processes.
+        with contextlib.suppress(OSError):
+            Path(f"/proc/{self.idle_work.pid}/autogroup").write_text("19", encoding="ascii")
+
+    def end_idle_work(self, waits: bool) -> None:
+        if self.idle_work is None:
+            return
+        if not waits:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.idle_work.pid, signal.SIGTERM)
+        self.idle_work.wait()
+        self.idle_work = None
+
     def discard(self) -> None:
         """Deletes the files of the last command."""
         shutil.rmtree(self.folders.pop(), ignore_errors=True)
@@ -125,6 +144,7 @@ class Run:
             self.report.passed.append((time.monotonic() - began, line))
 
     def finish(self) -> int:
+        self.end_idle_work(waits=False)
         self.report.note = "".join(f"Logs are kept in {folder}\n" for folder in self.folders) + self.report.note
         say(self.report.summary())
         return self.report.exit_code()

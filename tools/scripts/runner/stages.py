@@ -1,4 +1,8 @@
-"""The stages of tools/test. They run in turn, so no compiler runs beside a cluster."""
+"""The stages of tools/test. They run in turn.
+
+Tests with real nodes mostly wait, so --all compiles for later stages meanwhile, with the processor time that they leave.
+It does so only beside stages that repeat a failed test.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +14,7 @@ from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
 PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
+CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
 
 
 def lints(run: Run) -> None:
@@ -51,14 +56,19 @@ DEFAULT: dict[str, Stage] = {
 ALL: dict[str, Stage] = {
     **DEFAULT,
     "lints": lints,
-    "clippy": lambda run: run.test("cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"),
-    "documentation": documentation,
     "slow": lambda run: rust.stage(run, "slow"),
     "faults": lambda run: rust.stage(run, "faults"),
     "nodes": lambda run: rust.stage(run, "nodes"),
     "build": build,
     "packages": packages,
     "pages": lambda run: suites(run, "web/test", *PAGES),
+    "clippy": lambda run: run.test(CLIPPY),
+    "documentation": documentation,
+}
+#: What is compiled from the beginning of a stage on, and the stage that needs it and waits for it.
+AHEAD = {
+    "nodes": ("web/build && clients/javascript/build", "build"),
+    "packages": (f"{CLIPPY}; tools/scripts/rustdoc", "clippy"),
 }
 QUICK = {name: ALL[name] for name in ("format", "clippy", "unit")}
 #: The stages with tests, and the stage that builds what they use.
@@ -70,3 +80,20 @@ BUILT_BY = {
 
 def with_builds(names: list[str]) -> list[str]:
     return list(dict.fromkeys(stage for name in names for stage in (BUILT_BY.get(name, name), name)))
+
+
+def compiling_ahead(chosen: dict[str, Stage]) -> dict[str, Stage]:
+    """The same stages, which begin and await the work of `AHEAD` if both of its stages are among them."""
+    ahead = {name: work for name, work in AHEAD.items() if name in chosen and work[1] in chosen}
+
+    def changed(name: str) -> Stage:
+        def stage(run: Run) -> None:
+            if any(name == user for _, user in ahead.values()):
+                run.end_idle_work(waits=True)
+            if name in ahead:
+                run.begin_idle_work(ahead[name][0])
+            chosen[name](run)
+
+        return stage
+
+    return {name: changed(name) for name in chosen}

@@ -84,6 +84,16 @@ class RunnerTest(unittest.TestCase):
         run.stages({"a": campaigns.command("false"), "b": passes, "c": lambda run: run.build("false"), "d": passes})
         self.assertEqual([it[2] for it in run.report.stages], ["FAILED", "passed", "FAILED", "not run"])
 
+    def test_work_for_a_later_stage_runs_when_idle_and_is_awaited(self):
+        os.mkfifo("turn")
+        mock.patch("stages.AHEAD", {"a": ("read line <turn; chrt --pid $$ >policy", "b")}).start()
+        first, second = campaigns.command("sh -c 'echo >turn'"), campaigns.command("grep SCHED_IDLE policy")
+        run = Run(False)
+        run.stages(stages.compiling_ahead({"a": first, "b": second}))
+        self.assertEqual([it[2] for it in run.report.stages], ["passed", "passed"])
+        run.stages(stages.compiling_ahead({"a": campaigns.command("true")}))
+        self.assertIsNone(run.idle_work)
+
     def test_only_the_processes_of_a_command_end_with_it(self):
         with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as other:
             Path("daemon").write_text("flock 9; echo >up; read line <>never")
