@@ -484,8 +484,7 @@ fn only_a_valid_proof_of_another_prefix_refutes_consistency() {
     let ((state, new_root), other) = (grown(&[20]), Hash([7; 32]));
     for size in 1..20 {
         let old_root = root(&state, &TREE, size).unwrap();
-        let path = consistency_proof(&state, &TREE, size, 20).unwrap().path;
-        let path = read_path(&path).unwrap();
+        let path = consistency_proof(&state, &TREE, size, 20).unwrap();
         let refutes =
             |old_root, path: &[Hash]| WITH.refutes_consistency(size, old_root, 20, &new_root, path);
         assert!(!refutes(&old_root, &path));

@@ -28,7 +28,9 @@ impl Source for Proving<'_> {
             return std::future::pending().await;
         };
         let (view, old, new) = (self.member.view(), request.old_size, request.new_size);
-        let mut proof = log::consistency_proof(&*view, &TreeId::LEDGER, old, new).unwrap();
+        let path = log::consistency_proof(&*view, &TreeId::LEDGER, old, new).unwrap();
+        let path = path.iter().map(|hash| hash.to_bytes()).collect();
+        let mut proof = v1::ConsistencyProof { path };
         alter(&mut proof);
         Ok(proof)
     }
