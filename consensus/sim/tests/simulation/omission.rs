@@ -48,13 +48,23 @@ fn an_omitted_entry_is_committed_within_30_s_whatever_the_leader_answers() {
     logs();
     for (seed, omission) in (0..).zip(Omission::ALL) {
         let setup = SETUPS[seed as usize % SETUPS.len()];
-        let took = simulate(seed, setup, |world| one_leader(world, omission)).0;
-        println!(
-            "{} members, {omission:?}: {:?}",
-            setup.members,
-            took.unwrap()
-        );
+        simulate(seed, setup, |world| async move {
+            let (leader, followers) = roles(&world).await;
+            let entry = world.ledger.evidence(3, 1);
+            let tamper = omit(&[leader], &entry, omission);
+            world.network.tamper_messages(tamper);
+            let took = commit(&world, followers[0], &entry).await.unwrap();
+            assert_ne!(world.leader(), Some(leader));
+            println!("{} members, {omission:?}: {took:?}", setup.members);
+        });
     }
+}
+
+#[test]
+fn a_leader_that_records_all_other_entries_is_deposed() {
+    logs();
+    let scenario = |world| one_leader(world, Omission::Acknowledges);
+    simulate(0, Setup::THREE, scenario).0.unwrap();
 }
 
 #[test]
