@@ -102,7 +102,7 @@ async fn false_changes_with_any_consistency_proof_stop_no_replica() {
     for alter in alterations {
         member.block(5);
         let liar = Proving {
-            steps: lying(&member, |parts| parts[0].pairs[0].value = "false".into()),
+            steps: lying(&member, |parts| drop(parts[0].pairs.pop())),
             member: &member,
             alter,
         };
