@@ -62,9 +62,9 @@ pub use engine::{apply, genesis, inbox_access, kinds};
 pub use governance::{authors, epochs, members, upgrade};
 pub use runtime::{allowance, idempotency, signers};
 pub use verifier::health_codes::{pass, trust};
+pub use verifier::{blocks, equivocation, facts, foreign, pinned, verify};
 #[doc(hidden)]
 pub use verifier::{public_rules, rollback};
-pub use verifier::{blocks, equivocation, facts, foreign, pinned, verify};
 
 #[cfg(test)]
 mod testing;

@@ -127,7 +127,7 @@ impl Choice {
                 .await
         } else {
             // A node that is behind may accept what the ledger refuses by now.
-            let as_of_ms = self.as_of(link);
+            let as_of_ms = self.as_of(link).min(system::now_ms());
             let ask = |other| {
                 let answer = call(other);
                 async move {

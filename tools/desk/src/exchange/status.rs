@@ -188,7 +188,8 @@ impl DraftStatus {
     ) -> Result<DraftStatus, DeskError> {
         let status = session.entry_status(&item.id).await?;
         match status.state() {
-            // "Committed" has no proof. Such a draft can be submitted again, which waits for its certificate.
+            // This has no proof. Submitting the draft again waits for its certificate.
+            EntryState::Committed => return Ok(DraftStatus::Complete),
             EntryState::Certified => return Ok(DraftStatus::Recorded(status.leaf_index)),
             EntryState::Rejected => {
                 return Ok(DraftStatus::Rejected(status.reason(), status.detail));

@@ -31,7 +31,8 @@ pub struct Listed {
 pub async fn list(session: &Session) -> Result<Listed, Failure> {
     let mut listed = Listed::default();
     let lists = session.ask_several("asking for evidence", records).await?;
-    for record in lists.into_iter().flatten() {
+    let first_len = lists.first().map_or(0, Vec::len);
+    for (at, record) in lists.into_iter().flatten().enumerate() {
         if listed.records.contains(&record) {
             continue;
         }
@@ -40,7 +41,9 @@ pub async fn list(session: &Session) -> Result<Listed, Failure> {
                 listed.proven.push(proven);
                 listed.records.push(record);
             }
-            Err(Failure::InvalidProof(why)) => listed.skipped.push(why),
+            Err(Failure::InvalidProof(why)) if at < first_len => listed.skipped.push(why),
+            // The reason would name the node in use, which has not sent this record.
+            Err(Failure::InvalidProof(_)) => {}
             Err(failure) => return Err(failure),
         }
     }

@@ -184,6 +184,9 @@ async fn state(
         EntryState::Certified => {
             return Ok(("recorded", format!("leaf {}", status.leaf_index)));
         }
+        EntryState::Committed => {
+            return Ok(("complete", "submitted, and not certified yet".to_owned()));
+        }
         EntryState::Rejected => {
             return Ok(("rejected", rejection_label(status.reason(), &status.detail)));
         }
