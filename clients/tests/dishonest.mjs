@@ -86,7 +86,8 @@ export function dishonest(world) {
       // On a busy machine, honest nodes can miss the short timeout, too.
       if (!(takesTime && error instanceof Unknown)) throw new Error(`${name} in ${question}: ${error.stack}`);
     }
-    const patterns = Object.values(QUESTIONS);
+    // Changes of members are asked for only after a proof that does not verify, which the flips cause.
+    const patterns = [...Object.values(QUESTIONS), /\/epoch-changes/];
     for (const path of asked) assert.ok(patterns.some((known) => known.test(path)), `add ${path} to QUESTIONS`);
     return url;
   }

@@ -230,7 +230,8 @@ impl<'a> Checkpoints<'a> {
     pub async fn next(&mut self) -> Result<Event, Failure> {
         let mut attempts = Attempts::default();
         while Instant::now() < self.check_at || attempts.patience.is_some() {
-            let is_first = self.open.is_none();
+            // Later checkpoints may have waited for a slow reader, and a single node has no substitute.
+            let must_be_new = self.open.is_none() && self.session.choice().nodes.count() > 1;
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
                 None => {
@@ -248,9 +249,8 @@ impl<'a> Checkpoints<'a> {
                 Ok(Ok(Some(message))) => {
                     let checkpoint = message.checkpoint.unwrap_or_default();
                     match self.session.certify(&checkpoint).await {
-                        // Later ones may have waited for a slow reader.
                         Ok(first)
-                            if is_first && self.session.check_not_outdated(&first).is_err() =>
+                            if must_be_new && self.session.check_not_outdated(&first).is_err() =>
                         {
                             Some(Status::unavailable("its stream begins in the past"))
                         }

@@ -15,11 +15,17 @@ use crate::fake::{Node, error};
 fn a_watch_goes_on_at_another_node_when_its_own_is_cut_off() {
     let ledger = Moments::new();
     let (cut_off, healthy) = (Node::start(&recent(&ledger.earlier)), ledger.healthy());
-    cut_off.hook(|backend, request: v1::WatchCheckpointsRequest| {
-        backend.ledger = backend.ledger.cosigned(&MEMBERS, now_ms() - HOUR_MS);
-        backend.watch_checkpoints(request)
-    });
-    let watch = "checkpoint watch --count 3 --timeout 3 -o json";
+    for (node, is_cut_off) in [(&cut_off, true), (&healthy, false)] {
+        node.hook(move |backend, _: v1::WatchCheckpointsRequest| {
+            let checkpoint = Some(backend.ledger.checkpoint());
+            if is_cut_off {
+                backend.ledger = backend.ledger.cosigned(&MEMBERS, now_ms() - HOUR_MS);
+            }
+            let newest = crate::fake::stream(vec![v1::WatchCheckpointsResponse { checkpoint }]);
+            Ok(newest.chain(futures::stream::pending()).boxed())
+        });
+    }
+    let watch = "checkpoint watch --count 2 --timeout 3 -o json";
     let line = ledger.line(watch, &[&cut_off.url, &healthy.url]);
     let shown = stdout_of(&cairn(&words(&line)).assert().success());
     let last: Value = serde_json::from_str(shown.lines().last().unwrap()).unwrap();
