@@ -9,6 +9,7 @@ import random
 import subprocess
 from pathlib import Path
 
+import rust
 import stages
 from needs import DENY, GO, MOTO, MOUNTS, NAMESPACES, Need
 from run import Run, Stage, say
@@ -39,6 +40,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
     chaos = f"testnet/chaos --seed {seed}"
     releases = RELEASES.read_text(encoding="utf-8").split()
     return {
+        "long-tests": lambda run: rust.stage(run, "long-tests"),
         "simulations": program(f"sim --seeds 300 --from {seed}"),
         "planted": program("sim --planted"),
         "fuzz": program(f"cairn-fuzz --seed {seed}"),

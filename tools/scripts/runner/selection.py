@@ -37,6 +37,12 @@ STAGES = {
         NODE + "backup::how_long_a_backup_takes_",
         NODE + "erasure::erasure_under_load",
     ],
+    # Only campaigns run these. On a slow machine they take ten minutes, which CI does not have.
+    "long-tests": [
+        TESTNET + "bench::",
+        TESTNET + "chaos::a_node_whose_disk_is_full_",
+        TESTNET + "chaos::a_round_of_the_long_run_",
+    ],
     "unit": [TESTNET + "repository::", TESTNET + "manual::commands::", TESTNET + "manual::settings::"],
     # The main job, a kill, a catch-up and a restore.
     "cluster": [

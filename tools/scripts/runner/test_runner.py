@@ -116,5 +116,5 @@ class RunnerTest(unittest.TestCase):
 
     def test_all_begins_with_the_default_and_has_every_stage_of_rust_tests(self):
         self.assertEqual(stages.with_builds(list(stages.ALL))[: len(stages.DEFAULT)], list(stages.DEFAULT))
-        self.assertEqual(set(selection.STAGES) - set(stages.ALL), {"manual"})
+        self.assertEqual(set(selection.STAGES) - set(stages.ALL), {"manual", "long-tests"})
         self.assertEqual({selection.stage_of(pattern) for pattern in selection.NEEDS} & set(stages.DEFAULT), set())
