@@ -183,7 +183,6 @@ impl EntryStatusView {
         lines.extend(self.reason.map(|reason| line("reason", reason)));
         lines.extend(self.height.map(|height| line("height", count(height))));
         lines.extend(self.leaf_index.map(|leaf| line("leaf", leaf)));
-        let node = &self.node;
         // A rejected entry is in no log, so it has no receipt.
         let proof = match self.reason {
             Some(_) => format!("cairn entry list --rejected --subject {}", self.entry_id),
@@ -192,7 +191,7 @@ impl EntryStatusView {
         let source = if self.state == state_label(v1::EntryState::Certified) {
             format!("its proof was verified; to keep one: {proof}")
         } else {
-            format!("as reported by {node}; for a proof: {proof}")
+            format!("as nodes report it; for a proof: {proof}")
         };
         lines.push(line("source", source));
         lines.extend(self.old_keys.table());
@@ -223,8 +222,9 @@ async fn status(global: &Global, session: &Session, id: &Hash) -> Result<(), Fai
                 "entry {id} was rejected by the rules: {reason}"
             )))
         }
+        // The key tells this from a proven absence.
         _ => Err(Failure::NotFound(format!(
-            "entry {id} is not committed: {}",
+            "entry {id} is not committed: {} (ENTRY_NOT_FOUND)",
             view.state
         ))),
     }
