@@ -125,7 +125,8 @@ export class Nodes {
           cause = error.cause;
           if (![WRONG_ANSWER, "MEMBERS_ONLY"].includes(cause)) busy.add(node);
         }
-        if (!(error instanceof Unknown) || error.cause === WRONG_ANSWER) suspects.set(node, error.message);
+        // The cause of a refusal may have passed since.
+        if (error instanceof InvalidProof || error instanceof NotFound || error.cause === WRONG_ANSWER) suspects.set(node, error.message);
         failed.set(node, error.message);
         this.#members.delete(node);
       }

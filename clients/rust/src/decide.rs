@@ -156,11 +156,11 @@ impl Session {
         }
     }
 
-    /// Names the nodes whose answers contradict the outcome.
+    /// Names the nodes whose answers contradict the outcome. A refusal does not: its cause may have passed.
     fn name_failed(&self, id: &Hash, answers: Answers, outcome: &v1::EntryStatus) {
         for (link, said) in answers.into_values() {
             let failure = match said {
-                Said::Unproven(failure) | Said::Refused(failure) => failure,
+                Said::Unproven(failure) => failure,
                 Said::Open(claim) if is_in_block(&claim) && claim.height != outcome.height => {
                     self.unproven_claim(link, id, &claim)
                 }

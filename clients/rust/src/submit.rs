@@ -17,7 +17,7 @@ use cairn_proto::v1::{EntryState, WaitFor};
 use tonic::{Response, Status};
 
 use crate::failure::Failure;
-use crate::session::{Session, is_retryable, ledger_client};
+use crate::session::{Patience, Session, is_retryable, ledger_client};
 use crate::{failed_nodes, system};
 
 /// Creates and signs an entry, with the settings of [`new_draft`].
@@ -161,7 +161,16 @@ impl Session {
         }
         let (chosen, answer) = answers.all.swap_remove(0);
         for (link, other) in &answers.all {
-            if !is_same_dry_run(&answer, other) {
+            if is_same_dry_run(&answer, other) {
+                continue;
+            }
+            // The ledger may have changed between the answers, so both nodes are asked once more.
+            let patience = Patience::new(self.timeout());
+            let [one, other] = [chosen, *link].map(|link| nodes.attempt(&patience, ask(link)));
+            if let (Ok(one), Ok(other)) = futures::join!(one, other)
+                && is_same_dry_run(&answer, &one)
+                && !is_same_dry_run(&answer, &other)
+            {
                 let why = format!("{what}: {} has another result", nodes.url(chosen));
                 failed_nodes::report(nodes.url(*link), &why);
             }

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::Cluster;
 use super::writing::{journal, play, submit};
-use crate::command::{fails, json};
+use crate::command::{cairn, fails, json, stderr_of};
 use crate::desk::{self, Desk};
 use crate::fake::genesis::{OFFICES, key};
 use crate::fake::{Dishonest, Lie};
@@ -68,6 +68,30 @@ fn a_false_proof_names_its_node_and_a_bare_absence_is_no_proven_one() {
         );
         assert_eq!(error["cause"] == "WRONG_ANSWER", code == 1, "{error}");
     }
+}
+
+#[test]
+fn a_refusal_whose_cause_has_passed_names_no_node() {
+    let scene = Scene::with_document();
+    let (first, second, id) = (scene.node(), scene.node(), scene.id());
+    let mut is_early = true;
+    first.hook(
+        move |backend, request: cairn_proto::v1::GetReceiptRequest| {
+            if std::mem::take(&mut is_early) {
+                return Err(tonic::Status::failed_precondition("too early"));
+            }
+            backend.get_receipt(request)
+        },
+    );
+    let nodes = format!("{},{}", first.url, second.url);
+    let get = ["entry", "get", "0", "--node", &nodes, "--chain-id", &id];
+    let stderr = stderr_of(&cairn(&get).assert().success());
+    assert!(!stderr.contains("warning"), "{stderr}");
+    assert!(
+        !second
+            .requests::<cairn_proto::v1::GetReceiptRequest>()
+            .is_empty()
+    );
 }
 
 #[test]
