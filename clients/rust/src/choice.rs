@@ -123,7 +123,7 @@ impl Choice {
                     failure.map(|message| format!("{message}, without a proof ({WRONG_ANSWER})"));
             }
             self.nodes
-                .first_of(self.nodes.alternatives(link), &mut call)
+                .first_of(self.nodes.alternatives(link), call)
                 .await
         } else {
             // A node that is behind may accept what the ledger refuses by now.
@@ -145,13 +145,9 @@ impl Choice {
             self.answered(link);
             return Err(failure);
         };
-        // An honest node lacks what is newer than its certificate, or than its version. And the cause of its
-        // refusal may have passed, so it is asked again before it is named.
-        if code != Code::Unimplemented && !(code == Code::NotFound && has_reason) {
-            let again = self.nodes.attempt(&patience, call(link)).await;
-            if again.is_err_and(|status| status.code() == code) {
-                failed_nodes::report(self.nodes.url(link), &failure);
-            }
+        // An honest node may refuse what another one accepts, for example by its clock. It gives a reason.
+        if code == Code::NotFound && !has_reason {
+            failed_nodes::report(self.nodes.url(link), &failure);
         }
         // It has more than the first node, so it is at least as recent.
         self.time(other)

@@ -17,8 +17,8 @@ use cairn_proto::v1::{EntryState, WaitFor};
 use tonic::{Response, Status};
 
 use crate::failure::Failure;
-use crate::session::{Patience, Session, is_retryable, ledger_client};
-use crate::{failed_nodes, system};
+use crate::session::{Session, is_retryable, ledger_client};
+use crate::system;
 
 /// Creates and signs an entry, with the settings of [`new_draft`].
 pub fn sign_new(
@@ -159,22 +159,7 @@ impl Session {
                 Err(_) => (true, true, 0),
             });
         }
-        let (chosen, answer) = answers.all.swap_remove(0);
-        for (link, other) in &answers.all {
-            if is_same_dry_run(&answer, other) {
-                continue;
-            }
-            // The ledger may have changed between the answers, so both nodes are asked once more.
-            let patience = Patience::new(self.timeout());
-            let [one, other] = [chosen, *link].map(|link| nodes.attempt(&patience, ask(link)));
-            if let (Ok(one), Ok(other)) = futures::join!(one, other)
-                && is_same_dry_run(&answer, &one)
-                && !is_same_dry_run(&answer, &other)
-            {
-                let why = format!("{what}: {} has another result", nodes.url(chosen));
-                failed_nodes::report(nodes.url(*link), &why);
-            }
-        }
+        let (_, answer) = answers.all.swap_remove(0);
         answer.map_err(|status| Failure::from(status).during(what))
     }
 

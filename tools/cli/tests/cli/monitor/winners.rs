@@ -58,7 +58,9 @@ fn a_list_of_codes_outside_the_mandate_is_a_rejected_order() {
 
 #[test]
 fn removed_applicants_struck_prizes_and_renunciations_are_reported() {
-    let housed = Lottery::housed();
+    // A copy that a release has made lacks them, and a new one must have the same events.
+    assert!(events_of(&Lottery::housed_in(5).ledger).types().is_empty());
+    let housed = Lottery::housed_in(NEWEST_RULES);
     let run = events_of(&housed.ledger);
     let types = ["applicants-removed", "objection-upheld", "prize-renounced"];
     assert_eq!(run.types(), types);
@@ -77,13 +79,13 @@ fn a_second_lottery_is_reported_unless_the_first_is_certified_or_a_test() {
         lottery.freeze();
         lottery
     };
-    let first = frozen(Lottery::test_draw().ledger);
+    let first = frozen(Lottery::test_draw_in(NEWEST_RULES).ledger);
     let second = frozen(first.ledger);
     let run = events_of(&second.ledger);
     let expected = json!({ "lottery": second.id.to_string(), "others": [first.id.to_string()] });
     assert_eq!(run.one("second-lottery")["details"], expected);
 
-    let after_certified = frozen(Lottery::housing().ledger);
+    let after_certified = frozen(Lottery::housing_in(NEWEST_RULES).ledger);
     assert!(
         events_of(&after_certified.ledger)
             .all("second-lottery")

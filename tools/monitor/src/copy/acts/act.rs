@@ -40,6 +40,10 @@ impl Reporter<'_> {
     }
 }
 
+/// Events that the releases lack are reported from this edition on. For the blocks of earlier ones, a new copy
+/// must have the same events as a copy that a release has made.
+const FIRST_EDITION_WITH_ALL_EVENTS: u32 = 6;
+
 pub(super) struct Act<'a> {
     pub reporter: &'a Reporter<'a>,
     pub header: &'a v1::Header,
@@ -61,6 +65,10 @@ impl Act<'_> {
     /// The body, unless it is restricted: events go to programs that are not auditors.
     pub fn public_body<M: Message + Default>(&self) -> Option<M> {
         self.body().filter(|_| self.is_public())
+    }
+
+    pub fn has_all_events(&self) -> bool {
+        self.header.rules_version >= FIRST_EDITION_WITH_ALL_EVENTS
     }
 
     pub fn is_public(&self) -> bool {

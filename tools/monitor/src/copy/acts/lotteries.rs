@@ -55,6 +55,8 @@ pub(super) fn entry(act: &Act<'_>, is_replayed: bool) -> Result<()> {
     update.execute(params![id, leaf, is_replayed, status, rows, act.time()])?;
     match kind {
         EntryKind::LotteryVoid => void(act),
+        EntryKind::UnitChoices if !act.has_all_events() => choices(act),
+        _ if !act.has_all_events() => Ok(()),
         EntryKind::RosterFreeze => second_lottery(act),
         EntryKind::RosterCorrection => correction(act),
         EntryKind::Ruling => ruling(act),

@@ -72,7 +72,8 @@ impl<'a> Acts<'a> {
         watched_keys(&act)?;
         later_rules::entry(&act, details)?;
         match (entry.envelope.kind(), rows::reason(entry)) {
-            (EntryKind::StatusOrder | EntryKind::StatusChunk, Some(reason)) => {
+            (EntryKind::StatusOrder, Some(reason)) => orders::rejected(&act, reason),
+            (EntryKind::StatusChunk, Some(reason)) if act.has_all_events() => {
                 orders::rejected(&act, reason)
             }
             (_, Some(_)) => Ok(()),
