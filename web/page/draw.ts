@@ -14,7 +14,7 @@ import { type Child, fill, h } from "./dom.js";
 import { attempts, influence, limits } from "./facts.js";
 import { CallError } from "./grpc.js";
 import { Spot } from "./kept.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import {
   contact,
   details,

@@ -4,7 +4,7 @@ import { Gate, type GateResult } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
 import { camera, keepReader } from "./camera.js";
 import { type Child, fill, h } from "./dom.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { details, notice, page, refused, unknown } from "./parts.js";
 import { type Shape, shape } from "./shapes.js";
 import { status } from "./terms.js";

@@ -12,7 +12,7 @@ import { type Child, fill, h } from "./dom.js";
 import { attempts, beacon, influence } from "./facts.js";
 import { CallError } from "./grpc.js";
 import { Spot, keep } from "./kept.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { Offices } from "./offices.js";
 import { OtherDraws } from "./others.js";
 import { busy, cautions, contact, figure, incomplete, notice, page, qr, signed, stepped, testMark, unknown } from "./parts.js";

@@ -5,7 +5,7 @@ import { type Child, h } from "./dom.js";
 import { holdsCode } from "./holder/holder.js";
 import { lastLink } from "./last.js";
 import { lotteries } from "./lotteries.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { busy, cautions, page, unknown } from "./parts.js";
 import { type Shape, shape } from "./shapes.js";
 import { Spot } from "./kept.js";

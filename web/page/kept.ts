@@ -3,10 +3,7 @@
 // Each entry of the browser's history has its own. It lives in this page's memory alone.
 
 import { type Child, fill, h } from "./dom.js";
-import type { Place } from "./main.js";
-
-/** What one entry of the history keeps, by name. */
-export type Kept = Map<string, unknown>;
+import type { Place } from "./place.js";
 
 /** The thing with this name, which is made the first time. */
 export function keep<T>({ kept }: Place, name: string, make: () => T): T {

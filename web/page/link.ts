@@ -9,7 +9,7 @@ import { type Child, h } from "./dom.js";
 import { Spot } from "./kept.js";
 import { type Judge, earlier, last, outcome, stored } from "./last.js";
 import { listed } from "./lotteries.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { busy, cautions, incomplete, page, refused, unknown } from "./parts.js";
 import { type Session, isLottery } from "./session.js";
 import { Absent, MAX_SERIAL, type Words, absent, told } from "./standing.js";

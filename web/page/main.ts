@@ -14,30 +14,14 @@ import { gate } from "./gate.js";
 import { hall } from "./hall.js";
 import { holder } from "./holder/holder.js";
 import { home } from "./home.js";
-import type { Kept } from "./kept.js";
 import { link } from "./link.js";
 import { orders } from "./orders.js";
 import { busy, unknown } from "./parts.js";
+import type { Kept, Place } from "./place.js";
 import { receipt } from "./receipt.js";
 import { Session } from "./session.js";
 import { shape } from "./shapes.js";
 import { language, speak, t } from "./words.js";
-
-/** The environment of a part. */
-export type Place = {
-  /** The ledger, once the program is there and a node has answered. */
-  readonly session: Promise<Answer<Session>>;
-  name: string;
-  /** Ends when another part replaces this one. */
-  signal: AbortSignal;
-  kept: Kept;
-  /** Whether the page's program runs, with or without a ledger. */
-  runs: () => boolean;
-  /** Looks for the ledger again where it was not found. */
-  reopen: () => Promise<void>;
-  /** The same, and shows the part anew. */
-  again: () => void;
-};
 
 const PARTS: { [name: string]: (place: Place) => Child | Promise<Child> } = {
   "": home,

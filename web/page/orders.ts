@@ -7,7 +7,7 @@ import { type Names, author, names } from "./authors.js";
 import { type Child, fill, h } from "./dom.js";
 import type { Row } from "./files.js";
 import { Spot } from "./kept.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { busy, cautions, figure, notice, page, saves, signed, table, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";

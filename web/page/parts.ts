@@ -7,8 +7,7 @@ import { type Child, drawing, h } from "./dom.js";
 import { type Row, csv, download, jsonl } from "./files.js";
 import type { Session } from "./session.js";
 import { type Shape, shape } from "./shapes.js";
-import type { Step } from "./steps.js";
-import { TEST } from "./way.js";
+import { type Step, TEST } from "./way.js";
 import { age, count, moment, t } from "./words.js";
 
 /** A page: its title, which is read out first, and what stands below. */

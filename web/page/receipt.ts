@@ -9,7 +9,7 @@ import { proof } from "./explorer/proofs.js";
 import { CallError } from "./grpc.js";
 import { Spot } from "./kept.js";
 import { type Judge, earlier, lastLink, outcome } from "./last.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { busy, cautions, contact, page, refused, unknown } from "./parts.js";
 import { codeIn, codesOnSheet } from "./pictures.js";
 import { type Session, unanswered } from "./session.js";

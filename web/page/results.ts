@@ -6,7 +6,7 @@ import { heading } from "./board.js";
 import { type Table, calling, flatCell, flatsTitle, isChoosing, listedFlats, remarks, rowCount, table, turns, widthOf } from "./choosing.js";
 import { fill, h } from "./dom.js";
 import { keep } from "./kept.js";
-import type { Place } from "./main.js";
+import type { Place } from "./place.js";
 import { Pager, type Sheet } from "./pager.js";
 import { progress, share, unknown } from "./parts.js";
 import { Prizes, cell } from "./prizes.js";

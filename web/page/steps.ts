@@ -3,10 +3,8 @@
 import type { Lottery, Pending, Wait } from "../generated/cairn.js";
 import { beacon } from "./facts.js";
 import { share } from "./parts.js";
-import { TEST, corrections, counted, forTest, publicUntil } from "./way.js";
+import { type Step, TEST, corrections, counted, forTest, publicUntil } from "./way.js";
 import { count, moment, t } from "./words.js";
-
-export type Step = { name: string; more: string; state: "done" | "here" | "later" };
 
 const ORDER = ["open", "frozen", "contributing", "drawing", "complete"];
 

@@ -1,9 +1,11 @@
 // What came before a draw, its rounds, and one applicant's way through them, in words.
 
 import type { ChoiceHistory, Lottery, Preparation, Source, Standing, Tier } from "../generated/cairn.js";
-import type { Step } from "./steps.js";
 import { term } from "./terms.js";
 import { count, duration, moment, t, titled } from "./words.js";
+
+/** A line in a list of what was done and what follows. */
+export type Step = { name: string; more: string; state: "done" | "here" | "later" };
 
 /** What a test draw is called, in both languages: who sees only a photograph of it cannot change the language. */
 export const TEST = "测试摇号 TEST DRAW";

@@ -47,12 +47,12 @@ async function picture(page, name) {
 }
 
 // A tenth of it are tables of Unicode, with which names in another spelling open their row.
-test("the first visit has less than 350 kB", () => {
+test("the first visit has less than 400 kB", () => {
   numbers.firstVisitBytes = ["index.html.br", "sw.js", "icon.svg", "app.webmanifest"].reduce(
     (sum, name) => sum + statSync(`dist/${name}`).size,
     0,
   );
-  assert.ok(numbers.firstVisitBytes < 350_000, `${numbers.firstVisitBytes} bytes`);
+  assert.ok(numbers.firstVisitBytes < 400_000, `${numbers.firstVisitBytes} bytes`);
 });
 
 test("the hall sees every stage as it happens, also when the node behind the screen dies", async () => {

@@ -5,7 +5,7 @@ import { DocumentHash } from "../../generated/cairn.js";
 import { Unknown, fault } from "../answer.js";
 import { type Child, h } from "../dom.js";
 import { Spot } from "../kept.js";
-import type { Place } from "../main.js";
+import type { Place } from "../place.js";
 import { busy, cautions, notice, page, progress, signed, terms, unknown, verdict } from "../parts.js";
 import { judgeReceipt } from "../receipt.js";
 import type { Session } from "../session.js";

@@ -6,7 +6,7 @@ import { names } from "../authors.js";
 import { type Child, fill, h } from "../dom.js";
 import { download } from "../files.js";
 import { Spot } from "../kept.js";
-import type { Place } from "../main.js";
+import type { Place } from "../place.js";
 import { numbers, read } from "../message.js";
 import { busy, cautions, notice, page, refused, signed, unknown } from "../parts.js";
 import type { Session } from "../session.js";

@@ -7,7 +7,7 @@ import { type Child, h } from "../dom.js";
 import { bodies } from "../fields.js";
 import type { Row } from "../files.js";
 import { Spot, keep } from "../kept.js";
-import type { Place } from "../main.js";
+import type { Place } from "../place.js";
 import { busy, cautions, page, saves, signed, unknown } from "../parts.js";
 import type { Session } from "../session.js";
 import { shape } from "../shapes.js";

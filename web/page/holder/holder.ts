@@ -8,7 +8,7 @@ import { Unknown } from "../answer.js";
 import { camera } from "../camera.js";
 import { type Child, fill, h } from "../dom.js";
 import { keep } from "../kept.js";
-import type { Place } from "../main.js";
+import type { Place } from "../place.js";
 import { details, notice, page, refused, unknown } from "../parts.js";
 import { codeIn } from "../pictures.js";
 import type { Session } from "../session.js";
