@@ -26,6 +26,7 @@
 //! | | `history` | whether checkpoints are of one history |
 //! | | `streams` | blocks and checkpoints in order, across nodes |
 //! | session | `session` | the pinned ledger, and the verification of answers |
+//! | | `receipts` | proofs of values and entries |
 //! | | `epochs` | changes of members, and restarts |
 //! | | `opinions` | asks a second node where an answer has no proof |
 //! | | `failed_nodes` | names the nodes whose answers were false |
@@ -81,6 +82,7 @@ mod outcome;
 mod path_prefix;
 pub mod progress;
 pub mod proofs;
+mod receipts;
 pub mod session;
 pub mod settings;
 #[doc(alias = "idempotent")]

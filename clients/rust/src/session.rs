@@ -1,8 +1,8 @@
 //! A session: the nodes to ask, and the one chain that is trusted.
 //!
-//! The caller pins the chain id; it is never taken from a node. Certificates and map proofs are
-//! verified before they are returned. Which node answers is decided in `choice`, changes of members are
-//! fetched in `epochs`, and entries are submitted in `submit`.
+//! The caller pins the chain id; it is never taken from a node. Certificates and proofs are verified
+//! before they are returned. Which node answers is decided in `choice`, changes of members are fetched in
+//! `epochs` and proofs in `receipts`, and entries are submitted in `submit`.
 
 use std::future::poll_fn;
 use std::path::Path;
@@ -11,22 +11,19 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
 use cairn_ledger::epochs::EpochError;
 use cairn_ledger::equivocation::{self, Proven};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::pinned::Pinned;
-use cairn_ledger::verify::{self, VerifiedEntry, VerifiedValue, VerifyError};
-use cairn_proto::schema::Described;
+use cairn_ledger::verify::VerifyError;
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::lottery_service_client::LotteryServiceClient;
 use futures::future::BoxFuture;
 use http_body_util::{BodyExt as _, Limited};
-use prost::Message;
 use tokio::time::{sleep, timeout};
 use tonic::body::Body;
 use tonic::codegen::{Service as _, http};
@@ -36,7 +33,7 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::age::is_old;
 use crate::cause::Cause;
-use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
+use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND};
 use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link, Nodes};
@@ -431,7 +428,7 @@ impl Session {
         Ok(certified)
     }
 
-    fn record_checkpoint(&self, checkpoint: &CertifiedCheckpoint) {
+    pub(crate) fn record_checkpoint(&self, checkpoint: &CertifiedCheckpoint) {
         let time = checkpoint.latest_as_of_ms();
         self.ledger_ms.fetch_max(time, Ordering::Relaxed);
         let size = checkpoint.header().tree_size;
@@ -479,151 +476,6 @@ impl Session {
     #[doc(hidden)]
     pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
         self.pinned().epochs().last_restart()
-    }
-
-    /// The verified value of a key in the map, or its proven absence, as of the node's newest
-    /// certificate. If that is old, the answer of the node with the newest one counts.
-    pub async fn map_value(&self, namespace: &str, key: &[u8]) -> Result<VerifiedValue, Failure> {
-        let (_, value) = self.map_receipt(namespace, key).await?;
-        Ok(value)
-    }
-
-    /// The verified message under a key in the map, if there is one.
-    pub async fn map_message<M: Message + Default + Described>(
-        &self,
-        namespace: &str,
-        key: &[u8],
-    ) -> Result<Option<M>, Failure> {
-        Ok(self.proven_message(namespace, key).await?.0)
-    }
-
-    /// Like [`Session::map_message`], with the checkpoint that certifies it.
-    pub async fn proven_message<M: Message + Default + Described>(
-        &self,
-        namespace: &str,
-        key: &[u8],
-    ) -> Result<(Option<M>, CertifiedCheckpoint), Failure> {
-        let value = self.map_value(namespace, key).await?;
-        let decoded = value.value.map(|bytes| canonical::decode(&bytes));
-        let decoded = decoded.transpose().map_err(|error| {
-            let key = hex::encode(key);
-            Failure::InvalidProof(format!("the map's {namespace} {key}: {error}"))
-        })?;
-        Ok((decoded, value.checkpoint))
-    }
-
-    /// The verified value of a key in the map, with its proof.
-    pub async fn map_receipt(
-        &self,
-        namespace: &str,
-        key: &[u8],
-    ) -> Result<(v1::MapReceipt, VerifiedValue), Failure> {
-        let request = v1::GetMapProofRequest {
-            namespace: namespace.to_owned(),
-            key: Bytes::copy_from_slice(key),
-        };
-        let ask = |link| self.map_receipt_of(link, &request);
-        self.choice.ask_newest("asking the map", ask).await
-    }
-
-    /// Like [`Session::map_value`], but asks no replica: see [`Session::retry_at_member`].
-    #[doc(hidden)]
-    pub async fn map_value_at_member(
-        &self,
-        namespace: &str,
-        key: &[u8],
-    ) -> Result<VerifiedValue, Failure> {
-        let request = &v1::GetMapProofRequest {
-            namespace: namespace.to_owned(),
-            key: Bytes::copy_from_slice(key),
-        };
-        let ask = |link| async move {
-            self.choice.nodes.member_channel(link).await?;
-            self.map_receipt_of(link, request).await
-        };
-        Ok(self.choice.ask_newest("asking the map", ask).await?.1)
-    }
-
-    async fn map_receipt_of(
-        &self,
-        link: Link,
-        request: &v1::GetMapProofRequest,
-    ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
-        let mut client = ledger_client(self.choice.nodes.channel(link));
-        let node = self.choice.nodes.url(link);
-        let answer = match client.get_map_proof(request.clone()).await {
-            Err(status) if status.code() == Code::NotFound => {
-                let failure = Failure::Unknown(format!(
-                    "{node} says that the ledger has no such value, but does not prove it ({WRONG_ANSWER})"
-                ));
-                let zh = "节点说查不到，但给不出证明，结果不明。请改用其他节点。";
-                return Err(failure.in_chinese(zh).into());
-            }
-            answer => answer?,
-        };
-        let mut receipt = answer.into_inner().receipt.unwrap_or_default();
-        let (changes, checkpoint) = (&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
-        if let Some(checkpoint) = checkpoint {
-            self.fetch_epochs_of(link, &checkpoint.header, changes)
-                .await?;
-        }
-        self.pinned().complete(changes, checkpoint);
-        let value = verify::map_receipt(&self.chain, &receipt);
-        let value = value.map_err(|error| false_proof(node, error))?;
-        if value.namespace != request.namespace || value.key != request.key {
-            let message = format!("{node} proved another key than the one requested");
-            return Err(Failure::InvalidProof(message).into());
-        }
-        self.record_checkpoint(&value.checkpoint);
-        // So that `members_of` knows every epoch up to that of the value.
-        let known = self.pinned().epochs().newest().epoch;
-        if value.checkpoint.header().epoch > known {
-            let epoch_changes = receipt.epoch_changes.clone();
-            let learned = self
-                .pinned()
-                .learn(&v1::GetEpochChangesResponse { epoch_changes });
-            learned.map_err(|error| invalid_epoch_change(&error))?;
-        }
-        Ok(Dated {
-            as_of_ms: value.checkpoint.latest_as_of_ms(),
-            value: (receipt, value),
-        })
-    }
-
-    /// Fetches and verifies an entry's receipt, which proves that the entry is in the log.
-    pub async fn receipt(&self, key: EntryKey) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
-        self.with_each_node(|| self.receipt_once(key)).await
-    }
-
-    async fn receipt_once(&self, key: EntryKey) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
-        use v1::get_receipt_request::Key;
-        let request = v1::GetReceiptRequest {
-            key: Some(match key {
-                EntryKey::Id(id) => Key::EntryId(id.to_bytes()),
-                EntryKey::Leaf(leaf) => Key::LeafIndex(leaf),
-            }),
-        };
-        let answer = self.retry("asking for a receipt", async |channel| {
-            ledger_client(channel).get_receipt(request.clone()).await
-        });
-        let answer = answer.await.map_err(|failure| self.with_age(failure))?;
-        let mut receipt = answer.into_inner().receipt.unwrap_or_default();
-        self.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref())
-            .await?;
-        let entry = verify::receipt(&self.chain, &receipt, None);
-        let entry = entry.map_err(|error| false_proof(self.node(), error))?;
-        self.record_checkpoint(&entry.checkpoint);
-        let asked = match key {
-            EntryKey::Id(id) => entry.id == id,
-            EntryKey::Leaf(leaf) => entry.leaf_index == leaf,
-        };
-        if !asked {
-            let node = self.node();
-            return Err(Failure::InvalidProof(format!(
-                "{node} proved another entry, not {key}"
-            )));
-        }
-        Ok((receipt, entry))
     }
 }
 

@@ -1,0 +1,164 @@
+//! Fetches and verifies the proofs of values in the map, and of entries in the log.
+
+use bytes::Bytes;
+use cairn_ledger::canonical;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::verify::{self, VerifiedEntry, VerifiedValue};
+use cairn_proto::schema::Described;
+use cairn_proto::v1;
+use prost::Message;
+use tonic::Code;
+
+use crate::cause_key::WRONG_ANSWER;
+use crate::choice::Dated;
+use crate::failure::Failure;
+use crate::ids::EntryKey;
+use crate::nodes::{CallError, Link};
+use crate::session::{Session, false_proof, invalid_epoch_change, ledger_client};
+
+impl Session {
+    /// The verified value of a key in the map, or its proven absence, as of the node's newest
+    /// certificate. If that is old, the answer of the node with the newest one counts.
+    pub async fn map_value(&self, namespace: &str, key: &[u8]) -> Result<VerifiedValue, Failure> {
+        let (_, value) = self.map_receipt(namespace, key).await?;
+        Ok(value)
+    }
+
+    /// The verified message under a key in the map, if there is one.
+    pub async fn map_message<M: Message + Default + Described>(
+        &self,
+        namespace: &str,
+        key: &[u8],
+    ) -> Result<Option<M>, Failure> {
+        Ok(self.proven_message(namespace, key).await?.0)
+    }
+
+    /// Like [`Session::map_message`], with the checkpoint that certifies it.
+    pub async fn proven_message<M: Message + Default + Described>(
+        &self,
+        namespace: &str,
+        key: &[u8],
+    ) -> Result<(Option<M>, CertifiedCheckpoint), Failure> {
+        let value = self.map_value(namespace, key).await?;
+        let decoded = value.value.map(|bytes| canonical::decode(&bytes));
+        let decoded = decoded.transpose().map_err(|error| {
+            let key = hex::encode(key);
+            Failure::InvalidProof(format!("the map's {namespace} {key}: {error}"))
+        })?;
+        Ok((decoded, value.checkpoint))
+    }
+
+    /// The verified value of a key in the map, with its proof.
+    pub async fn map_receipt(
+        &self,
+        namespace: &str,
+        key: &[u8],
+    ) -> Result<(v1::MapReceipt, VerifiedValue), Failure> {
+        let request = v1::GetMapProofRequest {
+            namespace: namespace.to_owned(),
+            key: Bytes::copy_from_slice(key),
+        };
+        let ask = |link| self.map_receipt_of(link, &request);
+        self.choice().ask_newest("asking the map", ask).await
+    }
+
+    /// Like [`Session::map_value`], but asks no replica: see [`Session::retry_at_member`].
+    #[doc(hidden)]
+    pub async fn map_value_at_member(
+        &self,
+        namespace: &str,
+        key: &[u8],
+    ) -> Result<VerifiedValue, Failure> {
+        let request = &v1::GetMapProofRequest {
+            namespace: namespace.to_owned(),
+            key: Bytes::copy_from_slice(key),
+        };
+        let ask = |link| async move {
+            self.choice().nodes.member_channel(link).await?;
+            self.map_receipt_of(link, request).await
+        };
+        Ok(self.choice().ask_newest("asking the map", ask).await?.1)
+    }
+
+    async fn map_receipt_of(
+        &self,
+        link: Link,
+        request: &v1::GetMapProofRequest,
+    ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
+        let mut client = ledger_client(self.choice().nodes.channel(link));
+        let node = self.choice().nodes.url(link);
+        let answer = match client.get_map_proof(request.clone()).await {
+            Err(status) if status.code() == Code::NotFound => {
+                let failure = Failure::Unknown(format!(
+                    "{node} says that the ledger has no such value, but does not prove it ({WRONG_ANSWER})"
+                ));
+                let zh = "节点说查不到，但给不出证明，结果不明。请改用其他节点。";
+                return Err(failure.in_chinese(zh).into());
+            }
+            answer => answer?,
+        };
+        let mut receipt = answer.into_inner().receipt.unwrap_or_default();
+        let (changes, checkpoint) = (&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
+        if let Some(checkpoint) = checkpoint {
+            self.fetch_epochs_of(link, &checkpoint.header, changes)
+                .await?;
+        }
+        self.pinned().complete(changes, checkpoint);
+        let value = verify::map_receipt(&self.chain, &receipt);
+        let value = value.map_err(|error| false_proof(node, error))?;
+        if value.namespace != request.namespace || value.key != request.key {
+            let message = format!("{node} proved another key than the one requested");
+            return Err(Failure::InvalidProof(message).into());
+        }
+        self.record_checkpoint(&value.checkpoint);
+        // So that `members_of` knows every epoch up to that of the value.
+        let known = self.pinned().epochs().newest().epoch;
+        if value.checkpoint.header().epoch > known {
+            let epoch_changes = receipt.epoch_changes.clone();
+            let learned = self
+                .pinned()
+                .learn(&v1::GetEpochChangesResponse { epoch_changes });
+            learned.map_err(|error| invalid_epoch_change(&error))?;
+        }
+        Ok(Dated {
+            as_of_ms: value.checkpoint.latest_as_of_ms(),
+            value: (receipt, value),
+        })
+    }
+
+    /// Fetches and verifies an entry's receipt, which proves that the entry is in the log.
+    pub async fn receipt(&self, key: EntryKey) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
+        self.with_each_node(|| self.receipt_once(key)).await
+    }
+
+    async fn receipt_once(&self, key: EntryKey) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
+        use v1::get_receipt_request::Key;
+        let request = v1::GetReceiptRequest {
+            key: Some(match key {
+                EntryKey::Id(id) => Key::EntryId(id.to_bytes()),
+                EntryKey::Leaf(leaf) => Key::LeafIndex(leaf),
+            }),
+        };
+        let answer = self.retry("asking for a receipt", async |channel| {
+            ledger_client(channel).get_receipt(request.clone()).await
+        });
+        let answer = answer.await.map_err(|failure| self.with_age(failure))?;
+        let mut receipt = answer.into_inner().receipt.unwrap_or_default();
+        self.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref())
+            .await?;
+        let entry = verify::receipt(&self.chain, &receipt, None);
+        let entry = entry.map_err(|error| false_proof(self.node(), error))?;
+        self.record_checkpoint(&entry.checkpoint);
+        let asked = match key {
+            EntryKey::Id(id) => entry.id == id,
+            EntryKey::Leaf(leaf) => entry.leaf_index == leaf,
+        };
+        if !asked {
+            let node = self.node();
+            return Err(Failure::InvalidProof(format!(
+                "{node} proved another entry, not {key}"
+            )));
+        }
+        Ok((receipt, entry))
+    }
+}
