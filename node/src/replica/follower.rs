@@ -128,6 +128,12 @@ async fn check_history(
     }
 }
 
+/// The bytes of a part that bring a step nearer to its end. Any others could be sent for ever.
+fn content_bytes(part: &v1::StreamMapResponse) -> usize {
+    let pairs = part.pairs.iter().map(v1::MapPair::encoded_len);
+    pairs.sum::<usize>() + part.leaf_hashes.len()
+}
+
 /// One stream of one source.
 struct Stream<'a> {
     mirror: &'a mut Mirror,
@@ -158,7 +164,7 @@ impl Stream<'_> {
             let mut credit = MAX_PAUSE;
             let received = loop {
                 let next = part.ok_or_else(|| failed("it ended the stream"))??;
-                let earned = Duration::from_secs_f64(next.encoded_len() as f64 / MIN_RATE);
+                let earned = Duration::from_secs_f64(content_bytes(&next) as f64 / MIN_RATE);
                 let received = self.mirror.receive(next).map_err(End::Step)?;
                 self.mark_in_use();
                 // Yields to the connection's task and to a stop request.

@@ -1,5 +1,6 @@
 //! Replicas on a simulated disk, with sources in memory that lie, stall and fork. Time is simulated.
 
+mod dishonest;
 mod histories;
 mod member;
 

@@ -34,7 +34,7 @@ const NOT_WALKED: &[(&str, &str)] = &[
     ),
     (
         "StreamMap",
-        "only replicas ask it: see the tests of cairn-node",
+        "only replicas ask it: see node/src/replica/tests/dishonest.rs",
     ),
 ];
 /// Most of the time is spent waiting for nodes that stall.
