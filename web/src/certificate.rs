@@ -12,6 +12,9 @@ pub struct Certificate {
     /// The height of the certified block.
     #[wasm_bindgen(readonly)]
     pub height: f64,
+    /// The ledger time in its header, milliseconds since 1970.
+    #[wasm_bindgen(readonly, js_name = timeMs)]
+    pub time_ms: f64,
     /// When nothing newer was known to those who signed, milliseconds since 1970.
     #[wasm_bindgen(readonly, js_name = asOfMs)]
     pub as_of_ms: f64,
@@ -35,6 +38,7 @@ impl Certificate {
         let signers = checkpoint.signers();
         Certificate {
             height: header.height as f64,
+            time_ms: header.timestamp_ms as f64,
             as_of_ms: checkpoint.latest_as_of_ms() as f64,
             entries: header.tree_size as f64,
             signers: signers.map(|member| escape(&member.institution)).collect(),

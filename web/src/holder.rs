@@ -88,6 +88,9 @@ pub struct CodeView {
     /// The leaf of that appeal, by which offices refer to it.
     #[wasm_bindgen(readonly, js_name = appealNumber)]
     pub appeal_number: f64,
+    /// The leaf of the decision about it, if there is one.
+    #[wasm_bindgen(readonly, js_name = decisionLeaf)]
+    pub decision_leaf: Option<f64>,
     /// What has made the code green after an order: "check-ins", "lapse", "order", or "appeal" for the correction
     /// after the granted appeal with the number above. Empty if it is not green, or no order has changed it.
     #[wasm_bindgen(readonly, js_name = releasedBy)]
@@ -251,7 +254,7 @@ impl HeldCode {
             .as_str_name()
             .trim_start_matches("ROLE_");
         let role = Some(role).filter(|_| rule.appeals_role != 0);
-        let (appeal, appeal_number) = self.appeal(&facts).unwrap_or_default();
+        let (appeal, appeal_number, decision_leaf) = self.appeal(&facts).unwrap_or_default();
         let (released_by, released_at_ms) = match facts.set_by {
             _ if !is_green(&facts) => ("", 0),
             SetBy::Issue => ("", 0),
@@ -281,6 +284,7 @@ impl HeldCode {
             appeals_role: role.unwrap_or_default().to_lowercase().replace('_', "-"),
             appeal: appeal.to_owned(),
             appeal_number: appeal_number as f64,
+            decision_leaf: decision_leaf.map(|leaf| leaf as f64),
             released_by: released_by.to_owned(),
             released_at_ms: released_at_ms as f64,
         })
@@ -332,18 +336,20 @@ impl HeldCode {
         (!order.is_empty()).then(|| (APPEAL_OF_NAMESPACE, key.into()))
     }
 
-    /// How the newest appeal stands, and its leaf. None if that is not known.
-    fn appeal(&self, facts: &CodeFacts) -> Option<(&'static str, u64)> {
+    /// How the newest appeal stands, its leaf, and that of its decision. None if that is not known.
+    fn appeal(&self, facts: &CodeFacts) -> Option<(&'static str, u64, Option<u64>)> {
         let Some(id) = self.proof(&self.appeal_key(facts)?)?.value.value.clone() else {
-            return Some(("none", 0));
+            return Some(("none", 0, None));
         };
         let appeal: v1::AppealState = self.message(&(APPEAL_NAMESPACE, id))?;
+        let decided = appeal.decision.is_some();
+        let decision_leaf = decided.then_some(appeal.decision_leaf_index);
         let stage = match appeal.decision {
             None => "open",
             Some(decision) if decision.granted => "granted",
             Some(_) => "rejected",
         };
-        Some((stage, appeal.leaf_index))
+        Some((stage, appeal.leaf_index, decision_leaf))
     }
 
     fn name(&self, order: &v1::OrderState) -> Option<String> {

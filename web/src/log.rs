@@ -1,6 +1,7 @@
 //! Verified entries of the log, and the hashes of documents.
 
 use bytes::Bytes;
+use cairn_ledger::canonical;
 use cairn_ledger::facts::not_shown;
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1::{self, SignaturePurpose};
@@ -73,6 +74,15 @@ impl Ledger {
             return Err(Rejected::new("the node left out a public body").into());
         }
         Ok(entry)
+    }
+
+    /// The entry of an order, with its body from the order's state in the map. That is public, also
+    /// if the entry is restricted.
+    #[wasm_bindgen(js_name = withOrder)]
+    pub fn with_order(&self, receipt: &[u8], state: &[u8]) -> Result<Entry, JsError> {
+        let state: v1::OrderState = canonical::decode(state)?;
+        let body = canonical::encode(&state.order.unwrap_or_default());
+        Ok(self.verify_entry(&self.receipt(receipt)?, &body)?)
     }
 
     /// The file that proves an entry to anybody offline, with its body unless that is empty.

@@ -216,6 +216,18 @@ impl Lottery {
             .collect()
     }
 
+    /// When contributions begin to count; none while that is not determined.
+    #[wasm_bindgen(getter, js_name = contributionsFromMs)]
+    pub fn contributions_from_ms(&self) -> Option<f64> {
+        schedule::seed_begins(&self.state).map(|at| at as f64)
+    }
+
+    /// For how long they count.
+    #[wasm_bindgen(getter, js_name = contributionWindowMs)]
+    pub fn contribution_window_ms(&self) -> f64 {
+        self.rules.contribution_window_ms as f64
+    }
+
     /// What the lottery waited for at the time of the certificate. What it waits for later is not known
     /// without a newer one.
     #[wasm_bindgen(js_name = waitsFor)]

@@ -31,6 +31,33 @@ pub struct Overview {
     /// The edition of the rules at the newest verified checkpoint.
     #[wasm_bindgen(readonly)]
     pub edition: Option<u32>,
+    /// The names of the authors that grant mandates and set the rules of regions.
+    #[wasm_bindgen(readonly)]
+    pub granters: Vec<String>,
+    /// How many of them have to sign.
+    #[wasm_bindgen(readonly, js_name = grantersRequired)]
+    pub granters_required: u32,
+}
+
+/// An author that the genesis names.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct FirstAuthor {
+    /// Its id, in hex digits.
+    #[wasm_bindgen(readonly)]
+    pub id: String,
+    /// Its name.
+    #[wasm_bindgen(readonly)]
+    pub name: String,
+    /// The key of its role, such as "point-of-sale".
+    #[wasm_bindgen(readonly)]
+    pub role: String,
+}
+
+fn role_key(role: v1::Role) -> String {
+    let name = role.as_str_name();
+    let name = name.strip_prefix("ROLE_").unwrap_or(name);
+    name.to_ascii_lowercase().replace('_', "-")
 }
 
 #[wasm_bindgen]
@@ -40,20 +67,35 @@ impl Ledger {
     pub fn overview(&self) -> Overview {
         let members = self.pinned.epochs().newest();
         let policy = members.policy.unwrap_or_default();
-        let role = |member: &v1::Member| {
-            let name = member.role().as_str_name();
-            let name = name.strip_prefix("ROLE_").unwrap_or(name);
-            name.to_ascii_lowercase().replace('_', "-")
-        };
+        let role = |member: &v1::Member| role_key(member.role());
+        let mandates = self
+            .chain
+            .genesis
+            .mandate_policy
+            .clone()
+            .unwrap_or_default();
         Overview {
             name: escape(&self.chain.genesis.name),
             created_at_ms: self.chain.genesis.created_at_ms as f64,
             roles: members.members.iter().map(role).collect(),
             threshold: policy.threshold,
             min_roles: policy.min_roles,
+            granters: mandates.granters.iter().map(|id| self.name(id)).collect(),
+            granters_required: mandates.required,
             changes: members.epoch as f64,
             edition: self.newest().map(|newest| newest.header().rules_version),
         }
+    }
+
+    /// The authors that the genesis names.
+    #[wasm_bindgen(getter, js_name = firstAuthors)]
+    pub fn first_authors(&self) -> Vec<FirstAuthor> {
+        let first = |author: &v1::Author| FirstAuthor {
+            id: hex::encode(&author.public_key),
+            name: escape(&author.name),
+            role: role_key(author.role()),
+        };
+        self.chain.genesis.authors.iter().map(first).collect()
     }
 
     /// The name that the genesis gives to the author with this key, in hex digits.
