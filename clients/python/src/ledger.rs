@@ -213,7 +213,7 @@ impl Session {
 
     /// The number of entries under the newest certificate, and until when nothing newer was certified.
     fn size(&self, py: Python<'_>) -> PyResult<(u64, u64)> {
-        let checkpoint = self.wait(py, self.session.checkpoint())?;
+        let checkpoint = self.wait(py, self.session.checkpoint_without_going_back())?;
         Ok((checkpoint.header().tree_size, checkpoint.latest_as_of_ms()))
     }
 

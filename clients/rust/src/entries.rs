@@ -6,6 +6,7 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Status;
 
+use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::index::{IndexSearch, Needs};
 use crate::session::{Patience, Session, ledger_client};
@@ -35,7 +36,7 @@ pub async fn page(
     with_bodies: bool,
 ) -> Result<Page, Failure> {
     let is_end = async || {
-        let checkpoint = session.checkpoint().await?;
+        let checkpoint = session.checkpoint_without_going_back().await?;
         Ok::<_, Failure>(checkpoint.header().tree_size <= start_leaf)
     };
     // Of a leaf beyond its log, a node only says that it has not reached it yet.
@@ -47,10 +48,16 @@ pub async fn page(
         });
     }
     let mut backoff = Patience::new(session.timeout());
+    let ask =
+        move || session.with_each_node(move || page_once(session, start_leaf, size, with_bodies));
     loop {
-        let work = || page_once(session, start_leaf, size, with_bodies);
-        let page = session.with_each_node(work).await?;
+        let page = ask().await?;
         if !page.entries.is_empty() || is_end().await? {
+            return Ok(page);
+        }
+        let has_entries = |page: &Page| !page.entries.is_empty();
+        let page = Box::pin(session.first_where(ask, has_entries)).await?;
+        if has_entries(&page) {
             return Ok(page);
         }
         if !backoff.pause().await {
@@ -99,7 +106,8 @@ async fn verified(
             "{} has an older version, which lists only from leaf 0 on; ask another node",
             session.node()
         ))
-        .in_chinese("这个节点的版本较旧。请改用其他节点。"));
+        .in_chinese("这个节点的版本较旧。请改用其他节点。")
+        .because(Cause::WrongAnswer));
     }
     for (leaf, entry) in (start_leaf..).zip(entries) {
         if entry.leaf_index != leaf {

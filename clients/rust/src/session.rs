@@ -394,6 +394,16 @@ impl Session {
         self.choice.ask_newest(what, ask).await
     }
 
+    /// Like [`Session::checkpoint`], but asks the other nodes if its log is shorter than one that this session has
+    /// verified. That would hide a rollback from a caller who looks for one.
+    #[doc(hidden)]
+    pub async fn checkpoint_without_going_back(&self) -> Result<CertifiedCheckpoint, Failure> {
+        let known = self.known_tree_size();
+        let ask = move || Box::pin(self.checkpoint());
+        let is_enough = move |found: &CertifiedCheckpoint| found.header().tree_size >= known;
+        self.first_where(ask, is_enough).await
+    }
+
     pub(crate) async fn checkpoint_of(
         &self,
         link: Link,
