@@ -95,7 +95,7 @@ impl From<StoreError> for StateError {
 #[derive(Clone)]
 pub struct StateStore {
     disk: Arc<RwLock<Arc<dyn Disk>>>,
-    readers: Arc<Readers>,
+    pub(crate) readers: Arc<Readers>,
 }
 
 impl std::fmt::Debug for StateStore {

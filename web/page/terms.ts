@@ -251,6 +251,7 @@ export const rejectReason = {
   "edition-too-early": ["账本目前的规则版本还没有这种记录。成员机构须先升级规则。", "The ledger's rules do not know this kind of entry yet: its members have to change to a later edition first."],
   "erasure-not-allowed": ["这条记录的内容是公开的、空的，或必须保留。", "The body is public, empty, or of a kind that must be kept."],
   "erasure-too-early": ["所属的赋码决定还没有生效。", "The chunk's order has not taken effect."],
+  "erasure-too-far": ["要清除到的区块还不存在，或者不早于所填的时间。", "The last block of the erasure does not exist yet, or is not older than the erasure says."],
   "erasure-twice": ["这条记录的内容已经清除。", "The body is erased already."],
   "erasure-unknown": ["账本上没有这条记录。", "No earlier block has recorded this entry."],
   "evidence-exists": ["这份文件已经记入账本。", "The document is on the ledger already."],

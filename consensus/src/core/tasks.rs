@@ -202,6 +202,7 @@ fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
 /// Removes erased bodies from this node's files.
 fn spawn_eraser(config: &CoreConfig, shared: &Shared) -> JoinHandle<()> {
     let eraser = Eraser {
+        cosigner: shared.cosigner.clone(),
         snapshots: shared.snapshots.clone(),
         store: shared.store.clone(),
         log: shared.log.clone(),

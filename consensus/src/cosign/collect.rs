@@ -299,6 +299,20 @@ impl Cosigner {
             });
     }
 
+    /// Serves the state as it is now, if it is still that of the view. On an idle ledger, the view would otherwise
+    /// keep the bodies that were emptied without a block.
+    pub(crate) fn renew_view(&self) -> Result<(), StateError> {
+        let snapshot = self.store.snapshot()?;
+        let tip = apply::tip(&snapshot)?.map(|tip| tip.header_hash);
+        // Keeps `publish` from running meanwhile.
+        let _inner = locked(&self.inner);
+        let view = self.ledger.view();
+        if let Some(view) = view.filter(|view| Some(view.checkpoint().header_hash()) == tip) {
+            (self.ledger).serve(snapshot, Arc::new(view.checkpoint().clone()));
+        }
+        Ok(())
+    }
+
     /// Stores the first cosignatures of each height, because they show best by when the block
     /// existed. Renewed ones show until when it was the latest block, which is irrelevant once
     /// there is a later one.

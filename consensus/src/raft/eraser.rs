@@ -3,27 +3,30 @@
 //! Erasures are delayed and batched, unless something needs them finished at once. All that are pending
 //! then share these steps, while entries are recorded as usual:
 //!
-//! 1. The tables of the state with their bodies are compacted, once no read can see the bodies.
+//! 1. The tables of the state with their bodies are compacted, once no read can see the bodies. After an
+//!    erasure of a kind, a sweep empties their records first, one stretch of blocks after another.
 //! 2. A new snapshot replaces all others, which are hard links to the old tables.
 //! 3. The Raft log is purged through its last entry with an erased body, and compacted. Members that are away
 //!    still find the later ones.
 //! 4. Earlier database versions are deleted.
 //!
 //! Each round does what can be done now, so a step that waits does not keep a later erasure from step 1.
-//! After a restart, all steps are repeated.
+//! After a restart, all steps are repeated, except for the stretches that were finished.
 
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_ledger::code::erasures::Sweep;
 use cairn_storage::{LogStore, StateStore, erased};
 
+use crate::cosign::Cosigner;
 use crate::network::Clock;
 use crate::raft::erasure_guard::has_erased_body;
 use crate::raft::handle::RaftHandle;
 use crate::raft::purge;
 use crate::snapshot::Snapshots;
-use crate::snapshot::erasures::ErasureStep;
+use crate::snapshot::erasures::{ErasureStep, PAGES_PER_STRETCH};
 use crate::stop::{StopCause, StopSignal};
 use crate::threads::{Io, run_blocking};
 use crate::types::from_bytes;
@@ -43,6 +46,7 @@ type Searched = ((u64, u64), Option<u64>);
 /// The task that finishes erasures.
 #[derive(Clone)]
 pub(crate) struct Eraser {
+    pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) store: Arc<StateStore>,
     pub(crate) log: Arc<LogStore>,
@@ -88,16 +92,17 @@ impl Eraser {
         let (erasures, installs) = (&self.snapshots.erasures, self.snapshots.installs());
         if erasures.compacted() < erasures.requested() {
             // Listed first: an erasure that is applied after the check still has readers.
-            let (mut keys, height) = erasures.uncompacted();
+            let (keys, height) = erasures.uncompacted();
             if self.store.erased_bodies_are_readable() {
                 return Ok(Some(ErasureStep::Readers));
             }
             erasures.set_step(ErasureStep::Compaction);
-            // One range at a time, so that the node can stop in between.
-            while !keys.is_empty() {
-                let disk = self.store.disk();
-                let next = move || erased::compact_next(&*disk, keys).map_err(io::Error::other);
-                keys = run_blocking(self.io, next).await?;
+            self.compact(keys).await?;
+            let unfinished = |this: &Self| this.store.unfinished_sweep().map_err(io::Error::other);
+            while self.snapshots.installs() == installs
+                && let Some(sweep) = self.blocking(unfinished).await?
+            {
+                self.sweep(sweep, installs).await?;
             }
             let compacted = move |this: &Self| {
                 this.snapshots.erasures.set_compacted(height);
@@ -148,6 +153,51 @@ impl Eraser {
         };
         self.unless_replaced(installs, finish).await?;
         Ok(None)
+    }
+
+    /// Removes the bodies of one kind from the state and its tables. Each page is a short write beside those of apply.
+    async fn sweep(&self, mut sweep: Sweep, installs: u64) -> io::Result<()> {
+        let erasures = &self.snapshots.erasures;
+        let step = |sweep: &Sweep| {
+            let last = sweep.erased.through_height;
+            let height = sweep.swept().below.min(last);
+            erasures.set_step(ErasureStep::Sweep { height, last });
+        };
+        while !sweep.is_done() && self.snapshots.installs() == installs {
+            let (mut keys, mut pages) = (Vec::new(), 0);
+            while !sweep.is_done() && pages < PAGES_PER_STRETCH {
+                step(&sweep);
+                let page = move |this: &Self| {
+                    let found = this.store.sweep_page(&mut sweep);
+                    Ok((found.map_err(io::Error::other)?, sweep))
+                };
+                let (found, rest) = self.blocking(page).await?;
+                keys.extend(found);
+                (sweep, pages) = (rest, pages + 1);
+            }
+            while self.store.erased_bodies_are_readable() {
+                erasures.set_step(ErasureStep::Readers);
+                let renew = |this: &Self| this.cosigner.renew_view().map_err(io::Error::other);
+                self.blocking(renew).await?;
+                tokio::time::sleep(POLL_INTERVAL).await;
+            }
+            step(&sweep);
+            self.compact(keys).await?;
+            let done = sweep.clone();
+            let note = move |this: &Self| this.store.set_swept(&done).map_err(io::Error::other);
+            self.unless_replaced(installs, note).await?;
+        }
+        Ok(())
+    }
+
+    /// Compacts the tables with these sorted keys: one range at a time, so that the node can stop in between.
+    async fn compact(&self, mut keys: Vec<Vec<u8>>) -> io::Result<()> {
+        while !keys.is_empty() {
+            let disk = self.store.disk();
+            let next = move || erased::compact_next(&*disk, keys).map_err(io::Error::other);
+            keys = run_blocking(self.io, next).await?;
+        }
+        Ok(())
     }
 
     /// The index of the last entry of the Raft log that has an erased body, up to the newest snapshot.

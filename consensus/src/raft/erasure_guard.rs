@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::{code, hash};
+use cairn_ledger::code::erasures;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use openraft::EntryPayload;
@@ -95,9 +95,6 @@ pub(super) fn has_erased_body(store: &StateStore, entry: &Entry) -> bool {
         return false;
     };
     let proposal = v1::Proposal::decode(payload.0.clone()).unwrap_or_default();
-    proposal.entries.iter().any(|entry| {
-        let envelope = v1::Envelope::decode(entry.envelope.clone()).unwrap_or_default();
-        envelope.visibility() == v1::Visibility::Restricted
-            && code::is_erased(store, &hash::plain(&entry.envelope)).unwrap_or(true)
-    })
+    let mut entries = proposal.entries.iter();
+    entries.any(|entry| erasures::is_erased(store, &entry.envelope).unwrap_or(true))
 }

@@ -20,6 +20,7 @@ use crate::ledger_state::LedgerState;
 use crate::locked;
 use crate::recovery::rebuild::{Rebuild, compact_erased};
 use crate::snapshot::Snapshots;
+use crate::snapshot::erasures;
 use crate::threads::{Io, run_blocking};
 
 /// A certificate that has not come after this time is not waited for.
@@ -131,6 +132,8 @@ impl CertifiedState {
             cancelled,
         };
         let state = rebuild.state_at(height, &certified.to_proto())?;
+        // First, because no compaction removes what a view can read.
+        erasures::sweep_all(&state)?;
         self.cosigner
             .serve_rebuilt(height, state.snapshot().map_err(io::Error::other)?);
         tracing::info!(height, took = ?began.elapsed(), "the certified state was rebuilt");

@@ -9,7 +9,7 @@ use std::io;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::{apply, checkpoint};
 use cairn_proto::v1;
-use cairn_storage::{DatabaseVersions, LogStore, StateStore, erased};
+use cairn_storage::{DatabaseVersions, LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
 use crate::apply::applier::ensure_genesis;
@@ -89,9 +89,6 @@ impl Rebuild<'_> {
 
 /// Removes the bodies that `state` has erased from its files, so that a backup lacks them.
 pub(crate) fn compact_erased(state: &StateStore) -> io::Result<()> {
-    let mut keys = erasures::body_keys(&erasures::unfinished(state)?);
-    while !keys.is_empty() {
-        keys = erased::compact_next(&*state.disk(), keys).map_err(io::Error::other)?;
-    }
-    Ok(())
+    erasures::sweep_all(state)?;
+    erasures::compact_all(state, erasures::body_keys(&erasures::unfinished(state)?))
 }

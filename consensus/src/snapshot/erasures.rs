@@ -21,12 +21,22 @@ use crate::locked;
 /// While no erasure is pending, the state records this fact every so many blocks. Startup scans only the later
 /// blocks.
 const RECORD_EVERY_BLOCKS: u64 = 64;
+/// A sweep empties the bodies of so many pages of entries, then compacts them, and notes its progress. That is about
+/// one table of small bodies. It bounds the memory, and the work that is repeated after a restart.
+pub(crate) const PAGES_PER_STRETCH: usize = 256;
 
 /// What the removal of erased bodies is doing, or waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ErasureStep {
     /// The state before the erasure is still being read.
     Readers,
+    /// The bodies of a kind are being removed from the state and its tables.
+    Sweep {
+        /// The block that is reached.
+        height: u64,
+        /// The last block.
+        last: u64,
+    },
     /// The state's tables are being rewritten.
     Compaction,
     /// The new snapshot is not certified yet.
@@ -86,6 +96,29 @@ pub(crate) fn body_keys<'a>(erasures: impl IntoIterator<Item = &'a Erasure>) -> 
     let mut keys: Vec<Vec<u8>> = keys.cloned().collect();
     keys.sort_unstable();
     keys
+}
+
+/// Removes the bodies of erased kinds from the files of a state that nobody else reads.
+pub(crate) fn sweep_all(state: &StateStore) -> io::Result<()> {
+    while let Some(mut sweep) = state.unfinished_sweep().map_err(io::Error::other)? {
+        while !sweep.is_done() {
+            let mut keys = Vec::new();
+            for _ in 0..PAGES_PER_STRETCH {
+                keys.extend(state.sweep_page(&mut sweep).map_err(io::Error::other)?);
+            }
+            compact_all(state, keys)?;
+            state.set_swept(&sweep).map_err(io::Error::other)?;
+        }
+    }
+    Ok(())
+}
+
+/// Compacts the tables with these sorted keys.
+pub(crate) fn compact_all(state: &StateStore, mut keys: Vec<Vec<u8>>) -> io::Result<()> {
+    while !keys.is_empty() {
+        keys = erased::compact_next(&*state.disk(), keys).map_err(io::Error::other)?;
+    }
+    Ok(())
 }
 
 impl Erasures {

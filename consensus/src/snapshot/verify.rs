@@ -75,6 +75,7 @@ pub(crate) fn check_state(
 ) -> io::Result<(Checked, bool)> {
     let (checked, has_erased) = check_all(chain, state, Some(certified), meter)?;
     // What another node has removed from its files says nothing about this node's.
+    state.forget_swept().map_err(io::Error::other)?;
     let below = if has_erased { 0 } else { checked.blocks };
     state
         .set_purged(Purged {

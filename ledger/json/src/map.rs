@@ -17,6 +17,7 @@ pub(crate) fn schema_of(namespace: &str, key: &[u8]) -> Option<&'static Schema> 
         allowance::NAMESPACE => v1::AuthorHour::schema(),
         evidence::NAMESPACE => v1::EvidenceState::schema(),
         code::ERASED_NAMESPACE => v1::ErasedState::schema(),
+        code::erasures::ERASED_KINDS_NAMESPACE => v1::ErasedKinds::schema(),
         lottery::NAMESPACE | lottery::BRIEF_NAMESPACE | lottery::ATTEMPT_NAMESPACE => {
             v1::LotteryState::schema()
         }

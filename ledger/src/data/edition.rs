@@ -14,7 +14,7 @@
 use cairn_proto::v1;
 
 /// The newest edition that this program knows.
-pub(crate) const NEWEST: u32 = 6;
+pub(crate) const NEWEST: u32 = 7;
 
 // Edition 2
 
@@ -94,6 +94,16 @@ pub(crate) const NO_FORMER_KEYS: Feature = Feature::since(6);
 pub(crate) const RUNNING_DRAWS: Feature = Feature::since(6);
 /// The state counts the organiser's other lotteries that ran at the same time.
 pub const CONCURRENT_DRAWS: LotteryFeature = LotteryFeature::since(6);
+
+// Edition 7
+
+/// An erasure can name a kind and a height.
+pub const ERASURE_OF_KINDS: Feature = Feature::since(7);
+/// The map's list of running lotteries keeps those that were voided for good after their result could be computed,
+/// also those of earlier editions.
+pub(crate) const EXPOSED_DRAWS: Feature = Feature::since(7);
+/// So the state counts such lotteries from before its opening.
+pub(crate) const NAMED_EXPOSED_DRAWS: LotteryFeature = LotteryFeature::since(7);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

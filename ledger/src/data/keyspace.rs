@@ -13,7 +13,8 @@ pub const TILE: u8 = b't';
 /// Entries: height (8) ‖ position (4) → SignedEntry without its body.
 pub const ENTRY: u8 = b'e';
 /// Bodies of entries: height (8) ‖ position (4) → body. They are stored separately because they are
-/// long and often not needed. An empty body has no record, an erased one an empty record.
+/// long and often not needed. An empty body has no record, an erased one an empty record, though
+/// after an erasure of its kind not at once.
 pub const BODY: u8 = b'b';
 /// Leaves of the log: leaf index (8) → height (8) ‖ position (4) ‖ the hash of the header before
 /// that block (32).
@@ -41,12 +42,6 @@ pub const ACT: u8 = b'a';
 pub const HISTORY: u8 = b's';
 /// Membership changes: the new epoch (8) → EpochChange, once the chain contains its certificate.
 pub const EPOCH: u8 = b'm';
-
-/// Whether this write erases a body.
-#[doc(hidden)]
-pub fn erases(key: &[u8], value: &[u8]) -> bool {
-    key.first() == Some(&BODY) && value.is_empty()
-}
 
 /// Builds a key from the kind of record and `parts`.
 pub fn key(record: u8, parts: &[&[u8]]) -> Vec<u8> {

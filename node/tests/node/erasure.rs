@@ -52,6 +52,7 @@ impl Secret {
         let erasure = v1::BodyErasure {
             entry_ids: hash::plain(&self.entry.envelope).to_bytes(),
             legal_basis: "article 47".to_owned(),
+            ..Default::default()
         };
         let granters = [office(1), office(3)];
         cluster.compose(

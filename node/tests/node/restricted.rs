@@ -194,6 +194,7 @@ async fn restricted_is_for_auditors_and_an_erased_body_is_shown_by_nobody_while_
     let erasure = v1::BodyErasure {
         entry_ids: ids.concat().into(),
         legal_basis: "article 47".to_owned(),
+        ..Default::default()
     };
     let erasure = cluster.compose(
         EntryKind::BodyErasure,

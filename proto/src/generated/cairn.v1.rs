@@ -512,6 +512,9 @@ pub enum RejectReason {
     ErasureTooEarly = 75,
     /// The body is erased already.
     ErasureTwice = 76,
+    /// The last block of the erasure does not exist yet, or is not older than the erasure says.
+    /// Since edition 7.
+    ErasureTooFar = 130,
     /// The author is not the governance key of a current member, or withdraws a prepared change that it did not sign.
     MembershipWrongOffice = 80,
     /// The chain does not carry the certificate of the previous change of members yet.
@@ -660,6 +663,7 @@ impl RejectReason {
             Self::ErasureNotAllowed => "REJECT_REASON_ERASURE_NOT_ALLOWED",
             Self::ErasureTooEarly => "REJECT_REASON_ERASURE_TOO_EARLY",
             Self::ErasureTwice => "REJECT_REASON_ERASURE_TWICE",
+            Self::ErasureTooFar => "REJECT_REASON_ERASURE_TOO_FAR",
             Self::MembershipWrongOffice => "REJECT_REASON_MEMBERSHIP_WRONG_OFFICE",
             Self::MembershipPending => "REJECT_REASON_MEMBERSHIP_PENDING",
             Self::MembershipStaleEpoch => "REJECT_REASON_MEMBERSHIP_STALE_EPOCH",
@@ -770,6 +774,7 @@ impl RejectReason {
             "REJECT_REASON_ERASURE_NOT_ALLOWED" => Some(Self::ErasureNotAllowed),
             "REJECT_REASON_ERASURE_TOO_EARLY" => Some(Self::ErasureTooEarly),
             "REJECT_REASON_ERASURE_TWICE" => Some(Self::ErasureTwice),
+            "REJECT_REASON_ERASURE_TOO_FAR" => Some(Self::ErasureTooFar),
             "REJECT_REASON_MEMBERSHIP_WRONG_OFFICE" => Some(Self::MembershipWrongOffice),
             "REJECT_REASON_MEMBERSHIP_PENDING" => Some(Self::MembershipPending),
             "REJECT_REASON_MEMBERSHIP_STALE_EPOCH" => Some(Self::MembershipStaleEpoch),
@@ -1301,15 +1306,56 @@ pub struct OrderRejectionState {
     #[prost(uint64, tag = "3")]
     pub leaf_index: u64,
 }
-/// Erases the bodies of entries on every node. Signed by granters.
+/// Erases restricted bodies on every node: those of some entries, or those of one kind up to a block. Signed by granters.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BodyErasure {
-    /// 32 bytes each, ascending: ids of the entries.
+    /// 32 bytes each, ascending: ids of the entries. Absent if a kind is named.
     #[prost(bytes = "bytes", tag = "1")]
     pub entry_ids: ::prost::bytes::Bytes,
     /// The legal basis.
     #[prost(string, tag = "2")]
     pub legal_basis: ::prost::alloc::string::String,
+    /// Instead of entry_ids: the kind whose restricted bodies are erased. cairn entry erase fills in this field and the
+    /// next two from a date.
+    /// Since edition 7.
+    #[prost(enumeration = "EntryKind", tag = "3")]
+    pub kind: i32,
+    /// With a kind: the last block whose bodies are erased.
+    /// Since edition 7.
+    #[prost(uint64, tag = "4")]
+    pub through_height: u64,
+    /// With a kind: that block must be older than this time. So signers know without a node that nothing newer is erased.
+    /// Since edition 7.
+    #[prost(uint64, tag = "5")]
+    pub before_ms: u64,
+}
+/// The map's value under ("erased kinds", empty).
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ErasedKinds {
+    /// The newest erasure of each kind that has one, in the order of their numbers. It covers all that the earlier ones did.
+    /// Since edition 7.
+    #[prost(message, repeated, tag = "1")]
+    pub kinds: ::prost::alloc::vec::Vec<ErasedKind>,
+}
+/// An erasure of the bodies of one kind.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ErasedKind {
+    /// As in the BodyErasure.
+    /// Since edition 7.
+    #[prost(enumeration = "EntryKind", tag = "1")]
+    pub kind: i32,
+    /// As in the BodyErasure.
+    /// Since edition 7.
+    #[prost(uint64, tag = "2")]
+    pub through_height: u64,
+    /// Size of the log after that block.
+    /// Since edition 7.
+    #[prost(uint64, tag = "3")]
+    pub tree_size: u64,
+    /// Index in the log of the BodyErasure.
+    /// Since edition 7.
+    #[prost(uint64, tag = "4")]
+    pub leaf_index: u64,
 }
 /// The map's value under ("erased", entry id).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9409,7 +9455,8 @@ pub struct UncertifiedDraws {
     /// At most 8 of them, in the order in which they were added. A new one displaces the first.
     #[prost(message, repeated, tag = "3")]
     pub draws: ::prost::alloc::vec::Vec<UncertifiedDraw>,
-    /// Number of the organiser's real lotteries that are running: they were frozen, and are not finished.
+    /// Number of the organiser's real lotteries that are running: they were frozen, and are not finished. Later
+    /// editions also count those that were voided for good after their result could be computed.
     /// Since edition 6.
     #[prost(uint64, tag = "4")]
     pub running: u64,

@@ -39,6 +39,7 @@ pub fn reject_reason(reason: RejectReason) -> &'static str {
         RejectReason::EditionTooEarly => "账本目前的规则版本还没有这种记录。成员机构须先升级规则。",
         RejectReason::ErasureNotAllowed => "这条记录的内容是公开的、空的，或必须保留。",
         RejectReason::ErasureTooEarly => "所属的赋码决定还没有生效。",
+        RejectReason::ErasureTooFar => "要清除到的区块还不存在，或者不早于所填的时间。",
         RejectReason::ErasureTwice => "这条记录的内容已经清除。",
         RejectReason::ErasureUnknown => "账本上没有这条记录。",
         RejectReason::EvidenceExists => "这份文件已经记入账本。",

@@ -134,6 +134,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 74, name: "ERASURE_NOT_ALLOWED", doc: doc!("The body is public, empty, or of a kind that must be kept."), label: NO_LABEL, since: 1 },
     Value { number: 75, name: "ERASURE_TOO_EARLY", doc: doc!("The chunk's order has not taken effect."), label: NO_LABEL, since: 1 },
     Value { number: 76, name: "ERASURE_TWICE", doc: doc!("The body is erased already."), label: NO_LABEL, since: 1 },
+    Value { number: 130, name: "ERASURE_TOO_FAR", doc: doc!("The last block of the erasure does not exist yet, or is not older than the erasure says. Since edition 7."), label: NO_LABEL, since: 7 },
     Value { number: 80, name: "MEMBERSHIP_WRONG_OFFICE", doc: doc!("The author is not the governance key of a current member, or withdraws a prepared change that it did not sign."), label: NO_LABEL, since: 1 },
     Value { number: 81, name: "MEMBERSHIP_PENDING", doc: doc!("The chain does not carry the certificate of the previous change of members yet."), label: NO_LABEL, since: 1 },
     Value { number: 82, name: "MEMBERSHIP_STALE_EPOCH", doc: doc!("The next set's epoch is not the current epoch + 1: another change came first."), label: NO_LABEL, since: 1 },
@@ -424,11 +425,25 @@ pub(crate) static ORDER_REJECTION_STATE: Schema = Schema { name: "OrderRejection
     Field { tag: 3, name: "leaf_index", doc: doc!("Index in the log of its entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::OrderRejectionState { fn schema() -> &'static Schema { &ORDER_REJECTION_STATE } }
-pub(crate) static BODY_ERASURE: Schema = Schema { name: "BodyErasure", doc: doc!("Erases the bodies of entries on every node. Signed by granters."), label: label!("Erasure of contents", "清除记录内容", "从所有节点上删去一些记录的受限内容，由授权单位签名。证明仍然有效。"), fields: &[
-    Field { tag: 1, name: "entry_ids", doc: doc!("32 bytes each, ascending: ids of the entries."), label: label!("Entries", "记录", "要清除内容的记录的编号。一次最多 1,024 条。"), kind: Kind::Bytes, repeated: false, ascending: true, since: 1, choice: false, holds: None },
+pub(crate) static BODY_ERASURE: Schema = Schema { name: "BodyErasure", doc: doc!("Erases restricted bodies on every node: those of some entries, or those of one kind up to a block. Signed by granters."), label: label!("Erasure of contents", "清除记录内容", "从所有节点上删去一些记录的受限内容，由授权单位签名。证明仍然有效。"), fields: &[
+    Field { tag: 1, name: "entry_ids", doc: doc!("32 bytes each, ascending: ids of the entries. Absent if a kind is named."), label: label!("Entries", "记录", "要清除内容的记录的编号。一次最多 1,024 条。"), kind: Kind::Bytes, repeated: false, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "legal_basis", doc: doc!("The legal basis."), label: label!("Legal basis", "法律依据", "根据什么规定清除。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "kind", doc: doc!("Instead of entry_ids: the kind whose restricted bodies are erased. cairn entry erase fills in this field and the next two from a date. Since edition 7."), label: label!("Kind of entries", "记录的种类", "按种类清除时填写，此时不填记录的编号。命令 cairn entry erase 可以根据日期填好这一项和下面两项。"), kind: Kind::Enum(&ENTRY_KIND), repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 4, name: "through_height", doc: doc!("With a kind: the last block whose bodies are erased. Since edition 7."), label: label!("Up to block", "截至区块", "按种类清除时填写：清除到这个区块为止，包括这个区块。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 5, name: "before_ms", doc: doc!("With a kind: that block must be older than this time. So signers know without a node that nothing newer is erased. Since edition 7."), label: label!("Only entries from before", "只清除此前的记录", "按种类清除时填写：上面的区块必须早于这个时间。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BodyErasure { fn schema() -> &'static Schema { &BODY_ERASURE } }
+pub(crate) static ERASED_KINDS: Schema = Schema { name: "ErasedKinds", doc: doc!("The map's value under (\"erased kinds\", empty)."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "kinds", doc: doc!("The newest erasure of each kind that has one, in the order of their numbers. It covers all that the earlier ones did. Since edition 7."), label: NO_LABEL, kind: Kind::Message(&ERASED_KIND), repeated: true, ascending: false, since: 7, choice: false, holds: None },
+] };
+impl Described for crate::v1::ErasedKinds { fn schema() -> &'static Schema { &ERASED_KINDS } }
+pub(crate) static ERASED_KIND: Schema = Schema { name: "ErasedKind", doc: doc!("An erasure of the bodies of one kind."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "kind", doc: doc!("As in the BodyErasure. Since edition 7."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 2, name: "through_height", doc: doc!("As in the BodyErasure. Since edition 7."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 3, name: "tree_size", doc: doc!("Size of the log after that block. Since edition 7."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 4, name: "leaf_index", doc: doc!("Index in the log of the BodyErasure. Since edition 7."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+] };
+impl Described for crate::v1::ErasedKind { fn schema() -> &'static Schema { &ERASED_KIND } }
 pub(crate) static ERASED_STATE: Schema = Schema { name: "ErasedState", doc: doc!("The map's value under (\"erased\", entry id)."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "leaf_index", doc: doc!("Index in the log of the BodyErasure."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -1529,7 +1544,7 @@ pub(crate) static UNCERTIFIED_DRAWS: Schema = Schema { name: "UncertifiedDraws",
     Field { tag: 1, name: "revision", doc: doc!("Number of changes of this list. So the value is never empty."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "count", doc: doc!("How many there are."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "draws", doc: doc!("At most 8 of them, in the order in which they were added. A new one displaces the first."), label: NO_LABEL, kind: Kind::Message(&UNCERTIFIED_DRAW), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "running", doc: doc!("Number of the organiser's real lotteries that are running: they were frozen, and are not finished. Since edition 6."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 6, choice: false, holds: None },
+    Field { tag: 4, name: "running", doc: doc!("Number of the organiser's real lotteries that are running: they were frozen, and are not finished. Later editions also count those that were voided for good after their result could be computed. Since edition 6."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 6, choice: false, holds: None },
     Field { tag: 5, name: "running_draws", doc: doc!("At most 8 of them, in the order in which they were frozen. A new one displaces the first. Since edition 6."), label: NO_LABEL, kind: Kind::Message(&UNCERTIFIED_DRAW), repeated: true, ascending: false, since: 6, choice: false, holds: None },
     Field { tag: 6, name: "frozen", doc: doc!("Number of lotteries that have been counted in `running`. Since edition 6."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 6, choice: false, holds: None },
     Field { tag: 7, name: "frozen_draws", doc: doc!("The last 9 of them, oldest first. Since edition 6."), label: NO_LABEL, kind: Kind::Message(&UNCERTIFIED_DRAW), repeated: true, ascending: false, since: 6, choice: false, holds: None },
@@ -1678,6 +1693,7 @@ pub(crate) static TRUSTED_LEDGER: Schema = Schema { name: "TrustedLedger", doc: 
 ] };
 impl Described for crate::v1::TrustedLedger { fn schema() -> &'static Schema { &TRUSTED_LEDGER } }
 static MARKS: &[(&str, &str, Mark)] = &[
+    ("BodyErasure", "before_ms", Mark::Time),
     ("CheckIn", "observed_at_ms", Mark::Time),
     ("CodeIssue", "valid_until_ms", Mark::Time),
     ("LotteryOpen", "beacon_margin_ms", Mark::Duration),

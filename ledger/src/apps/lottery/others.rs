@@ -3,16 +3,17 @@
 //! An organiser could hold several lotteries for one event. The rules cannot know what an event is, so they
 //! do not forbid it, but every result names the others: those that were frozen and unfinished while this
 //! one ran, whatever became of them. Nobody can compute a ranking before the freeze.
+//! A lottery that was voided for good after its result could be computed is named by all later ones.
 //!
 //! Proofs of edition 5 name only the *uncertified draws*: those that are not certified, although one
 //! institution can compute their ranking. For such lotteries, a node says which others ran beside them.
 
-use cairn_proto::v1::{self, LotteryStage};
+use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 use prost::Message as _;
 
 use super::close;
 use crate::crypto::hash::Hash;
-use crate::data::edition::CONCURRENT_DRAWS;
+use crate::data::edition::{CONCURRENT_DRAWS, NAMED_EXPOSED_DRAWS};
 
 /// The most lotteries that a list names.
 pub(super) const MAX_NAMED: usize = 8;
@@ -109,6 +110,35 @@ pub(super) fn is_finished(lottery: &v1::LotteryState) -> bool {
 #[doc(hidden)]
 pub fn is_running(lottery: &v1::LotteryState) -> bool {
     was_frozen(lottery) && !is_finished(lottery)
+}
+
+/// Whether this real lottery counts as finished, although institutions together could compute a result of it before
+/// they let it be voided: its contributions had closed, or it has no beacon and they had begun. It needs the whole
+/// state, and the time of the last void, or a later one if that is unknown.
+#[doc(hidden)]
+pub fn is_exposed(lottery: &v1::LotteryState, voided_ms: u64) -> bool {
+    let rules = lottery.rules.as_ref();
+    let close_ms = lottery.contributions_close_ms;
+    let was_computable = match rules.map(v1::LotteryOpen::seed_profile) {
+        // The state does not say how far earlier attempts came.
+        Some(SeedProfile::Closed) => close_ms > 0 || lottery.attempt > 1,
+        _ => (1..voided_ms).contains(&close_ms) || lottery.seen_rows > 0,
+    };
+    let has_ended = lottery.stage() == LotteryStage::Voided && is_finished(lottery);
+    is_real(lottery) && has_ended && was_computable
+}
+
+/// Whether `other` is [exposed](is_exposed), and the proofs of `own` leave it out for their edition.
+#[doc(hidden)]
+pub fn omits_exposed(own: &v1::LotteryState, other: &v1::LotteryState, voided_ms: u64) -> bool {
+    let is_earlier = (other.voids.last()).is_some_and(|it| it.leaf_index < own.open_leaf_index);
+    may_omit_exposed(own) && is_earlier && is_exposed(other, voided_ms)
+}
+
+/// Whether this is a real lottery whose proofs do not count the [exposed](is_exposed) ones before it.
+#[doc(hidden)]
+pub fn may_omit_exposed(lottery: &v1::LotteryState) -> bool {
+    is_real(lottery) && !NAMED_EXPOSED_DRAWS.applies_to(lottery)
 }
 
 /// Whether the lottery's proofs count all that ran beside it.

@@ -1,6 +1,8 @@
 //! The records that blocks write into the state, and functions to read them: tip, blocks, entries
-//! and outcomes. `prove` makes the inclusion proofs of entries, and `scan` reads many entries.
+//! and outcomes. `prove` makes the inclusion proofs of entries, `scan` reads many entries, and `erased` says which
+//! bodies are erased.
 
+pub mod erased;
 mod prove;
 mod scan;
 
@@ -109,6 +111,15 @@ pub(crate) fn place(height: u64, position: u32) -> [u8; 12] {
     place
 }
 
+fn read_place(place: &[u8]) -> Result<(u64, u32), StateError> {
+    let parse = || {
+        let (height, position) = place.split_first_chunk::<8>()?;
+        let position = u32::from_be_bytes(position.try_into().ok()?);
+        Some((u64::from_be_bytes(*height), position))
+    };
+    parse().ok_or_else(|| corrupt(&entry_at(place), "wrong length"))
+}
+
 /// The block at `height` without its entries.
 fn bare_block(state: &dyn StateRead, height: u64) -> Result<Option<v1::Block>, StateError> {
     let key = keyspace::key(keyspace::BLOCK, &[&height.to_be_bytes()]);
@@ -156,8 +167,8 @@ pub(crate) fn put_entry(state: &mut Overlay<'_>, place: &[u8], bytes: &Bytes, bo
     }
 }
 
-/// Decodes the entries of some records and adds the requested `bodies`. `is_accepted` gets a record's
-/// position.
+/// Decodes the entries of some records and adds the requested `bodies`, unless they are erased.
+/// `is_accepted` gets a record's position.
 fn with_bodies(
     state: &dyn StateRead,
     records: Vec<(Bytes, Bytes)>,
@@ -175,7 +186,16 @@ fn with_bodies(
             Bodies::Public => disclosure::is_served(&envelope, is_accepted(at)),
             Bodies::None => false,
         };
-        if shown && envelope.body_len > 0 {
+        let is_erased = || {
+            let recorded = erased::Entry {
+                id: &hash::plain(&entry.envelope),
+                envelope: &envelope,
+                position: erased::Position::Height(read_place(&place)?.0),
+                is_accepted: is_accepted(at),
+            };
+            erased::erased_by(recorded, &erased::map_of(state)).map(|by| by.is_some())
+        };
+        if shown && envelope.body_len > 0 && !is_erased()? {
             wanted.push(at);
             keys.push(keyspace::key(keyspace::BODY, &[&place]));
         }
@@ -369,6 +389,25 @@ pub(crate) struct Recorded {
     pub envelope: v1::Envelope,
     /// Whether it was accepted and so has a leaf in the log.
     pub accepted: bool,
+    /// The height of its block.
+    pub height: u64,
+}
+
+impl Recorded {
+    /// Whether its body is erased. `id` is the entry's.
+    pub(crate) fn is_erased(
+        &self,
+        id: &Hash,
+        read: erased::ReadMap<'_>,
+    ) -> Result<bool, StateError> {
+        let entry = erased::Entry {
+            id,
+            envelope: &self.envelope,
+            position: erased::Position::Height(self.height),
+            is_accepted: self.accepted,
+        };
+        Ok(erased::erased_by(entry, read)?.is_some())
+    }
 }
 
 /// The entry `id`, accepted or rejected, if a block below `height` recorded it.
@@ -395,6 +434,7 @@ pub(crate) fn recorded(
         body_key: keyspace::key(keyspace::BODY, &[&place]),
         envelope,
         accepted: outcome.rejected == 0,
+        height: outcome.height,
     }))
 }
 

@@ -8,9 +8,9 @@ use prost::Message as _;
 
 use super::cursor::{Cursor, corrupt, ensure};
 use super::tally::Tally;
-use crate::apps::health_codes::code;
 use crate::crypto::hash::{self, Hash};
 use crate::data::log::{self, TreeId};
+use crate::data::records::erased;
 use crate::data::state::{StateError, StateRead};
 use crate::data::{admission, checkpoint, entry, header, keyspace, records};
 use crate::engine::apply::outcomes_root;
@@ -139,11 +139,18 @@ impl Records<'_> {
             0 => Bytes::new(),
             _ => self.bodies.expect(&place)?,
         };
-        // An erased body is deleted on every node. The map, which is verified too, lists the erased
-        // entries.
-        if code::is_erased(self.state, &id)? {
+        let recorded = erased::Entry {
+            id: &id,
+            envelope: &envelope,
+            position: erased::Position::Height(height),
+            is_accepted: outcome.rejected == 0,
+        };
+        // The map, which is verified too, says what is erased. After an erasure of its kind, a body stays until
+        // the node has swept it.
+        let erased = erased::erased_by(recorded, &erased::map_of(self.state))?;
+        self.tally.has_erased |= erased.is_some();
+        if erased.is_some_and(|it| it.is_named || body.is_empty()) {
             ensure(body.is_empty(), name, "its erased body is there")?;
-            self.tally.has_erased = true;
         } else {
             let own = hash::plain(&body).to_bytes() == envelope.body_hash;
             ensure(own, name, "another body")?;

@@ -129,7 +129,7 @@ impl AdminService for AdminApi {
             pending_erasures: status.erasures.count,
             erasure_starts_in_ms: ms(Some(status.erasures.starts_in)),
             erasure_running_ms: ms(erasing_for),
-            erasure_step: erasure_step.map_or("", describe).to_owned(),
+            erasure_step: erasure_step.map(describe).unwrap_or_default(),
             wrong_setting: wrong_setting.map_or("", standing::setting).to_owned(),
             listed_raft_id: listed_raft_id.unwrap_or(0),
             prepared: status.prepared.is_some(),
@@ -282,8 +282,11 @@ impl RecoveryService for AdminApi {
 }
 
 /// What the removal of erased bodies is doing, for operators.
-fn describe(step: ErasureStep) -> &'static str {
-    match step {
+fn describe(step: ErasureStep) -> String {
+    let text = match step {
+        ErasureStep::Sweep { height, last } => {
+            return format!("removing the bodies of a kind, at block {height} of {last}");
+        }
         ErasureStep::Readers => {
             "waiting for the erasure's certificate, and for older reads such as a replica's first copy"
         }
@@ -292,7 +295,8 @@ fn describe(step: ErasureStep) -> &'static str {
         ErasureStep::Transfer => "waiting until another node has received an older snapshot",
         ErasureStep::Log => "purging the Raft log",
         ErasureStep::Backup => "waiting for a backup, or for reads of a replaced state",
-    }
+    };
+    text.to_owned()
 }
 
 /// Sets the log levels, on a member or a replica.

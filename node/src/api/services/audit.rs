@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use cairn_ledger::code::erasures;
 use cairn_ledger::state::{StateError, StateRead as _};
 use cairn_proto::v1;
 use cairn_proto::v1::audit_service_server::AuditService;
@@ -84,6 +85,7 @@ impl Parts {
                 if bytes >= PART_BYTES {
                     break;
                 }
+                let value = erasures::served(&*self.view, &key, value)?;
                 bytes += key.len() + value.len();
                 self.from = [&key[..], &[0]].concat();
                 records.push(v1::StateRecord { key, value });

@@ -1,4 +1,5 @@
-//! Finds the erasures that a state has applied, so that a node can remove their bodies from its files.
+//! Finds the erasures that a state has applied, so that a node can remove their bodies from its files. It also
+//! exports what says whether a body is erased.
 
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
@@ -8,6 +9,8 @@ use crate::data::keyspace;
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead};
 
+pub use crate::data::records::erased::*;
+
 /// How many entries are read at a time.
 const PAGE: usize = 1_024;
 
@@ -16,7 +19,7 @@ const PAGE: usize = 1_024;
 pub struct Erasure {
     /// The header of its block.
     pub header: v1::Header,
-    /// The keys of the records whose bodies it erased.
+    /// The keys of the records whose bodies it erased by their ids. A [`Sweep`] finds those of a kind.
     pub body_keys: Vec<Vec<u8>>,
 }
 

@@ -19,17 +19,17 @@ use crate::apps::spelling;
 use crate::apps::spelling::document::{self, DocumentError};
 use crate::crypto::hash::{Domain, Hash};
 use crate::data::log::TreeHash;
-use crate::data::map;
+use crate::data::records::{self, erased};
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
+
+pub use crate::data::records::erased::{ERASED_NAMESPACE, ORDER_NAMESPACE};
 
 static HOLDER: Domain = Domain::new("cairn v1 code holder");
 
 /// The map's namespace of codes; the key is the code.
 pub const NAMESPACE: &str = "code";
-/// The map's namespace of status orders; the key is the order's entry id.
-pub const ORDER_NAMESPACE: &str = "order";
 /// The map's namespace of the logs of authorities' acts; the key is the authority's public key.
 pub const ACTS_OF_NAMESPACE: &str = "acts of";
 /// The map's namespace of counters; the key is [`counter_key`].
@@ -48,8 +48,6 @@ pub const RECOGNITION_NAMESPACE: &str = "recognition";
 /// The map's namespace of orders that a region does not recognise; the key is
 /// [`order_rejection_key`].
 pub const ORDER_REJECTION_NAMESPACE: &str = "order rejection";
-/// The map's namespace of entries whose bodies are erased; the key is the entry id.
-pub const ERASED_NAMESPACE: &str = "erased";
 
 /// The most codes in one entry.
 pub const MAX_CHUNK_CODES: usize = 4_096;
@@ -216,8 +214,8 @@ pub fn is_holder(commitment: &[u8], salt: &[u8; 32], written: &str) -> bool {
 
 /// Whether the body of the entry `id` was erased by an order on the ledger.
 pub fn is_erased(state: &dyn StateRead, id: &Hash) -> Result<bool, StateError> {
-    let key = map::map_key(ERASED_NAMESPACE, id.as_bytes());
-    Ok(map::get(state, &key)?.is_some())
+    let found = records::recorded(state, id, u64::MAX)?;
+    found.map_or(Ok(false), |it| it.is_erased(id, &erased::map_of(state)))
 }
 
 #[cfg(test)]

@@ -457,7 +457,8 @@ impl Replay<'_, '_, '_> {
     /// contribute.
     fn assume_documents(&mut self, entry: &Recorded) -> Result<(), StateError> {
         let document = entry.act.document();
-        if !document.is_empty() {
+        // Nothing else can be the hash of a recorded document.
+        if Hash::from_slice(document).is_some() {
             let state = v1::EvidenceState {
                 leaf_index: entry.leaf_index,
                 author: entry.author.clone(),

@@ -10,7 +10,7 @@ use cairn_proto::v1;
 use super::{listed, other_draws};
 use crate::apps::lottery::{LISTING_NAMESPACE, prove};
 use crate::crypto::hash::Hash;
-use crate::data::edition::{Feature, RUNNING_DRAWS, UNCERTIFIED_DRAWS};
+use crate::data::edition::{EXPOSED_DRAWS, Feature, RUNNING_DRAWS, UNCERTIFIED_DRAWS};
 use crate::data::map;
 use crate::data::state::{StateError, StateRead};
 use crate::runtime::ctx::Ctx;
@@ -31,7 +31,7 @@ struct List {
     change: Change,
 }
 
-const LISTS: [List; 2] = [
+const LISTS: [List; 3] = [
     List {
         feature: UNCERTIFIED_DRAWS,
         key: &[],
@@ -41,6 +41,11 @@ const LISTS: [List; 2] = [
         feature: RUNNING_DRAWS,
         key: b"running",
         change: other_draws::change_running,
+    },
+    List {
+        feature: EXPOSED_DRAWS,
+        key: b"exposed",
+        change: other_draws::change_exposed,
     },
 ];
 

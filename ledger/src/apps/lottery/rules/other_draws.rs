@@ -4,14 +4,15 @@
 //! A freeze does not change the states of the organiser's other lotteries, because their number has no limit.
 //! It is counted once, in the organiser's list. A lottery notes that list when it opens and when it finishes.
 
-use cairn_proto::v1;
+use cairn_proto::v1::{self, LotteryStage};
 
 use crate::apps::lottery::UNCERTIFIED_NAMESPACE;
 use crate::apps::lottery::others::{
-    MAX_NAMED, concurrent_so_far, counts_concurrent, is_drawn, is_finished, is_running,
+    MAX_NAMED, concurrent_so_far, counts_concurrent, is_drawn, is_exposed, is_finished, is_running,
     is_uncertified_draw,
 };
 use crate::crypto::hash::Hash;
+use crate::data::records::{self, Bodies};
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -71,6 +72,29 @@ pub(super) fn change_running(
             (lists.running_draws).retain(|draw| draw.lottery_id != id.0[..]);
         }
     }
+    put(ctx, after, lists)
+}
+
+/// Lists an exposed lottery as running again, for good, so that the one which repeats it names it.
+pub(super) fn change_exposed(
+    ctx: &mut Ctx<'_, '_>,
+    id: &Hash,
+    before: &v1::LotteryState,
+    after: &v1::LotteryState,
+) -> Result<(), StateError> {
+    let has_ended = [before, after].map(|it| it.stage() == LotteryStage::Voided) == [false, true];
+    let Some(void) = after.voids.last().filter(|_| has_ended) else {
+        return Ok(());
+    };
+    // The void that is being applied is not recorded yet.
+    let recorded = records::read_entry(ctx.state, void.leaf_index, Bodies::None)?;
+    let voided_ms = recorded.map_or(ctx.timestamp_ms, |entry| entry.timestamp_ms);
+    if !is_exposed(after, voided_ms) {
+        return Ok(());
+    }
+    let mut lists = lists_of(ctx, after)?;
+    lists.running += 1;
+    push(&mut lists.running_draws, (id, after), MAX_NAMED_DRAWS)?;
     put(ctx, after, lists)
 }
 

@@ -32,6 +32,7 @@ pub fn erase(ledger: &mut Ledger, entry: &v1::SignedEntry) {
     let erasure = v1::BodyErasure {
         entry_ids: hash::plain(&entry.envelope).to_bytes(),
         legal_basis: "article 47".to_owned(),
+        ..Default::default()
     };
     ledger.submit(EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
 }

@@ -64,6 +64,7 @@ fn documents(ledger: &mut Ledger, names: &mut Names) {
     let erasure = v1::BodyErasure {
         entry_ids: hex::decode(names.get("erased")).unwrap().into(),
         legal_basis: "article 47".to_owned(),
+        ..Default::default()
     };
     ledger.submit(EntryKind::BodyErasure, &OFFICES[..2], &[], &erasure);
 

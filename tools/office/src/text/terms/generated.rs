@@ -259,6 +259,7 @@ pub static REJECT_REASON: Group = Group(&[
     ("edition-too-early", Text { zh: "账本目前的规则版本还没有这种记录。成员机构须先升级规则。", en: "The ledger's rules do not know this kind of entry yet: its members have to change to a later edition first." }),
     ("erasure-not-allowed", Text { zh: "这条记录的内容是公开的、空的，或必须保留。", en: "The body is public, empty, or of a kind that must be kept." }),
     ("erasure-too-early", Text { zh: "所属的赋码决定还没有生效。", en: "The chunk's order has not taken effect." }),
+    ("erasure-too-far", Text { zh: "要清除到的区块还不存在，或者不早于所填的时间。", en: "The last block of the erasure does not exist yet, or is not older than the erasure says." }),
     ("erasure-twice", Text { zh: "这条记录的内容已经清除。", en: "The body is erased already." }),
     ("erasure-unknown", Text { zh: "账本上没有这条记录。", en: "No earlier block has recorded this entry." }),
     ("evidence-exists", Text { zh: "这份文件已经记入账本。", en: "The document is on the ledger already." }),

@@ -91,6 +91,7 @@ fn erase(ledger: &mut Ledger, entry: &Hash) -> Result<Hash, RejectReason> {
     let body = v1::BodyErasure {
         entry_ids: entry.to_bytes(),
         legal_basis: "article 47".to_owned(),
+        ..Default::default()
     };
     let draft = ledger.draft(EntryKind::BodyErasure, &[], &body);
     record(ledger, draft, &GRANTERS)

@@ -1,11 +1,14 @@
 //! An erased body is gone from the state, and everything else of its entry stays and is proven.
 #![allow(clippy::unwrap_used)]
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use cairn_proto::v1::Visibility;
+use proptest::prelude::{ProptestConfig, prop_assert, prop_assert_eq, proptest};
 
 use super::*;
-use crate::data::checkpoint;
 use crate::data::state::MemoryState;
+use crate::data::{checkpoint, keyspace};
 use crate::engine::apply::{self, Bodies};
 use crate::verifier::{foreign, verify};
 
@@ -26,6 +29,7 @@ fn erasure(ids: &[Hash]) -> v1::BodyErasure {
     v1::BodyErasure {
         entry_ids: ids.concat().into(),
         legal_basis: "article 47".to_owned(),
+        ..Default::default()
     }
 }
 
@@ -88,7 +92,7 @@ fn accepted_erasures_are_found_again_with_the_keys_of_their_bodies() {
     assert_eq!(erasures::since(&ledger.state, 0), Ok(Vec::new()));
     erase(&mut ledger, &[chunk]).unwrap();
     let pairs = ledger.state.pairs().iter();
-    let erased = pairs.filter(|(key, value)| crate::data::keyspace::erases(key, value));
+    let erased = pairs.filter(|(key, value)| erasures::erases(key, value));
     let header = apply::tip(&ledger.state).unwrap().unwrap().header;
     let (height, body_keys) = (header.height, erased.map(|(key, _)| key.clone()).collect());
     let expected = vec![erasures::Erasure { header, body_keys }];
@@ -111,7 +115,7 @@ fn a_copied_state_is_taken_without_the_erased_bodies_and_only_without_those() {
 
     let changed = ledger.state.pairs().iter().find(|(key, value)| {
         let old = before.pairs().get(*key);
-        key[0] == crate::data::keyspace::BODY && old.is_some_and(|old| old != *value)
+        key[0] == keyspace::BODY && old.is_some_and(|old| old != *value)
     });
     let (key, _) = changed.unwrap();
     let mut kept = ledger.state.clone();
@@ -212,4 +216,201 @@ fn an_erasure_is_ordered_by_granters_on_a_legal_basis() {
     let at_once = ledger.compose(draft, GRANTERS[0], &GRANTERS[1..]);
     let applied = ledger.block(vec![evidence, at_once]);
     assert_eq!(applied.outcomes[1].rejected(), RejectReason::ErasureUnknown);
+}
+
+fn in_edition(rules_version: u32) -> Ledger {
+    let genesis = v1::Genesis {
+        rules_version,
+        ..genesis()
+    };
+    let chain = crate::data::chain::Chain::from_bytes(&canonical::encode(&genesis));
+    Ledger::of(chain.unwrap())
+}
+
+/// An erasure of all blocks so far.
+fn of_kind(ledger: &Ledger, kind: EntryKind) -> v1::BodyErasure {
+    let header = ledger.tip().header;
+    v1::BodyErasure {
+        legal_basis: "article 47".to_owned(),
+        kind: kind.into(),
+        through_height: header.height,
+        before_ms: header.timestamp_ms + 1,
+        ..Default::default()
+    }
+}
+
+fn erase_kind(ledger: &mut Ledger, body: &v1::BodyErasure) -> Result<u64, RejectReason> {
+    signed(ledger, EntryKind::BodyErasure, &[], body, &GRANTERS)
+}
+
+fn restricted_document(ledger: &mut Ledger, number: u64) -> Hash {
+    let draft = ledger.evidence_draft(number);
+    restricted(ledger, draft, NOTARY).0
+}
+
+/// The ids of the entries whose bodies the blocks of `state` lack.
+fn lacking(state: &MemoryState) -> BTreeSet<Hash> {
+    let heights = 1..=apply::tip(state).unwrap().unwrap().header.height;
+    let block = |height| apply::read_block(state, height, Bodies::All).unwrap();
+    let entries = heights.flat_map(|height| block(height).unwrap().proposal.unwrap().entries);
+    let lacking = entries.filter(|entry| entry.body.is_empty());
+    lacking.map(|entry| id(&entry)).collect()
+}
+
+/// What a node does in the background, for at most so many pages.
+fn sweep(state: &mut MemoryState, swept: &mut BTreeMap<i32, erasures::Swept>, mut pages: usize) {
+    let kinds = erasures::kinds(&erasures::map_of(&*state)).unwrap();
+    for erased in kinds {
+        let swept = swept.entry(erased.kind).or_default();
+        let mut sweep = erasures::Sweep::new(erased, *swept);
+        while pages > 0 && !sweep.is_done() {
+            let keys = sweep.next_keys(&*state).unwrap();
+            state.commit(keys.into_iter().map(|key| (key, Bytes::new())).collect());
+            (*swept, pages) = (sweep.swept(), pages - 1);
+        }
+    }
+}
+
+#[test]
+fn an_erasure_of_a_kind_needs_edition_7_a_block_before_its_time_and_something_new() {
+    use RejectReason::{ErasureNotAllowed, ErasureTooFar, ErasureTwice, FieldOutOfRange};
+    let [mut old, mut ledger] = [6, 7].map(in_edition);
+    let [_, document] = [&mut old, &mut ledger].map(|it| restricted_document(it, 1));
+    let good = of_kind(&ledger, EntryKind::Evidence);
+    assert_eq!(
+        erase_kind(&mut old, &good),
+        Err(RejectReason::BodyMalformed)
+    );
+    type Edit = fn(&mut v1::BodyErasure);
+    let edits: [(Edit, RejectReason); 8] = [
+        (|it| it.entry_ids = vec![1; 32].into(), FieldOutOfRange),
+        (|it| it.kind = 0, FieldOutOfRange),
+        (|it| it.through_height = 0, FieldOutOfRange),
+        (|it| it.before_ms = 0, FieldOutOfRange),
+        (|it| it.legal_basis.clear(), FieldOutOfRange),
+        (|it| it.set_kind(EntryKind::StatusOrder), ErasureNotAllowed),
+        (|it| it.before_ms -= 1, ErasureTooFar),
+        (
+            |it| (it.through_height, it.before_ms) = (99, u64::MAX),
+            ErasureTooFar,
+        ),
+    ];
+    for (edit, reason) in edits {
+        let mut body = good.clone();
+        edit(&mut body);
+        assert_eq!(erase_kind(&mut ledger, &body), Err(reason), "{body:?}");
+    }
+    let alone = rule_outcome(&ledger, EntryKind::BodyErasure, &[], &good, &[NOTARY]);
+    assert_eq!(alone, Err(RejectReason::ApprovalMissing));
+    assert_eq!(lacking(&ledger.state), BTreeSet::new());
+
+    erase_kind(&mut ledger, &good).unwrap();
+    assert_eq!(lacking(&ledger.state), BTreeSet::from([document]));
+    assert_eq!(erase_kind(&mut ledger, &good), Err(ErasureTwice));
+    assert_eq!(erase(&mut ledger, &[document]), Err(ErasureTwice));
+}
+
+#[test]
+fn later_erasures_of_kinds_add_no_key_to_the_map() {
+    let (mut ledger, mut sizes) = (in_edition(7), BTreeSet::new());
+    for number in 1..=5 {
+        restricted_document(&mut ledger, number);
+    }
+    for kind in [EntryKind::Evidence, EntryKind::CheckIn, EntryKind::Evidence] {
+        let (before, body) = (map::approximate_len(&ledger.state), of_kind(&ledger, kind));
+        erase_kind(&mut ledger, &body).unwrap();
+        let after = map::approximate_len(&ledger.state).unwrap();
+        // The first one also adds the quota of its author.
+        assert!(after <= before.unwrap() + 2);
+        sizes.insert(after);
+    }
+    assert_eq!(sizes.len(), 1);
+}
+
+#[test]
+fn a_body_that_waits_for_the_sweep_is_verified_too() {
+    let mut ledger = in_edition(7);
+    restricted_document(&mut ledger, 1);
+    let body = of_kind(&ledger, EntryKind::Evidence);
+    erase_kind(&mut ledger, &body).unwrap();
+    let key = keyspace::key(keyspace::BODY, &[&records::place(1, 0)]);
+    let own = ledger.state.pairs()[&key].clone();
+    for (value, is_valid) in [(own, true), (Bytes::new(), true), ("other".into(), false)] {
+        ledger.state.commit(vec![(key.clone(), value)]);
+        let checked = foreign::check_own(&ledger.chain, &ledger.state, &[7; 32]);
+        assert_eq!(checked.is_ok(), is_valid);
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(16))]
+
+    /// One node sweeps now and then, and is interrupted. The other never does.
+    #[test]
+    fn exactly_the_covered_bodies_are_erased_and_sweeping_changes_no_answer(
+        steps in proptest::collection::vec((0..9u8, 0..4u64), 10..45),
+    ) {
+        let mut ledger = in_edition(7);
+        issue(&mut ledger, FREE_REGION, &codes(0..100)).unwrap();
+        let (mut other, mut swept) = (ledger.clone(), BTreeMap::new());
+        // Restricted entries: id, kind, height, and the order that awaits them.
+        let mut model: Vec<(Hash, EntryKind, u64, Option<Hash>)> = Vec::new();
+        let (mut open, mut erased) = (Vec::<(Hash, Changes)>::new(), BTreeSet::new());
+        for (step, (what, amount)) in (0u8..).zip(steps) {
+            let before = ledger.tip().header.height;
+            match what {
+                // Some are rejected as repetitions.
+                0 | 1 => {
+                    let id = restricted_document(&mut ledger, u64::from(step) / 3);
+                    model.push((id, EntryKind::Evidence, before + 1, None));
+                }
+                2 => drop(ledger.block(vec![ledger.evidence(100 + u64::from(step))])),
+                3 => {
+                    let changes = each(&codes([2 * step, 2 * step + 1]), 1);
+                    let order = order(&mut ledger, AUTHORITY, &changes);
+                    for height in [before + 2, before + 3] {
+                        let draft = chunk_draft(&ledger, &order, 0, &changes[..1]);
+                        let (id, outcome) = restricted(&mut ledger, draft, AUTHORITY);
+                        model.push((id, EntryKind::StatusChunk, height, outcome.ok().map(|_| order)));
+                    }
+                    open.push((order, changes));
+                }
+                4 if !open.is_empty() => {
+                    let (order, changes) = open.remove(0);
+                    let draft = chunk_draft(&ledger, &order, 1, &changes[1..]);
+                    let (id, outcome) = restricted(&mut ledger, draft, AUTHORITY);
+                    prop_assert!(outcome.is_ok());
+                    model.push((id, EntryKind::StatusChunk, before + 1, None));
+                }
+                5..=7 => {
+                    let kind = if what == 5 { EntryKind::Evidence } else { EntryKind::StatusChunk };
+                    let through_height = before.saturating_sub(amount);
+                    let body = v1::BodyErasure { through_height, ..of_kind(&ledger, kind) };
+                    if erase_kind(&mut ledger, &body).is_ok() {
+                        let is_open = |order: &Option<Hash>| open.iter().any(|it| Some(it.0) == *order);
+                        let covered = model.iter().filter(|it| it.1 == kind && it.2 <= through_height && !is_open(&it.3));
+                        erased.extend(covered.map(|it| it.0));
+                    }
+                }
+                _ => sweep(&mut other.state, &mut swept, 3 * amount as usize),
+            }
+            for height in before + 1..=ledger.tip().header.height {
+                let block = apply::read_block(&ledger.state, height, Bodies::All).unwrap().unwrap();
+                other.run(&block.proposal.unwrap());
+            }
+            prop_assert_eq!(other.tip(), ledger.tip());
+            prop_assert_eq!(&lacking(&ledger.state), &erased);
+            prop_assert_eq!(&lacking(&other.state), &erased);
+        }
+        for state in [&ledger.state, &other.state] {
+            prop_assert!(foreign::check_own(&ledger.chain, state, &[7; 32]).is_ok());
+        }
+        sweep(&mut other.state, &mut swept, usize::MAX);
+        for (key, value) in ledger.state.pairs() {
+            let served = erasures::served(&ledger.state, key, value.clone()).unwrap();
+            prop_assert_eq!(&served, &other.state.pairs()[key]);
+        }
+        let emptied = other.state.pairs().iter().filter(|(key, value)| key[0] == keyspace::BODY && value.is_empty());
+        prop_assert_eq!(emptied.count(), erased.len());
+    }
 }

@@ -26,6 +26,7 @@ use prost::Message;
 use super::*;
 use crate::data::admission;
 use crate::data::entry::Draft;
+use crate::data::map;
 use crate::data::state::Overlay;
 use crate::engine::kinds;
 use crate::runtime::signers;

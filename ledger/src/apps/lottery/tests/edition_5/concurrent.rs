@@ -6,6 +6,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::apps::lottery::NAMESPACE;
 use crate::apps::lottery::others::{self, OtherDraws};
+use crate::apps::lottery::recorded::Act;
 use crate::apps::lottery::replay::ReplayError;
 use crate::apps::lottery::rules::MAX_NAMED_DRAWS;
 use crate::crypto::hash::Hash;
@@ -77,6 +78,70 @@ fn lotteries_that_are_running_at_the_change_of_rules_are_listed_before_one_opens
     scene
         .ledger
         .assert_pinned("01733f55dc533d171eade3b090afac2c7f1d789dab614f0ba4aa0b0112f60b57");
+}
+
+/// Opens a lottery with one attempt, and voids it so long after its freeze. Its close is never certified.
+fn voided(scene: &mut Scene, after_ms: u64) -> Hash {
+    scene.rules.max_attempts = 1;
+    let id = frozen(scene);
+    scene.block(Vec::new());
+    scene.wait(after_ms);
+    for _ in 0..2 {
+        scene.block(Vec::new());
+    }
+    scene.void(&[]).unwrap();
+    scene.assert_replays();
+    id
+}
+
+#[test]
+fn a_voided_lottery_whose_result_could_be_computed_is_named_by_a_repetition_in_edition_7() {
+    // With a beacon, nothing can be computed before the close.
+    for (has_beacon, after_ms, is_exposed) in
+        [(false, 0, true), (true, DAY, true), (true, 0, false)]
+    {
+        for [voided_in, repeated_in] in [[6, 6], [6, 7], [7, 7]] {
+            let mut scene = Scene::new(voided_in);
+            if has_beacon {
+                scene = scene.with_beacon();
+            }
+            let first = voided(&mut scene, after_ms);
+            let (state, voided_ms) = (scene.state(), scene.ledger.now);
+            scene.wait(DAY);
+            if repeated_in > voided_in {
+                scene.upgrade();
+            }
+            let second = frozen(&mut scene);
+            let expected = Vec::from_iter((is_exposed && repeated_in == 7).then_some(first));
+            assert_eq!(named(&mut scene, second), expected);
+            // Commands name the others.
+            let is_omitted = others::omits_exposed(&scene.state(), &state, voided_ms);
+            assert_eq!(is_omitted, is_exposed && repeated_in == 6);
+            scene.assert_replays();
+        }
+    }
+}
+
+#[test]
+fn a_record_is_rejected_that_cites_something_else_than_a_hash() {
+    let mut scene = Scene::new(6);
+    scene.draw();
+    let objection = scene.object(1);
+    scene
+        .rule(objection, v1::RulingDecision::Dismissed)
+        .unwrap();
+    let mut entries = scene.entries();
+    let last = entries.last_mut().unwrap();
+    let Act::Ruling(ruling) = &mut last.act else {
+        panic!("{:?}", last.act);
+    };
+    ruling.document_hash = vec![7; 65].into();
+    last.body = crate::encoding::canonical::encode(&*ruling);
+    let replayed = scene.replay(&entries);
+    assert!(
+        matches!(replayed, Err(ReplayError::Rejected { .. })),
+        "{replayed:?}"
+    );
 }
 
 #[test]

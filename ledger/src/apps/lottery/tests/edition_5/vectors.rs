@@ -15,6 +15,7 @@ use crate::apps::lottery::{self, ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attem
 use crate::data::records::{self, Bodies};
 use crate::encoding::canonical;
 use crate::testing::public;
+use crate::verifier::facts::not_shown;
 use crate::verifier::verify;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors");
@@ -93,6 +94,7 @@ fn concluded(facts: &ApplicantFacts) -> Value {
         "other_draws": lottery.others.draws().iter().map(other).collect::<Value>(),
         "listed_units": lottery.listed_units,
         "caveats": facts.caveats.iter().map(|caveat| caveat.key()).collect::<Value>(),
+        "not_shown": not_shown::of_applicant(facts, true).iter().map(|it| it.key()).collect::<Value>(),
     })
 }
 
