@@ -217,6 +217,7 @@ impl City {
             ledgers: vec![ledger],
             not_after_ms: NOW + 86_400_000,
             rejections: Vec::new(),
+            ..Default::default()
         });
         trust.unwrap()
     }

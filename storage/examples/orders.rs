@@ -208,6 +208,7 @@ impl Node {
                 codes: Bytes::copy_from_slice(codes.as_flattened()),
                 valid_until_ms: START_MS + 1_000_000_000,
                 holders: Bytes::new(),
+                ..Default::default()
             };
             let bodies = part.chunks(MAX_CHUNK_CODES).map(issue);
             let entries = bodies

@@ -97,6 +97,7 @@ export const messages: { [name: string]: Field[] } = {
     [2, "codes", "bytes", "健康码", "Health codes"],
     [3, "valid_until_ms", "number", "有效期至", "Valid until"],
     [4, "holders", "bytes", "持码人的证件", "Identity documents of the holders"],
+    [5, "renew", "bool", "续期", "Renewal"],
   ],
   Contributor: [
     [1, "institution", "text", "名称", "Name"],
@@ -229,6 +230,7 @@ export const messages: { [name: string]: Field[] } = {
     [2, "genesis_hash", "bytes", "赋码决定所在账本的编号", "Number of the order's ledger"],
     [3, "order_id", "bytes", "赋码决定", "Order"],
     [4, "reason", "text", "理由", "Reason"],
+    [5, "revoke", "bool", "撤回拒绝", "Ends the rejection"],
   ],
   Promotion: [
     [1, "lottery_id", "bytes", "摇号", "Lottery"],

@@ -290,6 +290,7 @@ export const rejectReason = {
   "order-mismatch": ["各部分合起来与赋码决定写明的数量或内容不一致。", "The chunks do not add up to the order's count or root."],
   "order-not-in-effect": ["这项赋码决定没有生效。", "The order has not taken effect."],
   "order-rejection-exists": ["该地区此前已拒绝这项赋码决定。", "This region has rejected this order before."],
+  "order-rejection-unknown": ["该地区没有拒绝这项赋码决定，无需撤回。", "This region does not reject this order, so there is no rejection to end."],
   "order-unknown": ["没有这项赋码决定。", "The ledger has no such order."],
   "outside-mandate": ["没有有效的授权同时涵盖这个部门、理由、状态、地区和期限。", "No mandate in force covers authority, reason, status, region and duration."],
   "promotion-mismatch": ["这些人不是候补名单上的下一位。", "The serials are not the next ones of the waiting list."],

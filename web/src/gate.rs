@@ -146,6 +146,7 @@ impl Ledger {
             }],
             not_after_ms: newest.latest_as_of_ms().saturating_add(LIFETIME_MS),
             rejections: Vec::new(),
+            ..Default::default()
         })?;
         Ok(trust.write().to_vec())
     }

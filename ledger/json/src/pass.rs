@@ -144,6 +144,7 @@ pub fn trust_file(
         }],
         not_after_ms: newest.latest_as_of_ms().saturating_add(days * DAY_MS),
         rejections: Vec::new(),
+        ..Default::default()
     });
     Ok(trust.map_err(invalid)?.write())
 }

@@ -19,7 +19,8 @@ fn repeated(kind: EntryKind) -> Repeated {
     use Repeated::{All, Only};
     match kind {
         Unspecified | CheckIn => Only(&[]),
-        CodeIssue => Only(&["region"]),
+        // The authority's log shows the end only of a renewal.
+        CodeIssue => Only(&["region", "valid_until_ms", "renew"]),
         StatusChunk => Only(&["order_id", "first_change"]),
         Appeal => Only(&["order_id"]),
         Evidence => Only(&["hash"]),

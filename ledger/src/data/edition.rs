@@ -95,7 +95,8 @@ pub(crate) const RUNNING_DRAWS: Feature = Feature::since(6);
 /// The state counts the organiser's other lotteries that ran at the same time.
 pub const CONCURRENT_DRAWS: LotteryFeature = LotteryFeature::since(6);
 
-// Edition 7
+// Edition 7. Its new fields renew codes, end the rejection of an order, and erase by height. Before it, nodes admit
+// what its rules for codes forbid, and blocks note that for the monitor.
 
 /// An erasure can name a kind and a height.
 pub const ERASURE_OF_KINDS: Feature = Feature::since(7);
@@ -104,6 +105,15 @@ pub const ERASURE_OF_KINDS: Feature = Feature::since(7);
 pub(crate) const EXPOSED_DRAWS: Feature = Feature::since(7);
 /// So the state counts such lotteries from before its opening.
 pub(crate) const NAMED_EXPOSED_DRAWS: LotteryFeature = LotteryFeature::since(7);
+/// Codes can be renewed, so an order may not ease what a code would show after its present end.
+pub const RENEWALS: Feature = Feature::since(7);
+/// A release by check-ins keeps a lapse that leads to a milder status.
+pub const RELEASES_KEEP_LAPSES: Feature = Feature::since(7);
+/// Recognitions and rejections of orders need a mandate that covers them, and its approval. They are in the
+/// authority's log, and a rejection can end.
+pub const RECOGNITION_ACTS: Feature = Feature::since(7);
+/// An open appeal that an authority has filed does not keep another office from filing one.
+pub const UNBLOCKED_APPEALS: Feature = Feature::since(7);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

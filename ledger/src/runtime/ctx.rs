@@ -197,6 +197,16 @@ impl<'a, 's> Ctx<'a, 's> {
         decided
     }
 
+    /// In a block that lacks `feature`, notes why the entry would not have this effect with it. Unlike
+    /// [`Ctx::enforce_since`], it lets nodes admit the entry, so that released commands keep working.
+    pub(crate) fn note_before(&mut self, feature: Feature, why: &str) {
+        if let Purpose::Block { tolerated, .. } = &mut self.purpose
+            && !feature.is_in(self.edition)
+        {
+            why.clone_into(tolerated);
+        }
+    }
+
     /// Why a later edition would reject an entry since the last call. Empty if it would not.
     pub(crate) fn take_tolerated(&mut self) -> String {
         match &mut self.purpose {

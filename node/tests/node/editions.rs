@@ -37,6 +37,7 @@ async fn ordered(cluster: &Cluster) -> Bytes {
         codes: codes.clone(),
         valid_until_ms: u64::MAX,
         holders: Bytes::new(),
+        ..Default::default()
     };
     record(cluster, EntryKind::CodeIssue, &[], &issue, &by).await;
     let order = order_to_yellow(&[CODE]);

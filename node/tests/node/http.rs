@@ -59,6 +59,7 @@ async fn ending(cluster: &Cluster, end_ms: u64) -> Option<[String; 2]> {
             codes: code.to_vec().into(),
             valid_until_ms,
             holders: Bytes::new(),
+            ..Default::default()
         };
         record(cluster, EntryKind::CodeIssue, &[], &issue).await?;
     }

@@ -40,6 +40,7 @@ async fn issue(cluster: &Cluster, numbers: std::ops::Range<u32>) -> u64 {
         codes: codes.concat().into(),
         valid_until_ms: u64::MAX,
         holders: Bytes::new(),
+        ..Default::default()
     };
     record(cluster, EntryKind::CodeIssue, &[], &issue)
         .await

@@ -43,6 +43,7 @@ async fn ordered(cluster: &Cluster) -> [Recorded; 2] {
         codes: codes.clone(),
         valid_until_ms: u64::MAX,
         holders: Bytes::new(),
+        ..Default::default()
     };
     let issue = record(cluster, EntryKind::CodeIssue, &[], &issue).await;
     let order = order_to_yellow(&CODES);

@@ -585,6 +585,8 @@ pub enum RejectReason {
     /// which it can answer.
     /// Since edition 5.
     HearingRequired = 116,
+    /// This region does not reject this order, so there is no rejection to end. Since edition 7.
+    OrderRejectionUnknown = 117,
 }
 impl RejectReason {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -697,6 +699,7 @@ impl RejectReason {
             Self::ChoiceNotPossible => "REJECT_REASON_CHOICE_NOT_POSSIBLE",
             Self::UnitUnknown => "REJECT_REASON_UNIT_UNKNOWN",
             Self::HearingRequired => "REJECT_REASON_HEARING_REQUIRED",
+            Self::OrderRejectionUnknown => "REJECT_REASON_ORDER_REJECTION_UNKNOWN",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -810,6 +813,7 @@ impl RejectReason {
             "REJECT_REASON_CHOICE_NOT_POSSIBLE" => Some(Self::ChoiceNotPossible),
             "REJECT_REASON_UNIT_UNKNOWN" => Some(Self::UnitUnknown),
             "REJECT_REASON_HEARING_REQUIRED" => Some(Self::HearingRequired),
+            "REJECT_REASON_ORDER_REJECTION_UNKNOWN" => Some(Self::OrderRejectionUnknown),
             _ => None,
         }
     }
@@ -916,7 +920,8 @@ pub struct RegionRuleState {
     #[prost(uint64, tag = "2")]
     pub leaf_index: u64,
 }
-/// Issues health codes with the status green. Submitted by an authority with a mandate for the region.
+/// Issues health codes with the status green, or renews existing ones. Submitted by an authority with a mandate for
+/// the region.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CodeIssue {
     /// The region's name.
@@ -931,6 +936,10 @@ pub struct CodeIssue {
     /// 32 bytes for each code: commitment to the number of the holder's identity document. Absent: none has one.
     #[prost(bytes = "bytes", tag = "4")]
     pub holders: ::prost::bytes::Bytes,
+    /// Whether the codes exist, and only get a later end. One that would be yellow or red in the added time keeps its
+    /// end. Since edition 7.
+    #[prost(bool, tag = "5")]
+    pub renew: bool,
 }
 /// Orders a status for health codes, which follow in chunks. Submitted by an authority, approved as its mandate
 /// requires. The entry id is the order's id. The order takes effect with its last chunk.
@@ -1132,15 +1141,24 @@ pub struct AuthorityAct {
     /// The order's reason. Only with orders.
     #[prost(string, tag = "7")]
     pub reason: ::prost::alloc::string::String,
-    /// Number of codes that were ordered, changed or issued.
+    /// Number of codes that were ordered, changed, issued or renewed.
     #[prost(uint32, tag = "8")]
     pub codes: u32,
-    /// Number of codes that the order could not change.
+    /// Number of codes that the order could not change, or that the renewal left out as yellow or red.
     #[prost(uint32, tag = "9")]
     pub rejected: u32,
     /// 32 bytes: root over the rejected changes. Absent if there are none.
     #[prost(bytes = "bytes", tag = "10")]
     pub rejected_root: ::prost::bytes::Bytes,
+    /// Milliseconds since 1970: the end of renewed codes, or of a recognition. Since edition 7.
+    #[prost(uint64, tag = "11")]
+    pub until_ms: u64,
+    /// 32 bytes: chain id of the recognised ledger, or of the rejected order's ledger. Since edition 7.
+    #[prost(bytes = "bytes", tag = "12")]
+    pub genesis_hash: ::prost::bytes::Bytes,
+    /// 32 bytes: id of the rejected order. Since edition 7.
+    #[prost(bytes = "bytes", tag = "13")]
+    pub rejected_order_id: ::prost::bytes::Bytes,
 }
 /// The map's value under ("acts of", authority): size and root of the authority's log.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1229,9 +1247,9 @@ pub struct AppealState {
     #[prost(uint64, tag = "4")]
     pub decision_leaf_index: u64,
 }
-/// Recognises health codes of another ledger in a region. Submitted by an authority with a mandate for the region.
-/// A later one about the same ledger replaces the previous one. Ledgers that the other one recognises are not
-/// included.
+/// Recognises health codes of another ledger in a region. Submitted by an authority with a mandate for the region,
+/// and from edition 7 on approved as that requires. A later one about the same ledger replaces the previous one.
+/// Ledgers that the other one recognises are not included.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Recognition {
     /// The region that recognises.
@@ -1250,7 +1268,8 @@ pub struct Recognition {
     #[prost(uint64, tag = "5")]
     pub not_after_ms: u64,
 }
-/// Ends a recognition. Submitted by an authority with a mandate for the region.
+/// Ends a recognition. Submitted by an authority with a mandate for the region, and from edition 7 on approved as that
+/// requires.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecognitionRevoke {
     /// The region that recognised.
@@ -1276,8 +1295,9 @@ pub struct RecognitionState {
     #[prost(uint64, tag = "4")]
     pub leaf_index: u64,
 }
-/// States that a region does not recognise an order of another region or ledger. Submitted by an authority with a
-/// mandate for the region. The order itself does not change.
+/// States that a region does not recognise an order of another region or ledger, or ends that. Submitted by an
+/// authority with a mandate for the region, and from edition 7 on approved as that requires. The order itself does not
+/// change.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OrderRejection {
     /// The region that does not recognise the order.
@@ -1289,14 +1309,17 @@ pub struct OrderRejection {
     /// 32 bytes: the order's id.
     #[prost(bytes = "bytes", tag = "3")]
     pub order_id: ::prost::bytes::Bytes,
-    /// Why the region does not recognise it.
+    /// Why the region does not recognise it, or does so again.
     #[prost(string, tag = "4")]
     pub reason: ::prost::alloc::string::String,
+    /// Whether this ends the region's rejection of the order. Since edition 7.
+    #[prost(bool, tag = "5")]
+    pub revoke: bool,
 }
 /// The map's value under ("order rejection", chain id of the order's ledger ‖ order id ‖ region).
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OrderRejectionState {
-    /// The rejection.
+    /// The rejection, or the entry that ended it.
     #[prost(message, optional, tag = "1")]
     pub rejection: ::core::option::Option<OrderRejection>,
     /// 32 bytes: id of the authority that submitted it.
@@ -1479,6 +1502,16 @@ pub enum ActKind {
     MandateGranted = 4,
     /// A mandate of the authority was revoked.
     MandateRevoked = 5,
+    /// Codes were renewed. Since edition 7.
+    CodesRenewed = 6,
+    /// Another ledger was recognised. Since edition 7.
+    LedgerRecognised = 7,
+    /// The recognition of another ledger was ended. Since edition 7.
+    RecognitionRevoked = 8,
+    /// An order of another region or ledger was rejected. Since edition 7.
+    OrderRejected = 9,
+    /// The rejection of an order was ended. Since edition 7.
+    RejectionRevoked = 10,
 }
 impl ActKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -1493,6 +1526,11 @@ impl ActKind {
             Self::CodesIssued => "ACT_KIND_CODES_ISSUED",
             Self::MandateGranted => "ACT_KIND_MANDATE_GRANTED",
             Self::MandateRevoked => "ACT_KIND_MANDATE_REVOKED",
+            Self::CodesRenewed => "ACT_KIND_CODES_RENEWED",
+            Self::LedgerRecognised => "ACT_KIND_LEDGER_RECOGNISED",
+            Self::RecognitionRevoked => "ACT_KIND_RECOGNITION_REVOKED",
+            Self::OrderRejected => "ACT_KIND_ORDER_REJECTED",
+            Self::RejectionRevoked => "ACT_KIND_REJECTION_REVOKED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -1504,6 +1542,11 @@ impl ActKind {
             "ACT_KIND_CODES_ISSUED" => Some(Self::CodesIssued),
             "ACT_KIND_MANDATE_GRANTED" => Some(Self::MandateGranted),
             "ACT_KIND_MANDATE_REVOKED" => Some(Self::MandateRevoked),
+            "ACT_KIND_CODES_RENEWED" => Some(Self::CodesRenewed),
+            "ACT_KIND_LEDGER_RECOGNISED" => Some(Self::LedgerRecognised),
+            "ACT_KIND_RECOGNITION_REVOKED" => Some(Self::RecognitionRevoked),
+            "ACT_KIND_ORDER_REJECTED" => Some(Self::OrderRejected),
+            "ACT_KIND_REJECTION_REVOKED" => Some(Self::RejectionRevoked),
             _ => None,
         }
     }
@@ -10844,6 +10887,10 @@ pub struct TrustFile {
     /// ascending by key, without epoch_changes.
     #[prost(message, repeated, tag = "3")]
     pub rejections: ::prost::alloc::vec::Vec<MapReceipt>,
+    /// Recognitions of other ledgers that the gate follows: each a RecognitionState in the own ledger's map, ascending
+    /// by key, without epoch_changes.
+    #[prost(message, repeated, tag = "4")]
+    pub recognitions: ::prost::alloc::vec::Vec<MapReceipt>,
 }
 /// The members of one ledger, from its genesis to its newest known checkpoint.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -78,6 +78,7 @@ pub fn reject_reason(reason: RejectReason) -> &'static str {
         RejectReason::OrderMismatch => "各部分合起来与赋码决定写明的数量或内容不一致。",
         RejectReason::OrderNotInEffect => "这项赋码决定没有生效。",
         RejectReason::OrderRejectionExists => "该地区此前已拒绝这项赋码决定。",
+        RejectReason::OrderRejectionUnknown => "该地区没有拒绝这项赋码决定，无需撤回。",
         RejectReason::OrderUnknown => "没有这项赋码决定。",
         RejectReason::OutsideMandate => "没有有效的授权同时涵盖这个部门、理由、状态、地区和期限。",
         RejectReason::PromotionMismatch => "这些人不是候补名单上的下一位。",

@@ -168,6 +168,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 114, name: "CHOICE_NOT_POSSIBLE", doc: doc!("The row has no prize, or has chosen already."), label: NO_LABEL, since: 1 },
     Value { number: 115, name: "UNIT_UNKNOWN", doc: doc!("The unit is not on the list to which the lottery committed. Since edition 5."), label: NO_LABEL, since: 5 },
     Value { number: 116, name: "HEARING_REQUIRED", doc: doc!("Another winner has chosen since. The row can lose its unit only after an objection against it, and the period in which it can answer. Since edition 5."), label: NO_LABEL, since: 5 },
+    Value { number: 117, name: "ORDER_REJECTION_UNKNOWN", doc: doc!("This region does not reject this order, so there is no rejection to end. Since edition 7."), label: NO_LABEL, since: 7 },
 ] };
 pub(crate) static ENVELOPE: Schema = Schema { name: "Envelope", doc: doc!("The part of an entry that is signed. Its plain BLAKE3 is the entry id."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "chain_id", doc: doc!("32 bytes: chain id of the ledger that the entry is for."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -220,6 +221,11 @@ pub static ACT_KIND: Enum = Enum { values: &[
     Value { number: 3, name: "CODES_ISSUED", doc: doc!("Codes were issued."), label: NO_LABEL, since: 1 },
     Value { number: 4, name: "MANDATE_GRANTED", doc: doc!("The authority got a mandate."), label: NO_LABEL, since: 1 },
     Value { number: 5, name: "MANDATE_REVOKED", doc: doc!("A mandate of the authority was revoked."), label: NO_LABEL, since: 1 },
+    Value { number: 6, name: "CODES_RENEWED", doc: doc!("Codes were renewed. Since edition 7."), label: NO_LABEL, since: 7 },
+    Value { number: 7, name: "LEDGER_RECOGNISED", doc: doc!("Another ledger was recognised. Since edition 7."), label: NO_LABEL, since: 7 },
+    Value { number: 8, name: "RECOGNITION_REVOKED", doc: doc!("The recognition of another ledger was ended. Since edition 7."), label: NO_LABEL, since: 7 },
+    Value { number: 9, name: "ORDER_REJECTED", doc: doc!("An order of another region or ledger was rejected. Since edition 7."), label: NO_LABEL, since: 7 },
+    Value { number: 10, name: "REJECTION_REVOKED", doc: doc!("The rejection of an order was ended. Since edition 7."), label: NO_LABEL, since: 7 },
 ] };
 pub(crate) static MANDATE_POLICY: Schema = Schema { name: "MandatePolicy", doc: doc!("Who may grant and revoke mandates, set regions' rules and erase bodies."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "granters", doc: doc!("32 bytes each, ascending: ids of the granters, authors of another role than authority."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: true, since: 1, choice: false, holds: None },
@@ -264,11 +270,12 @@ pub(crate) static REGION_RULE_STATE: Schema = Schema { name: "RegionRuleState", 
     Field { tag: 2, name: "leaf_index", doc: doc!("Index in the log of its entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::RegionRuleState { fn schema() -> &'static Schema { &REGION_RULE_STATE } }
-pub(crate) static CODE_ISSUE: Schema = Schema { name: "CodeIssue", doc: doc!("Issues health codes with the status green. Submitted by an authority with a mandate for the region."), label: label!("Issue of health codes", "发放健康码", "新发放的码都是绿码。由在该地区有授权的发码部门提交。"), fields: &[
+pub(crate) static CODE_ISSUE: Schema = Schema { name: "CodeIssue", doc: doc!("Issues health codes with the status green, or renews existing ones. Submitted by an authority with a mandate for the region."), label: label!("Issue of health codes", "发放健康码", "发放新的绿码，或为已有的码续期。由在该地区有授权的发码部门提交。"), fields: &[
     Field { tag: 1, name: "region", doc: doc!("The region's name."), label: label!("Region", "地区", "这些码所属的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "codes", doc: doc!("32 random bytes each, ascending."), label: label!("Health codes", "健康码", "随机生成，每个码代表一个人。一次最多 4,096 个。"), kind: Kind::Bytes, repeated: false, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "valid_until_ms", doc: doc!("Milliseconds since 1970: when the codes expire."), label: label!("Valid until", "有效期至", "到这个时间，码就过期。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "holders", doc: doc!("32 bytes for each code: commitment to the number of the holder's identity document. Absent: none has one."), label: label!("Identity documents of the holders", "持码人的证件", "与每个码绑定的证件号码，账本上只有由它算出的承诺。不填表示都不绑定证件。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "renew", doc: doc!("Whether the codes exist, and only get a later end. One that would be yellow or red in the added time keeps its end. Since edition 7."), label: label!("Renewal", "续期", "这些码已经存在，只推迟到期时间。在延长的时间里会是黄码或红码的，不续期。"), kind: Kind::Bool, repeated: false, ascending: false, since: 7, choice: false, holds: None },
 ] };
 impl Described for crate::v1::CodeIssue { fn schema() -> &'static Schema { &CODE_ISSUE } }
 pub(crate) static STATUS_ORDER: Schema = Schema { name: "StatusOrder", doc: doc!("Orders a status for health codes, which follow in chunks. Submitted by an authority, approved as its mandate requires. The entry id is the order's id. The order takes effect with its last chunk."), label: label!("Order", "赋码决定", "改变一批健康码的状态。由发码部门提交，按授权的规定批准，列齐全部健康码后生效。"), fields: &[
@@ -349,9 +356,12 @@ pub(crate) static AUTHORITY_ACT: Schema = Schema { name: "AuthorityAct", doc: do
     Field { tag: 5, name: "region", doc: doc!("The region's name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 6, name: "order_id", doc: doc!("32 bytes: the order's id. Only with orders."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 7, name: "reason", doc: doc!("The order's reason. Only with orders."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 8, name: "codes", doc: doc!("Number of codes that were ordered, changed or issued."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 9, name: "rejected", doc: doc!("Number of codes that the order could not change."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 8, name: "codes", doc: doc!("Number of codes that were ordered, changed, issued or renewed."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 9, name: "rejected", doc: doc!("Number of codes that the order could not change, or that the renewal left out as yellow or red."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 10, name: "rejected_root", doc: doc!("32 bytes: root over the rejected changes. Absent if there are none."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 11, name: "until_ms", doc: doc!("Milliseconds since 1970: the end of renewed codes, or of a recognition. Since edition 7."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 12, name: "genesis_hash", doc: doc!("32 bytes: chain id of the recognised ledger, or of the rejected order's ledger. Since edition 7."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 13, name: "rejected_order_id", doc: doc!("32 bytes: id of the rejected order. Since edition 7."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 7, choice: false, holds: None },
 ] };
 impl Described for crate::v1::AuthorityAct { fn schema() -> &'static Schema { &AUTHORITY_ACT } }
 pub(crate) static AUTHORITY_LOG: Schema = Schema { name: "AuthorityLog", doc: doc!("The map's value under (\"acts of\", authority): size and root of the authority's log."), label: NO_LABEL, fields: &[
@@ -392,7 +402,7 @@ pub(crate) static APPEAL_STATE: Schema = Schema { name: "AppealState", doc: doc!
     Field { tag: 4, name: "decision_leaf_index", doc: doc!("Index in the log of the Decision."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::AppealState { fn schema() -> &'static Schema { &APPEAL_STATE } }
-pub(crate) static RECOGNITION: Schema = Schema { name: "Recognition", doc: doc!("Recognises health codes of another ledger in a region. Submitted by an authority with a mandate for the region. A later one about the same ledger replaces the previous one. Ledgers that the other one recognises are not included."), label: label!("Recognition of another ledger", "承认其他账本", "本地区承认另一个账本的健康码，由在该地区有授权的发码部门提交。那个账本所承认的其他账本不包括在内。"), fields: &[
+pub(crate) static RECOGNITION: Schema = Schema { name: "Recognition", doc: doc!("Recognises health codes of another ledger in a region. Submitted by an authority with a mandate for the region, and from edition 7 on approved as that requires. A later one about the same ledger replaces the previous one. Ledgers that the other one recognises are not included."), label: label!("Recognition of another ledger", "承认其他账本", "本地区承认另一个账本的健康码，由在该地区有授权的发码部门提交。那个账本所承认的其他账本不包括在内。"), fields: &[
     Field { tag: 1, name: "region", doc: doc!("The region that recognises."), label: label!("Region that recognises", "作出承认的地区", "本账本中的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "genesis_hash", doc: doc!("32 bytes: chain id of the other ledger."), label: label!("Number of the other ledger", "另一个账本的编号", "请与该账本的机构公布的编号对照。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "regions", doc: doc!("Ascending: the regions of the other ledger that are recognised."), label: label!("Regions that are recognised", "所承认的地区", "另一个账本中的哪些地区。"), kind: Kind::String, repeated: true, ascending: true, since: 1, choice: false, holds: None },
@@ -400,7 +410,7 @@ pub(crate) static RECOGNITION: Schema = Schema { name: "Recognition", doc: doc!(
     Field { tag: 5, name: "not_after_ms", doc: doc!("Milliseconds since 1970: when the recognition ends."), label: label!("Recognised until", "承认截止时间", "到这个时间，承认自动终止。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Recognition { fn schema() -> &'static Schema { &RECOGNITION } }
-pub(crate) static RECOGNITION_REVOKE: Schema = Schema { name: "RecognitionRevoke", doc: doc!("Ends a recognition. Submitted by an authority with a mandate for the region."), label: label!("End of a recognition", "撤销承认", "本地区不再承认另一个账本的健康码，由在该地区有授权的发码部门提交。"), fields: &[
+pub(crate) static RECOGNITION_REVOKE: Schema = Schema { name: "RecognitionRevoke", doc: doc!("Ends a recognition. Submitted by an authority with a mandate for the region, and from edition 7 on approved as that requires."), label: label!("End of a recognition", "撤销承认", "本地区不再承认另一个账本的健康码，由在该地区有授权的发码部门提交。"), fields: &[
     Field { tag: 1, name: "region", doc: doc!("The region that recognised."), label: label!("Region that recognised", "作出承认的地区", "本账本中的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "genesis_hash", doc: doc!("32 bytes: chain id of the other ledger."), label: label!("Number of the other ledger", "另一个账本的编号", "不再承认哪个账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -412,15 +422,16 @@ pub(crate) static RECOGNITION_STATE: Schema = Schema { name: "RecognitionState",
     Field { tag: 4, name: "leaf_index", doc: doc!("Index in the log of that entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::RecognitionState { fn schema() -> &'static Schema { &RECOGNITION_STATE } }
-pub(crate) static ORDER_REJECTION: Schema = Schema { name: "OrderRejection", doc: doc!("States that a region does not recognise an order of another region or ledger. Submitted by an authority with a mandate for the region. The order itself does not change."), label: label!("Rejection of an order", "拒绝赋码决定", "声明本地区不承认其他地区或其他账本的一项赋码决定，由在该地区有授权的发码部门提交。赋码决定本身不变。"), fields: &[
+pub(crate) static ORDER_REJECTION: Schema = Schema { name: "OrderRejection", doc: doc!("States that a region does not recognise an order of another region or ledger, or ends that. Submitted by an authority with a mandate for the region, and from edition 7 on approved as that requires. The order itself does not change."), label: label!("Rejection of an order", "拒绝赋码决定", "声明本地区不承认其他地区或其他账本的一项赋码决定，由在该地区有授权的发码部门提交。赋码决定本身不变。"), fields: &[
     Field { tag: 1, name: "region", doc: doc!("The region that does not recognise the order."), label: label!("Region that rejects the order", "拒绝赋码决定的地区", "本账本中的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "genesis_hash", doc: doc!("32 bytes: chain id of the order's ledger, which can be this one."), label: label!("Number of the order's ledger", "赋码决定所在账本的编号", "可以是本账本，也可以是另一个账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "赋码决定", "不承认的是哪项赋码决定。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "reason", doc: doc!("Why the region does not recognise it."), label: label!("Reason", "理由", "为什么不承认这项赋码决定。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "reason", doc: doc!("Why the region does not recognise it, or does so again."), label: label!("Reason", "理由", "为什么不承认这项赋码决定，或为什么重新承认。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "revoke", doc: doc!("Whether this ends the region's rejection of the order. Since edition 7."), label: label!("Ends the rejection", "撤回拒绝", "本地区重新承认这项赋码决定。"), kind: Kind::Bool, repeated: false, ascending: false, since: 7, choice: false, holds: None },
 ] };
 impl Described for crate::v1::OrderRejection { fn schema() -> &'static Schema { &ORDER_REJECTION } }
 pub(crate) static ORDER_REJECTION_STATE: Schema = Schema { name: "OrderRejectionState", doc: doc!("The map's value under (\"order rejection\", chain id of the order's ledger ‖ order id ‖ region)."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "rejection", doc: doc!("The rejection."), label: NO_LABEL, kind: Kind::Message(&ORDER_REJECTION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "rejection", doc: doc!("The rejection, or the entry that ended it."), label: NO_LABEL, kind: Kind::Message(&ORDER_REJECTION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "authority", doc: doc!("32 bytes: id of the authority that submitted it."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "leaf_index", doc: doc!("Index in the log of its entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -1684,6 +1695,7 @@ pub(crate) static TRUST_FILE: Schema = Schema { name: "TrustFile", doc: doc!("Th
     Field { tag: 1, name: "ledgers", doc: doc!("The gate's own ledger first, then the others ascending by chain id."), label: NO_LABEL, kind: Kind::Message(&TRUSTED_LEDGER), repeated: true, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "not_after_ms", doc: doc!("Milliseconds since 1970: when the file expires."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "rejections", doc: doc!("Orders that regions of the gate's own ledger do not recognise: each an OrderRejectionState in its map, ascending by key, without epoch_changes."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: true, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "recognitions", doc: doc!("Recognitions of other ledgers that the gate follows: each a RecognitionState in the own ledger's map, ascending by key, without epoch_changes."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: true, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::TrustFile { fn schema() -> &'static Schema { &TRUST_FILE } }
 pub(crate) static TRUSTED_LEDGER: Schema = Schema { name: "TrustedLedger", doc: doc!("The members of one ledger, from its genesis to its newest known checkpoint."), label: NO_LABEL, fields: &[

@@ -69,7 +69,9 @@ pub async fn run(
 
     let began = Instant::now();
     let theirs = east.trust(Vec::new()).await?;
-    let trust = west.trust(args!["--with", theirs]).await?;
+    let recognition = format!("{REGION}/{}", east.plan.chain_id);
+    let followed = || args!["--with", theirs, "--recognition", recognition];
+    let trust = west.trust(followed()).await?;
     let policy = |region: &str, until: &str| {
         let east = &east.plan.chain_id;
         west.policy(&format!(
@@ -94,6 +96,8 @@ pub async fn run(
     let over = policy(REGION, "2022-12-31")?;
     west.gate(&green, &trust, by(&over), "RECOGNITION_ENDED")
         .await?;
+    // Each policy has replaced the one before in its file.
+    let both = policy(REGION, UNTIL)?;
     // In the east nobody has the west's members.
     east.gate(&own, &theirs, Vec::new(), "OTHER_LEDGER").await?;
     let what = "green of the east passes, red does not; where the east is not named, or another \
@@ -108,6 +112,8 @@ pub async fn run(
             "--revoke",
             "--key",
             west.layout.key("authority"),
+            "--approver-key",
+            west.layout.key("health"),
             "--region",
             region,
             "--ledger",
@@ -118,7 +124,10 @@ pub async fn run(
     // Run again, it finds its entry. What was never recognised cannot be revoked.
     west.cairn.run(revoke(REGION)).await?;
     west.cairn.rejected(revoke(NEIGHBOUR), REJECTED).await?;
-    let what = "the entry stays; gates follow their policy";
+    let trust = west.trust(followed()).await?;
+    west.gate(&green, &trust, by(&both), "RECOGNITION_ENDED")
+        .await?;
+    let what = "with their next trust file, gates reject the east's passes";
     west.steps.done_since("recognition ended", what, began);
     Ok(())
 }
@@ -136,6 +145,8 @@ async fn recognise(of: &Scene, theirs: &Scene) -> anyhow::Result<()> {
         "recognise",
         "--key",
         of.layout.key("authority"),
+        "--approver-key",
+        of.layout.key("health"),
         "--region",
         REGION,
         "--ledger",
@@ -143,7 +154,7 @@ async fn recognise(of: &Scene, theirs: &Scene) -> anyhow::Result<()> {
         "--regions",
         REGION,
         "--statuses",
-        "green,yellow",
+        "green",
         "--until",
         UNTIL
     ];

@@ -105,6 +105,8 @@ async fn next_door(scene: &mut Scene, order: &str, victim: &str) -> anyhow::Resu
         "reject-order",
         "--key",
         scene.layout.key("neighbour"),
+        "--approver-key",
+        scene.layout.key("health"),
         "--region",
         NEIGHBOUR,
         "--order",

@@ -87,7 +87,7 @@ event_types! {
     SecondLottery "second-lottery" Warning "An organiser's roster was frozen while another of its lotteries was not certified."
     Order "order" Warning "An authority ordered a selected status, or changed many codes."
     OrderRejected "order-rejected" Warning "The rules rejected an order, or a list of its codes."
-    RuleNotEnforced "rule-not-enforced" Warning "The ledger accepted an entry that a later edition of the rules rejects."
+    RuleNotEnforced "rule-not-enforced" Warning "The ledger accepted an entry that a later edition of the rules rejects, or applies differently."
     UnusualDay "unusual-day" Warning "An authority changed unusually many codes on one day."
     WatchedKey "watched-key" Warning "A watched key signed an entry."
     MembersChanged "members-changed" Notice "The members were changed, or a change was prepared."
@@ -97,6 +97,9 @@ event_types! {
     BodiesErased "bodies-erased" Notice "Bodies of entries were erased."
     Resolved "resolved" Notice "What an earlier event reported has ended."
     Rollback "rollback" Critical "Members cosigned a block as the latest after they had certified a higher one."
+    OrderNotRecognised "order-not-recognised" Warning "A region rejected an order of another region or ledger, or ended that."
+    RecognitionChanged "recognition-changed" Notice "A region recognised another ledger, or ended that."
+    CodesRenewed "codes-renewed" Notice "An authority began to renew codes up to another time."
 }
 
 /// Something that the monitor reports. Events contain no restricted data.

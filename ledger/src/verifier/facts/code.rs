@@ -115,8 +115,8 @@ impl CodeFacts {
         let set_by = match (Cause::of(state), lapses_at_ms.filter(|ms| *ms <= at_ms)) {
             (Cause::Issue, _) => SetBy::Issue,
             (Cause::Order(_), None) => SetBy::Order(order_id),
-            (Cause::Order(_), Some(at_ms)) => SetBy::Lapse { order_id, at_ms },
-            (Cause::CheckIn { leaf_index, .. }, _) => SetBy::CheckIns {
+            (_, Some(at_ms)) => SetBy::Lapse { order_id, at_ms },
+            (Cause::CheckIn { leaf_index, .. }, None) => SetBy::CheckIns {
                 order_id,
                 leaf_index,
             },
@@ -180,5 +180,11 @@ mod tests {
             leaf_index: 5,
         };
         assert_eq!(CodeFacts::at(&released, 15).set_by, expected);
+        let keeps_lapse = v1::CodeState {
+            released_at_leaf: 5,
+            ..ordered(20)
+        };
+        let set_by = [19, 20].map(|at_ms| CodeFacts::at(&keeps_lapse, at_ms).set_by.key());
+        assert_eq!(set_by, ["check-ins", "lapse"]);
     }
 }

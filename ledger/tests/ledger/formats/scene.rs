@@ -136,6 +136,7 @@ fn codes() -> Draft {
             codes: [[0x21; 32], [0x22; 32]].concat().into(),
             valid_until_ms: NOW_MS + 30 * LIFETIME_MS,
             holders: Bytes::new(),
+            ..Default::default()
         }),
     }
 }

@@ -144,6 +144,7 @@ impl City {
             ledgers: vec![ledger],
             not_after_ms: NOW + 1_000,
             rejections: Vec::new(),
+            ..Default::default()
         })?;
         Ok(City {
             trust,

@@ -47,6 +47,9 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("code issue", "identity-column", Requires(&["holders"])),
     // `lottery receipt`.
     ("code issue", "page", Requires(&["links", "sheets"])),
+    // `code order`. With it, these commands would record nothing.
+    ("code recognise", "draft", Never),
+    ("code reject-order", "draft", Never),
     // `pass verify`.
     ("code status", "now-ms", Never),
     // `lottery receipt`. Searches and exports list all entries anyway.

@@ -9,15 +9,16 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::{EntryKey, Session};
-use cairn_client::submit::draft;
-use cairn_client::{entries, single};
+use cairn_client::submit::{draft, new_draft};
+use cairn_client::{authors, entries, single};
 use cairn_ledger::canonical;
 use cairn_ledger::code::{APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
+use cairn_ledger::edition::UNBLOCKED_APPEALS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility};
+use cairn_proto::v1::{self, CodeStatus, EntryKind, Role, Visibility};
 
-use super::record;
+use super::edition;
 use super::states::{self, PARALLEL_CALLS};
 
 /// An appeal that the ledger has accepted.
@@ -156,6 +157,16 @@ pub async fn appeal(
     single::record(session, &entry).await
 }
 
+/// Whether this author is an authority whose appeal keeps other offices from filing one.
+#[doc(hidden)]
+pub async fn blocks_others(session: &Session, author: &dyn Signer) -> Result<bool, Failure> {
+    if UNBLOCKED_APPEALS.is_in(edition(session).await?) {
+        return Ok(false);
+    }
+    let signer = authors::signer(session, author).await?;
+    Ok(signer.is_some_and(|signer| signer.author.role() == Role::Authority))
+}
+
 /// Records the decision about an appeal, by an institution that the region's rules name.
 pub async fn decide(
     session: &Session,
@@ -163,5 +174,7 @@ pub async fn decide(
     decision: &v1::Decision,
 ) -> Result<v1::EntryStatus, Failure> {
     let (kind, body) = (EntryKind::Decision, canonical::encode(decision));
-    record(session, kind, body, institution, 0).await
+    let draft = new_draft(&session.chain, kind, body);
+    let entry = single::sign(session, draft, institution, &[], 0).await?;
+    single::record(session, &entry).await
 }

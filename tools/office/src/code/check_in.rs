@@ -16,6 +16,7 @@ use cairn_client::single::{self, Single};
 use cairn_client::submit::draft;
 use cairn_client::system;
 use cairn_ledger::canonical;
+use cairn_ledger::code::rules::keeps_lapse;
 use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
@@ -63,6 +64,20 @@ pub async fn check_in(
     what: &CheckIn,
     progress: &dyn Progress,
 ) -> Result<CheckedIn, Failure> {
+    Ok(check_in_and_compare(session, station, what, progress)
+        .await?
+        .0)
+}
+
+/// Like [`check_in`]. Also returns the number of released codes that have lost a lapse to a milder status, which
+/// happens before edition 7.
+#[doc(hidden)]
+pub async fn check_in_and_compare(
+    session: &Session,
+    station: &dyn Signer,
+    what: &CheckIn,
+    progress: &dyn Progress,
+) -> Result<(CheckedIn, usize), Failure> {
     let before = known(session, what).await?;
     // Without a rule, the ledger rejects the check-in and says why.
     let rule = region_rule(session, &what.region)
@@ -97,14 +112,25 @@ pub async fn check_in(
     });
     let effects: Vec<Effect> = effects.collect();
     let number = |least: Effect| effects.iter().filter(|effect| **effect >= least).count();
-    Ok(CheckedIn {
+    let is_stricter =
+        |((_, before), after): &(&([u8; 32], v1::CodeState), &Option<v1::CodeState>)| {
+            after.as_ref().is_some_and(|after| {
+                Effect::between(before, after) == Effect::Released
+                    && keeps_lapse(before, &rule)
+                    && (after.valid_from_ms..after.valid_until_ms).contains(&before.lapses_at_ms)
+                    && after.lapses_at_ms == 0
+            })
+        };
+    let stricter = before.iter().zip(&after).filter(is_stricter).count();
+    let checked_in = CheckedIn {
         codes: codes.len(),
         counted: number(Effect::Counted),
         released: number(Effect::Released),
         entries: statuses.len(),
         observed_at_ms,
         days,
-    })
+    };
+    Ok((checked_in, stricter))
 }
 
 /// What a check-in did to a code.

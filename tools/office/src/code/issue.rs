@@ -229,6 +229,7 @@ impl Sequence for Entries<'_> {
             codes: codes_of.into(),
             valid_until_ms: self.valid_until_ms,
             holders: holders.into(),
+            ..Default::default()
         });
         let entry = sign_entry(
             &self.session.chain,

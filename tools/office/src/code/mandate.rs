@@ -1,9 +1,11 @@
 //! What an authority may order in a region, and the region's rule.
 
+use cairn_client::authors;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{MANDATE_NAMESPACE, REGION_RULE_NAMESPACE, mandate_key};
+use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
@@ -32,6 +34,20 @@ pub async fn mandate(
         rule: region_rule(session, region).await?,
         checkpoint,
     })
+}
+
+/// The mandate under which the author with this key acts now, if it has one.
+pub(super) async fn in_force(
+    session: &Session,
+    key: &dyn Signer,
+    region: &str,
+) -> Result<Option<v1::Mandate>, Failure> {
+    let Some(authority) = authors::signer(session, key).await? else {
+        return Ok(None);
+    };
+    let key = mandate_key(&authority.id, region);
+    let state: Option<v1::MandateState> = session.map_message(MANDATE_NAMESPACE, &key).await?;
+    Ok(state.filter(|it| !it.revoked).and_then(|it| it.mandate))
 }
 
 /// The rule of a region. None if it has none.

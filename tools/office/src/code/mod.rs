@@ -12,19 +12,27 @@ pub mod issue;
 pub mod mandate;
 pub mod order;
 pub mod recognise;
+#[doc(hidden)]
+pub mod renew;
 pub mod states;
 
-use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_client::single;
-use cairn_client::submit::new_draft;
 use cairn_client::system;
-use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind};
+use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::edition::Edition;
 
 /// Times in entries are multiples of this, so that a step that is run again soon makes equal ones.
 const STEP_MS: u64 = 300_000;
+
+/// The edition of the rules that the ledger follows now.
+#[doc(hidden)]
+pub async fn edition(session: &Session) -> Result<Edition, Failure> {
+    Ok(match session.chain.genesis.rules_version {
+        NEWEST_RULES => NEWEST_RULES.into(),
+        _ => session.checkpoint().await?.header().rules_version.into(),
+    })
+}
 
 /// The present time, rounded down to a multiple of `step_ms`; before it, the multiple that a slightly
 /// earlier run used.
@@ -32,18 +40,4 @@ fn recent_times(step_ms: u64) -> [u64; 2] {
     let now_ms = system::now_ms();
     let newest_ms = now_ms - now_ms % step_ms;
     [newest_ms.saturating_sub(step_ms), newest_ms]
-}
-
-/// Signs and submits a statement, and waits until it is certified. The same one, submitted a short
-/// time ago and not below the leaf `since`, is not recorded again.
-async fn record(
-    session: &Session,
-    kind: EntryKind,
-    body: Bytes,
-    author: &dyn Signer,
-    since: u64,
-) -> Result<v1::EntryStatus, Failure> {
-    let draft = new_draft(&session.chain, kind, body);
-    let entry = single::sign(session, draft, author, &[], since).await?;
-    single::record(session, &entry).await
 }

@@ -1,16 +1,23 @@
 //! Which other ledgers and orders a region recognises.
 //!
 //! These are statements of an authority with a mandate for the region. They change neither codes
-//! nor orders; a gate's policy decides about their effect.
+//! nor orders; a gate's policy decides about their effect. From edition 7 on, they need the
+//! approval that the mandate requires for orders.
 
+use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::single;
+use cairn_client::submit::new_draft;
 use cairn_ledger::canonical;
-use cairn_ledger::code::{RECOGNITION_NAMESPACE, recognition_key};
+use cairn_ledger::code::{
+    ORDER_REJECTION_NAMESPACE, RECOGNITION_NAMESPACE, order_rejection_key, recognition_key,
+};
+use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind};
+use cairn_proto::v1::{self, EntryKind, Role};
 
-use super::record;
+use super::{edition, mandate};
 
 /// Records that a region recognises statuses of another ledger. Its lists may be in any order.
 pub async fn recognise(
@@ -18,11 +25,8 @@ pub async fn recognise(
     authority: &dyn Signer,
     recognition: &mut v1::Recognition,
 ) -> Result<v1::EntryStatus, Failure> {
-    sort(&mut recognition.regions);
-    sort(&mut recognition.statuses);
-    let since = changed_at(session, &recognition.region, &recognition.genesis_hash).await?;
-    let (kind, body) = (EntryKind::Recognition, canonical::encode(recognition));
-    record(session, kind, body, authority, since).await
+    let statement = Statement::recognition(recognition);
+    statement.record(session, authority, &[]).await
 }
 
 /// Ends the recognition of another ledger now.
@@ -31,28 +35,106 @@ pub async fn revoke(
     authority: &dyn Signer,
     revoke: &v1::RecognitionRevoke,
 ) -> Result<v1::EntryStatus, Failure> {
-    let since = changed_at(session, &revoke.region, &revoke.genesis_hash).await?;
-    let (kind, body) = (EntryKind::RecognitionRevoke, canonical::encode(revoke));
-    record(session, kind, body, authority, since).await
+    let statement = Statement::revocation(revoke);
+    statement.record(session, authority, &[]).await
 }
 
-/// Records that a region does not recognise an order.
+/// Records that a region does not recognise an order, or ends that.
 pub async fn reject_order(
     session: &Session,
     authority: &dyn Signer,
     rejection: &v1::OrderRejection,
 ) -> Result<v1::EntryStatus, Failure> {
-    let (kind, body) = (EntryKind::OrderRejection, canonical::encode(rejection));
-    record(session, kind, body, authority, 0).await
+    let statement = Statement::rejection(rejection);
+    statement.record(session, authority, &[]).await
 }
 
-/// The leaf of the newest entry about this recognition. Recognising again after a revocation is
-/// another entry, also if it says the same as the first one.
-async fn changed_at(session: &Session, region: &str, ledger: &[u8]) -> Result<u64, Failure> {
-    let key = recognition_key(ledger, region);
-    let state: Option<v1::RecognitionState> =
-        session.map_message(RECOGNITION_NAMESPACE, &key).await?;
-    Ok(state.map_or(0, |state| state.leaf_index))
+/// One of these statements, for callers that get it approved.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct Statement {
+    /// The kind of its entry.
+    pub kind: EntryKind,
+    /// The body of its entry.
+    pub body: Bytes,
+    region: String,
+    /// Its key in the map.
+    key: Vec<u8>,
+}
+
+impl Statement {
+    /// A recognition. This sorts its lists.
+    pub fn recognition(given: &mut v1::Recognition) -> Statement {
+        sort(&mut given.regions);
+        sort(&mut given.statuses);
+        Statement {
+            kind: EntryKind::Recognition,
+            body: canonical::encode(given),
+            region: given.region.clone(),
+            key: recognition_key(&given.genesis_hash, &given.region),
+        }
+    }
+
+    /// The end of a recognition.
+    pub fn revocation(given: &v1::RecognitionRevoke) -> Statement {
+        Statement {
+            kind: EntryKind::RecognitionRevoke,
+            body: canonical::encode(given),
+            region: given.region.clone(),
+            key: recognition_key(&given.genesis_hash, &given.region),
+        }
+    }
+
+    /// The rejection of an order, or its end.
+    pub fn rejection(given: &v1::OrderRejection) -> Statement {
+        Statement {
+            kind: EntryKind::OrderRejection,
+            body: canonical::encode(given),
+            region: given.region.clone(),
+            key: order_rejection_key(&given.genesis_hash, &given.order_id, &given.region),
+        }
+    }
+
+    /// The role that has to approve it, if one has.
+    pub async fn approver(
+        &self,
+        session: &Session,
+        authority: &dyn Signer,
+    ) -> Result<Option<Role>, Failure> {
+        if !RECOGNITION_ACTS.is_in(edition(session).await?) {
+            return Ok(None);
+        }
+        let mandate = mandate::in_force(session, authority, &self.region).await?;
+        let role = mandate.map(|mandate| mandate.approver_role());
+        Ok(role.filter(|role| *role != Role::Unspecified))
+    }
+
+    /// Records it, unless an equal one was submitted a short time ago, and nothing has replaced that.
+    pub async fn record(
+        &self,
+        session: &Session,
+        authority: &dyn Signer,
+        approvers: &[&dyn Signer],
+    ) -> Result<v1::EntryStatus, Failure> {
+        let since = self.changed_at(session).await?;
+        let draft = new_draft(&session.chain, self.kind, self.body.clone());
+        let entry = single::sign(session, draft, authority, approvers, since).await?;
+        single::record(session, &entry).await
+    }
+
+    /// The leaf of the newest entry about the same ledger or order.
+    async fn changed_at(&self, session: &Session) -> Result<u64, Failure> {
+        let leaf = if self.kind == EntryKind::OrderRejection {
+            let state = session.map_message(ORDER_REJECTION_NAMESPACE, &self.key);
+            state
+                .await?
+                .map(|it: v1::OrderRejectionState| it.leaf_index)
+        } else {
+            let state = session.map_message(RECOGNITION_NAMESPACE, &self.key);
+            state.await?.map(|it: v1::RecognitionState| it.leaf_index)
+        };
+        Ok(leaf.unwrap_or(0))
+    }
 }
 
 fn sort<T: Ord>(names: &mut Vec<T>) {

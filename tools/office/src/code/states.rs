@@ -9,7 +9,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, map};
 use cairn_proto::v1;
 
-use super::codes_file::List;
+use super::codes_file::{List, Listed};
 use crate::files::problems::Problems;
 use crate::text::language::Both;
 
@@ -97,10 +97,27 @@ pub(super) async fn usable(
     problems: &mut Problems,
     problem: impl Fn(&v1::CodeState) -> Option<Both>,
 ) -> Result<Vec<([u8; 32], v1::CodeState)>, Failure> {
-    let codes: Vec<[u8; 32]> = listed.codes.iter().map(|listed| listed.code).collect();
+    let mut found = Vec::with_capacity(listed.codes.len());
+    for (listed, state) in known(session, region, &listed.codes, problems).await? {
+        match problem(&state) {
+            Some(problem) => problems.tell(listed.line, || problem),
+            None => found.push((listed.code, state)),
+        }
+    }
+    Ok(found)
+}
+
+/// Like [`of_region`], for a part of a list, and with the lines.
+pub(super) async fn known(
+    session: &Session,
+    region: &str,
+    listed: &[Listed],
+    problems: &mut Problems,
+) -> Result<Vec<(Listed, v1::CodeState)>, Failure> {
+    let codes: Vec<[u8; 32]> = listed.iter().map(|listed| listed.code).collect();
     let states = proven(session, &codes, 0).await?;
     let mut found = Vec::with_capacity(codes.len());
-    for (listed, state) in listed.codes.iter().zip(states) {
+    for (listed, state) in listed.iter().zip(states) {
         match state {
             None => problems.tell(listed.line, || {
                 Both::of("这个健康码从未发放；请核对", "this code was never issued")
@@ -112,10 +129,7 @@ pub(super) async fn usable(
                     Both::of(zh, format!("this code is of region {region}"))
                 });
             }
-            Some(state) => match problem(&state) {
-                Some(problem) => problems.tell(listed.line, || problem),
-                None => found.push((listed.code, state)),
-            },
+            Some(state) => found.push((*listed, state)),
         }
     }
     Ok(found)

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
 use cairn_client::session::Session;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{self, DAY_MS};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::rollback;
@@ -56,10 +57,40 @@ pub fn read(path: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
 
 /// Writes the current members, with their proof from the genesis on, to the file `out`.
 pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trust, Failure> {
-    // Fetch them before the newest checkpoint: otherwise their proofs could need members that the
-    // file does not contain.
-    let rejections = rejections(session, &what.rejections).await?;
-    let newest = session.checkpoint().await?;
+    export_with(session, what, &[], out).await
+}
+
+/// Like [`export`], with the proofs of these recognitions: a region, and the chain id of the other ledger.
+#[doc(hidden)]
+pub async fn export_with(
+    session: &Session,
+    what: &Export,
+    recognitions: &[(String, Hash)],
+    out: &Path,
+) -> Result<Trust, Failure> {
+    let rejections = what.rejections.iter().map(|it| {
+        let (region, order) = (&it.region, &it.order);
+        let chain_id = it.chain_id.unwrap_or(session.chain.id);
+        let key = code::order_rejection_key(&chain_id.0, &order.0, region);
+        (
+            key,
+            format!("the region {region} did not record that it rejects the order {order}"),
+        )
+    });
+    let recognitions = recognitions.iter().map(|(region, ledger)| {
+        let key = code::recognition_key(&ledger.0, region);
+        (
+            key,
+            format!("the region {region} did not record that it recognises the ledger {ledger}"),
+        )
+    });
+    let (rejections, recognitions) = (rejections.collect(), recognitions.collect());
+    // A proof counts only if it is no older than the file's checkpoint.
+    let mut newest = session.checkpoint().await?;
+    let namespace = code::ORDER_REJECTION_NAMESPACE;
+    let rejections = proofs(session, namespace, rejections, &mut newest).await?;
+    let namespace = code::RECOGNITION_NAMESPACE;
+    let recognitions = proofs(session, namespace, recognitions, &mut newest).await?;
     let epochs = usize::try_from(newest.header().epoch).unwrap_or(usize::MAX);
     let own = v1::TrustedLedger {
         genesis: session.chain.bytes.clone(),
@@ -79,6 +110,7 @@ pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trus
             .collect(),
         not_after_ms: newest.latest_as_of_ms().saturating_add(what.days * DAY_MS),
         rejections,
+        recognitions,
     };
     let trust = Trust::of(file).map_err(|error| Failure::Failed(error.to_string()))?;
     let locked = file::lock(out)?;
@@ -161,30 +193,32 @@ fn rejected(error: &UpdateError) -> Failure {
     }
 }
 
-/// Fetches the proofs that the regions do not recognise the orders, by key.
-async fn rejections(
+/// Fetches the proofs of these keys, each of which comes with what its absence would mean. If one is older than
+/// `checkpoint`, as a replica's may be, its checkpoint takes that place.
+async fn proofs(
     session: &Session,
-    orders: &[RejectedOrder],
+    namespace: &str,
+    keys: BTreeMap<Vec<u8>, String>,
+    checkpoint: &mut CertifiedCheckpoint,
 ) -> Result<Vec<v1::MapReceipt>, Failure> {
-    let mut proven = BTreeMap::new();
-    for rejected in orders {
-        let (region, order) = (&rejected.region, &rejected.order);
-        let chain_id = rejected.chain_id.unwrap_or(session.chain.id);
-        let key = code::order_rejection_key(&chain_id.0, &order.0, region);
-        let found = session.map_receipt(code::ORDER_REJECTION_NAMESPACE, &key);
-        let (receipt, value) = found.await?;
+    let mut proven = Vec::new();
+    for (key, absence) in keys {
+        let (receipt, value) = session.map_receipt(namespace, &key).await?;
         if value.value.is_none() {
-            return Err(Failure::NotFound(format!(
-                "the region {region} did not record that it rejects the order {order}; the map \
-                 proves it"
-            )));
+            return Err(Failure::NotFound(format!("{absence}; the map proves it")));
+        }
+        if value.checkpoint.header().epoch != checkpoint.header().epoch {
+            let message = "the members have just changed; run the command again";
+            return Err(Failure::Unknown(message.to_owned()));
+        }
+        if value.checkpoint.header().height < checkpoint.header().height {
+            *checkpoint = value.checkpoint;
         }
         // The file contains these parts once for all proofs.
-        let receipt = v1::MapReceipt {
+        proven.push(v1::MapReceipt {
             epoch_changes: Vec::new(),
             ..receipt
-        };
-        proven.insert(key, receipt);
+        });
     }
-    Ok(proven.into_values().collect())
+    Ok(proven)
 }

@@ -1,8 +1,9 @@
 //! The log of all acts of an issuing authority, and proofs that no act in a period is missing.
 //! Without this log, an auditor would have to replay the whole ledger.
 //!
-//! Every accepted order, effect, issue and mandate of an authority is a leaf of its log, with the
-//! block's time. Times never decrease, so the leaves from the last one before a period to the first
+//! Every accepted order, effect, issue, renewal and mandate of an authority is a leaf of its log, with
+//! the block's time, and from edition 7 on every recognition and rejection of an order.
+//! Times never decrease, so the leaves from the last one before a period to the first
 //! one after it contain the whole period. The counters can be computed from the leaves. Rejected
 //! entries are not in this log; they stay in their blocks with their outcomes.
 

@@ -93,12 +93,15 @@ pub fn effective_status(state: &v1::CodeState, now_ms: u64) -> Option<CodeStatus
     if now_ms < state.valid_from_ms || now_ms >= state.valid_until_ms {
         return None;
     }
-    let lapsed = state.lapses_at_ms != 0 && now_ms >= state.lapses_at_ms;
-    Some(if lapsed {
-        state.on_lapse()
-    } else {
-        state.status()
-    })
+    Some(status_if_valid(state, now_ms))
+}
+
+/// The status that a code shows at `at_ms` if it is valid then, as it may be after a renewal.
+fn status_if_valid(state: &v1::CodeState, at_ms: u64) -> CodeStatus {
+    match (1..=at_ms).contains(&state.lapses_at_ms) {
+        true => state.on_lapse(),
+        false => state.status(),
+    }
 }
 
 /// What gave a code its present status.

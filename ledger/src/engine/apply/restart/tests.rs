@@ -285,6 +285,7 @@ fn a_gate_follows_a_restart_and_is_not_led_back() {
             ledgers: vec![ledger],
             not_after_ms: chain.genesis.created_at_ms + 86_400_000,
             rejections: Vec::new(),
+            ..Default::default()
         })
         .unwrap()
     };

@@ -276,6 +276,7 @@ fn entry_of(ledger: &Ledger, op: &Op, before: &[v1::SignedEntry]) -> v1::SignedE
                 codes: [[*n; 32], [n.saturating_add(1); 32]].concat().into(),
                 valid_until_ms: ledger.now + 1_000_000,
                 holders: Bytes::new(),
+                ..Default::default()
             };
             ledger.compose(
                 ledger.draft(EntryKind::CodeIssue, &[], &body),

@@ -74,7 +74,7 @@ pub enum Rejection {
         from_ms: u64,
     },
     /// Its time is over.
-    #[error("the code expired: it has to be issued anew")]
+    #[error("the code expired: its authority has to renew it, or issue a new one")]
     Expired {
         /// When, milliseconds since 1970.
         until_ms: u64,

@@ -101,6 +101,7 @@ impl City {
             genesis_hash: chain_id.to_bytes(),
             order_id: order_id.to_bytes(),
             reason: "no ground".to_owned(),
+            ..Default::default()
         };
         let state = canonical::encode(&v1::OrderRejectionState {
             rejection: Some(rejection),
@@ -246,5 +247,6 @@ pub fn file(
         ledgers: ledgers.into_iter().collect(),
         not_after_ms,
         rejections: Vec::new(),
+        ..Default::default()
     }
 }

@@ -23,6 +23,8 @@ use crate::encoding::file::{self, FileError};
 use crate::engine::genesis::GenesisError;
 use crate::governance::epochs::{EpochError, Epochs};
 
+#[doc(hidden)]
+pub use rejections::ProvenRecognition;
 pub use rejections::{Rejections, RejectionsError};
 pub use update::UpdateError;
 
@@ -82,7 +84,7 @@ pub enum TrustError {
         second: u64,
     },
     /// Rejections to recognise orders that are not proven.
-    #[error("the trust file's rejections: {0}")]
+    #[error("the trust file's rejections or recognitions: {0}")]
     Rejections(#[from] RejectionsError),
     /// An end that nobody signed for.
     #[error(
@@ -240,6 +242,7 @@ pub struct Trust {
     file: v1::TrustFile,
     ledgers: Vec<TrustedLedger>,
     rejections: Rejections,
+    recognitions: Vec<ProvenRecognition>,
 }
 
 impl Trust {
@@ -261,6 +264,7 @@ impl Trust {
             return Err(TrustError::Ledgers("two begin with the same four bytes"));
         }
         let rejections = Rejections::read(&ledgers[0], &file.rejections)?;
+        let recognitions = ProvenRecognition::read(&ledgers[0], &file.recognitions)?;
         let as_of = ledgers[0].newest.latest_as_of_ms();
         let latest_ms = as_of.saturating_add(MAX_LIFETIME_MS);
         if file.not_after_ms > latest_ms {
@@ -271,6 +275,7 @@ impl Trust {
         }
         Ok(Trust {
             rejections,
+            recognitions,
             ledgers,
             file,
         })
@@ -304,6 +309,12 @@ impl Trust {
     /// Status orders that regions of the gate's own ledger do not recognise.
     pub fn rejections(&self) -> &Rejections {
         &self.rejections
+    }
+
+    /// The recognitions that a gate follows, also those that have ended.
+    #[doc(hidden)]
+    pub fn recognitions(&self) -> &[ProvenRecognition] {
+        &self.recognitions
     }
 
     /// As it travels.

@@ -4,10 +4,9 @@
 //! one proved, so that an update cannot switch a gate to a fork. The source of the file need not be
 //! trusted.
 
-use std::collections::BTreeMap;
-
 use cairn_proto::v1;
 
+use super::rejections::{may_have_ended, merged};
 use super::{Position, Trust, TrustError, TrustedLedger};
 use crate::crypto::hash::Hash;
 use crate::data::chain;
@@ -55,7 +54,8 @@ pub enum UpdateError {
 
 impl Trust {
     /// Merges both files: the result contains everything that either of them proves, and the newest
-    /// state of each ledger. So an update cannot remove information.
+    /// state of each ledger. An update removes only rejections that may have ended, and that the newer
+    /// file does not prove again.
     pub fn updated(&self, newer: &Trust) -> Result<Trust, UpdateError> {
         let (own, found) = (self.own(), newer.own());
         if own.chain.id != found.chain.id {
@@ -72,10 +72,13 @@ impl Trust {
                 own: own_height,
             });
         }
+        let mut rejections = merged(&self.file.rejections, &newer.file.rejections);
+        rejections.retain(|rejection| !may_have_ended(found, rejection));
         let file = v1::TrustFile {
             ledgers: self.newest_ledgers(newer)?,
             not_after_ms: self.file.not_after_ms.max(newer.file.not_after_ms),
-            rejections: self.all_rejections(newer),
+            rejections,
+            recognitions: merged(&self.file.recognitions, &newer.file.recognitions),
         };
         match file == self.file {
             true => Err(UpdateError::NothingNew),
@@ -104,13 +107,6 @@ impl Trust {
         }
         all[1..].sort_by_key(|(ledger, _)| ledger.chain.id);
         Ok(all.into_iter().map(|(_, file)| file).collect())
-    }
-
-    /// The rejections of both files; a rejection is for ever.
-    fn all_rejections(&self, newer: &Trust) -> Vec<v1::MapReceipt> {
-        let both = newer.file.rejections.iter().chain(&self.file.rejections);
-        let by_key: BTreeMap<_, _> = both.map(|receipt| (&receipt.key, receipt)).collect();
-        by_key.into_values().cloned().collect()
     }
 }
 

@@ -3,6 +3,7 @@
 use cairn_client::json::words;
 use cairn_client::session;
 use cairn_client::text::many;
+use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_office::audit::orders::{self, Ordered};
 use cairn_proto::v1::{self, ActKind};
 use clap::Args;
@@ -42,6 +43,12 @@ struct Act {
     reason: String,
     codes: u32,
     rejected: u32,
+    /// The end of renewed codes, or of a recognition.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until_ms: Option<u64>,
+    /// The chain id of the recognised ledger, or of the rejected order's ledger.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    ledger: String,
     /// Whose days the dates in the command are.
     days_of: String,
     /// What the order says, if the act belongs to one.
@@ -132,10 +139,13 @@ fn view(act: &v1::AuthorityAct, ordered: Option<&Ordered>) -> Act {
         leaf_index: act.leaf_index,
         height: act.height,
         region: act.region.clone(),
-        order: hex::encode(&act.order_id),
+        // An act has at most one of them.
+        order: hex::encode([&act.order_id[..], &act.rejected_order_id].concat()),
         reason: act.reason.clone(),
         codes: act.codes,
         rejected: act.rejected,
+        until_ms: Some(act.until_ms).filter(|ms| *ms > 0),
+        ledger: hex::encode(&act.genesis_hash),
         days_of: DAYS.label(act.timestamp_ms),
         details: ordered.map(OrderView::of),
     }
@@ -144,14 +154,17 @@ fn view(act: &v1::AuthorityAct, ordered: Option<&Ordered>) -> Act {
 fn line(act: &Act) -> String {
     let rejected = match act.rejected {
         0 => String::new(),
+        left_out if act.until_ms.is_some() => format!(", {} not renewed", count(left_out.into())),
         rejected => format!(", {} rejected", count(rejected.into())),
     };
     let codes = match act.codes {
-        0 => String::new(),
+        0 if act.rejected == 0 => String::new(),
         codes => format!("  {}{rejected}", many(codes.into(), "code")),
     };
     let details = act.details.as_ref().map(OrderView::text);
-    let details = details.unwrap_or_default();
+    let ledger = act.ledger.get(..16).map(|id| format!("  ledger {id}"));
+    let until = act.until_ms.map(|ms| format!("  until {}", timestamp(ms)));
+    let details: String = [details, ledger, until].into_iter().flatten().collect();
     let Act {
         ledger_time: at,
         act,
@@ -198,6 +211,13 @@ impl Authority {
             ledger_time(all.as_of_ms),
             DAYS.label(all.to_ms)
         ));
+        if !RECOGNITION_ACTS.is_in(session.chain.genesis.rules_version) {
+            output::note(format_args!(
+                "warning: recognitions and rejections of orders from before edition {} of the rules are not in this \
+                 log; list them with: cairn entry list --kind recognition,recognition-revoke,order-rejection",
+                RECOGNITION_ACTS.first_edition()
+            ));
+        }
         self.period.note_ends(&listed);
         Ok(())
     }

@@ -40,6 +40,8 @@ struct Change {
     /// When the status lapses. 0: not before the code expires.
     lapses_at_ms: u64,
     on_lapse: &'static str,
+    /// The code's end while this status applied, after the last renewal in that time.
+    valid_until_ms: u64,
     /// Check-ins that were counted while this status applied.
     check_ins: u32,
     /// The order that set this status, or from which the code was released.
@@ -100,6 +102,7 @@ fn change(state: &v1::CodeState, order: Option<&Order>) -> Change {
         leaf_index,
         lapses_at_ms: state.lapses_at_ms,
         on_lapse: label(state.on_lapse()),
+        valid_until_ms: state.valid_until_ms,
         check_ins: state.check_ins,
         order: some_hex(&state.order_id),
         details,
@@ -134,6 +137,7 @@ fn line(change: &Change) -> String {
     if change.check_ins > 0 {
         parts.push(many(change.check_ins.into(), "check-in"));
     }
+    parts.push(format!("valid until {}", timestamp(change.valid_until_ms)));
     let (at, sequence, status) = (&change.ledger_time, change.sequence, change.status);
     format!(
         "{at} (ledger time)  {sequence:>3}  {status:<6}  {}",

@@ -6,6 +6,8 @@ use std::time::Instant;
 
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::session;
+use cairn_client::text::many;
+use cairn_ledger::edition::RELEASES_KEEP_LAPSES;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::check_in;
 use cairn_office::code::codes_file::List;
@@ -20,7 +22,7 @@ use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
-use crate::output::timestamp;
+use crate::output::{self, timestamp};
 use crate::progress;
 
 /// Arguments of `cairn code check-in`.
@@ -67,8 +69,17 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, EntryKind::CheckIn, what.visibility);
     let bar = progress::bar(global, 0, "check-ins");
-    let recorded = check_in::check_in(&session, &station, &what, &bar).await?;
+    let (recorded, stricter) =
+        check_in::check_in_and_compare(&session, &station, &what, &bar).await?;
     bar.finish();
+    if stricter > 0 {
+        output::note(format_args!(
+            "warning: the release keeps {} restricted after the order would have lapsed; the authority has to end \
+             that with an order. From edition {} of the rules on, a release keeps the lapse",
+            many(stricter as u64, "code"),
+            RELEASES_KEEP_LAPSES.first_edition()
+        ));
+    }
     Facts::default()
         .with("codes", recorded.codes)
         .with("counted", recorded.counted)

@@ -10,6 +10,7 @@ mod issue;
 mod mandate;
 mod order;
 mod recognise;
+mod renew;
 mod status;
 mod values;
 
@@ -32,6 +33,16 @@ Examples:
 If the command is interrupted, run it again with the same file: it continues with the same codes.
 Run it again in the same way to write links or sheets for codes that are issued already.")]
     Issue(issue::Issue),
+    /// Give health codes a later end; their holders keep their links and sheets
+    #[command(after_help = "\
+Example:
+  cairn code renew --key authority.key --region suzhou --from codes.csv --valid-days 30 \\
+    --not-renewed later.csv
+
+A code that would be yellow or red in the added time is not renewed, and is reported. Renew it when that
+status has ended: expired codes can be renewed, too. If the command is interrupted, run it again: it submits
+only what is missing. It needs edition 7 of the rules.")]
+    Renew(renew::Renew),
     /// Change the status of many health codes with one order, all or none
     #[command(after_help = "\
 Example:
@@ -80,15 +91,24 @@ Examples:
     /// Recognise the statuses of another ledger in a region, or end the recognition
     #[command(after_help = "\
 Examples:
-  cairn code recognise --key authority.key --region suzhou --ledger 5c0f…e1 \\
-    --regions nanjing --statuses green,yellow --until 2027-06-01
-  cairn code recognise --revoke --key authority.key --region suzhou --ledger 5c0f…e1")]
+  cairn code recognise --key authority.key --approver-key health.key --region suzhou \\
+    --ledger 5c0f…e1 --regions nanjing --statuses green --until 2027-06-01
+  cairn code recognise --revoke --key authority.key --approver-key health.key --region suzhou \\
+    --ledger 5c0f…e1
+
+From edition 7 of the rules on, the mandate must have the statuses, and its longest duration limits a
+recognition of yellow or red.")]
     Recognise(recognise::Recognise),
-    /// Record that a region does not recognise an order of another region or ledger
+    /// Record that a region does not recognise an order of another region or ledger, or end that
     #[command(after_help = "\
-Example:
-  cairn code reject-order --key authority.key --region suzhou --order 77…e0 \\
-    --reason \"no ground in public health\"")]
+Examples:
+  cairn code reject-order --key authority.key --approver-key health.key --region suzhou \\
+    --order 77…e0 --reason \"no ground in public health\"
+  cairn code reject-order --end --key authority.key --approver-key health.key --region suzhou \\
+    --order 77…e0 --reason \"the evidence has arrived\"
+
+From edition 7 of the rules on, a rejection needs green in the mandate, and can be ended. Gates learn of
+the end with their next trust file.")]
     RejectOrder(recognise::RejectOrder),
 }
 
@@ -96,6 +116,7 @@ Example:
 pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::Issue(args) => issue::run(global, args).await,
+        Command::Renew(args) => renew::run(global, args).await,
         Command::Order(args) => order::run(global, *args).await,
         Command::Status(args) => status::run(global, args).await,
         Command::Mandate(args) => mandate::mandate(global, args).await,

@@ -4,13 +4,16 @@
 use std::path::PathBuf;
 
 use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::json::words;
 use cairn_client::session::{self, Session, parse_hash};
 use cairn_client::system;
+use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::days::Days;
-use cairn_office::code::recognise;
-use cairn_office::key_file;
+use cairn_office::code::edition;
+use cairn_office::code::recognise::Statement;
+use cairn_office::{entries, key_file};
 use cairn_proto::v1::{self, CodeStatus};
 use clap::Args;
 
@@ -20,14 +23,27 @@ use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
-use crate::output::timestamp;
+use crate::output::{self, timestamp};
+
+/// Who signs a statement.
+#[derive(Debug, Args)]
+struct Signers {
+    /// The author key of an authority with a mandate for the region
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    /// The author key of the approver; used if the mandate and the ledger's edition require an approval
+    #[arg(long, value_name = "FILE")]
+    approver_key: Option<PathBuf>,
+    /// Write a draft for an approver on another machine, who records it with `cairn entry sign --submit`
+    #[arg(long, value_name = "FILE")]
+    draft: Option<PathBuf>,
+}
 
 /// Arguments of `cairn code recognise`.
 #[derive(Debug, Args)]
 pub struct Recognise {
-    /// The author key of an authority with a mandate for the region
-    #[arg(long, value_name = "FILE")]
-    key: PathBuf,
+    #[command(flatten)]
+    signers: Signers,
     /// The region that recognises the other ledger
     #[arg(long, value_name = "NAME", value_parser = parse_text)]
     region: String,
@@ -66,9 +82,8 @@ pub struct Recognise {
 /// Arguments of `cairn code reject-order`.
 #[derive(Debug, Args)]
 pub struct RejectOrder {
-    /// The author key of an authority with a mandate for the region
-    #[arg(long, value_name = "FILE")]
-    key: PathBuf,
+    #[command(flatten)]
+    signers: Signers,
     /// The region that does not recognise the order
     #[arg(long, value_name = "NAME", value_parser = parse_text)]
     region: String,
@@ -81,15 +96,60 @@ pub struct RejectOrder {
     /// The reason; public
     #[arg(long, value_name = "TEXT", value_parser = parse_text)]
     reason: String,
+    /// End the region's rejection of the order
+    #[arg(long)]
+    end: bool,
 }
 
 fn parse_regions(typed: &str) -> Result<List<String>, String> {
     list::names(typed, parse_text)
 }
 
+impl Signers {
+    /// Records the statement, or writes its draft. Returns the first facts to print.
+    async fn state(
+        &self,
+        session: &Session,
+        key: &dyn Signer,
+        statement: Statement,
+    ) -> Result<Facts, Failure> {
+        if let Some(out) = &self.draft {
+            let entry = entries::propose(session, statement.kind, statement.body, key).await?;
+            entries::write_draft(session, &entry, out).await?;
+            let out = out.display();
+            output::note(format_args!(
+                "note: nothing is recorded yet; the approver runs: cairn entry sign {out} --key FILE --submit"
+            ));
+            return Ok(Facts::default().with("draft", out.to_string()));
+        }
+        let approver = match (statement.approver(session, key).await?, &self.approver_key) {
+            (None, _) => None,
+            (Some(_), Some(path)) => Some(key_file::author(path)?),
+            (Some(role), None) => {
+                let role = words::bare(role.as_str_name(), "ROLE_");
+                return Err(Failure::QuorumNotMet(format!(
+                    "the mandate requires the approval of an author with the role {role}, so nothing was \
+                     submitted; add --approver-key FILE, or --draft FILE for an approver on another machine"
+                )));
+            }
+        };
+        let approvers: Vec<&dyn Signer> = approver.as_deref().into_iter().collect();
+        let is_act = RECOGNITION_ACTS.is_in(edition(session).await?);
+        let status = statement.record(session, key, &approvers).await?;
+        if !is_act {
+            output::note(format_args!(
+                "warning: until the ledger changes to edition {} of the rules, this is not in the authority's log, \
+                 the mandate's limits and approval do not apply to it, and a rejection cannot be ended",
+                RECOGNITION_ACTS.first_edition()
+            ));
+        }
+        Facts::default().with_entry(session, &status).await
+    }
+}
+
 /// Records that a region recognises another ledger, or ends the recognition.
 pub async fn recognise(global: &Global, args: Recognise) -> Result<(), Failure> {
-    let key = key_file::author(&args.key)?;
+    let key = key_file::author(&args.signers.key)?;
     let session = session::connect(&global.settings()?).await?;
     let facts = match args.until.filter(|_| !args.revoke) {
         None => revoke(&session, &args, &key).await?,
@@ -120,9 +180,9 @@ async fn begin(
         statuses: statuses.map(i32::from).collect(),
         not_after_ms,
     };
-    let status = recognise::recognise(session, key, &mut recognition).await?;
+    let statement = Statement::recognition(&mut recognition);
+    let recorded = args.signers.state(session, key, statement).await?;
     let statuses: Vec<&str> = recognition.statuses().map(label).collect();
-    let recorded = Facts::default().with_entry(session, &status).await?;
     Ok(recorded
         .with("region", recognition.region)
         .with("ledger", args.ledger.to_string())
@@ -139,17 +199,17 @@ async fn revoke(session: &Session, args: &Recognise, key: &dyn Signer) -> Result
         region: args.region.clone(),
         genesis_hash: args.ledger.to_bytes(),
     };
-    let status = recognise::revoke(session, key, &revoke).await?;
-    let recorded = Facts::default().with_entry(session, &status).await?;
+    let statement = Statement::revocation(&revoke);
+    let recorded = args.signers.state(session, key, statement).await?;
     Ok(recorded
         .with("region", args.region.clone())
         .with("ledger", args.ledger.to_string())
         .with("revoked", true))
 }
 
-/// Records that a region does not recognise an order.
+/// Records that a region does not recognise an order, or ends that.
 pub async fn reject_order(global: &Global, args: RejectOrder) -> Result<(), Failure> {
-    let key = key_file::author(&args.key)?;
+    let key = key_file::author(&args.signers.key)?;
     let session = session::connect(&global.settings()?).await?;
     let ledger = args.ledger.unwrap_or(session.chain.id);
     let rejection = v1::OrderRejection {
@@ -157,15 +217,16 @@ pub async fn reject_order(global: &Global, args: RejectOrder) -> Result<(), Fail
         genesis_hash: ledger.to_bytes(),
         order_id: args.order.to_bytes(),
         reason: args.reason.clone(),
+        revoke: args.end,
     };
-    let status = recognise::reject_order(&session, &key, &rejection).await?;
-    Facts::default()
-        .with_entry(&session, &status)
-        .await?
+    let statement = Statement::rejection(&rejection);
+    let recorded = args.signers.state(&session, &key, statement).await?;
+    recorded
         .with("region", args.region)
         .with("ledger", ledger.to_string())
         .with("order_id", args.order.to_string())
         .with("reason", args.reason)
+        .with("ended", args.end)
         .print(global);
     Ok(())
 }

@@ -302,6 +302,11 @@ fn code_label(code: &str, state: &v1::CodeState, as_of_ms: u64, now_ms: u64) -> 
     said.extend(match now.set_by {
         SetBy::Issue => None,
         SetBy::Order(_) => Some(format!("the status was set by order {order}")),
+        SetBy::Lapse { at_ms, .. } if state.released_at_leaf > 0 => Some(format!(
+            "check-ins made it {}, and order {order} lapsed at {}",
+            label(now.recorded),
+            timestamp(at_ms)
+        )),
         SetBy::Lapse { at_ms, .. } => Some(format!(
             "order {order} made it {}, and lapsed at {}",
             label(now.recorded),

@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use cairn_client::session::{self, parse_hash};
+use cairn_ledger::hash::Hash;
 use cairn_office::trust::{self, RejectedOrder};
 use clap::Args;
 
@@ -30,9 +31,19 @@ pub struct Export {
     #[arg(long = "with", value_name = "FILE")]
     with: Vec<PathBuf>,
     /// REGION/ORDER: an order that a region of this ledger does not recognise. For an order of
-    /// another ledger, REGION/CHAIN_ID/ORDER; repeat the flag
+    /// another ledger, REGION/CHAIN_ID/ORDER; repeat the flag. Name it in each new file while it holds
     #[arg(long = "rejection", value_name = "REGION/[CHAIN/]ORDER", value_parser = parse_rejection)]
     rejections: Vec<RejectedOrder>,
+    /// Accept passes of a ledger of --with only while this region recognises it, and as far as it does;
+    /// repeat the flag. Name it in each new file while it holds
+    #[arg(long = "recognition", value_name = "REGION/CHAIN_ID", value_parser = parse_recognition)]
+    recognitions: Vec<(String, Hash)>,
+}
+
+fn parse_recognition(text: &str) -> Result<(String, Hash), String> {
+    let (region, id) = text.rsplit_once('/').ok_or("must be REGION/CHAIN_ID")?;
+    let id = parse_hash(id).map_err(|what| format!("the chain id {what}"))?;
+    Ok((region.to_owned(), id))
 }
 
 fn parse_rejection(text: &str) -> Result<RejectedOrder, String> {
@@ -59,7 +70,22 @@ pub async fn run(global: &Global, args: Export) -> Result<(), Failure> {
         with: args.with,
         rejections: args.rejections,
     };
-    let trust = trust::export(&session, &what, &args.out).await?;
+    let trust = trust::export_with(&session, &what, &args.recognitions, &args.out).await?;
+    for RejectedOrder {
+        region,
+        chain_id,
+        order,
+    } in &what.rejections
+    {
+        let regions = trust
+            .rejections()
+            .of(&chain_id.unwrap_or(session.chain.id), order);
+        if !regions.is_some_and(|regions| regions.contains(region)) {
+            output::note(format_args!(
+                "note: {region} has ended its rejection of the order {order}, so gates follow that order again"
+            ));
+        }
+    }
     output::print(global, &TrustView::of(&args.out, &trust), TrustView::table);
     Ok(())
 }
@@ -67,8 +93,6 @@ pub async fn run(global: &Global, args: Export) -> Result<(), Failure> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::hash::Hash;
-
     use super::*;
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use cairn_ledger::hash::Hash;
-use cairn_ledger::trust::{Trust, TrustedLedger};
+use cairn_ledger::trust::{ProvenRecognition, Trust, TrustedLedger};
 use serde::Serialize;
 
 use crate::output::{count, line, timestamp};
@@ -17,6 +17,36 @@ pub(super) struct TrustView {
     /// The ledgers. The gate's own ledger is the first.
     ledgers: Vec<Ledger>,
     rejections: Vec<RejectionView>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    recognitions: Vec<RecognitionView>,
+}
+
+#[derive(Debug, Serialize)]
+struct RecognitionView {
+    chain_id: String,
+    region: String,
+    not_after_ms: u64,
+    /// Whether it was revoked, or the newest file did not prove it again.
+    ended: bool,
+}
+
+impl RecognitionView {
+    fn of(proven: &ProvenRecognition) -> RecognitionView {
+        RecognitionView {
+            chain_id: hex::encode(&proven.recognition.genesis_hash),
+            region: proven.recognition.region.clone(),
+            not_after_ms: proven.recognition.not_after_ms,
+            ended: proven.ended_ms.is_some(),
+        }
+    }
+
+    fn table(&self) -> String {
+        let end = match self.ended {
+            true => "ended, or not named in the newest file".to_owned(),
+            false => format!("until {}", timestamp(self.not_after_ms)),
+        };
+        format!("{}\nby {}: {end}", self.chain_id, self.region)
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -77,6 +107,11 @@ impl TrustView {
             not_after_ms: trust.not_after_ms(),
             ledgers: trust.ledgers().iter().map(Ledger::of).collect(),
             rejections: trust.rejections().iter().map(RejectionView::of).collect(),
+            recognitions: trust
+                .recognitions()
+                .iter()
+                .map(RecognitionView::of)
+                .collect(),
         }
     }
 
@@ -92,6 +127,8 @@ impl TrustView {
             let (order, regions) = (&rejection.order_id, rejection.regions.join(", "));
             line("rejected order", format!("{order}\nby {regions}"))
         }));
+        let recognitions = self.recognitions.iter();
+        lines.extend(recognitions.map(|it| line("recognition", it.table())));
         lines
     }
 }

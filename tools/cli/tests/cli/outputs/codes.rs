@@ -117,6 +117,7 @@ fn reject_and_recognise(ledger: &mut Ledger, order: &Hash) {
         genesis_hash: ledger.chain.id.to_bytes(),
         order_id: order.to_bytes(),
         reason: "no ground is named".to_owned(),
+        ..Default::default()
     };
     let kind = EntryKind::OrderRejection;
     ledger.submit(kind, &[AUTHORITY], order.as_bytes(), &rejection);

@@ -43,6 +43,7 @@ pub const WRITING: &[&str] = &[
     "lottery void",
     "lottery redeem",
     "code issue",
+    "code renew",
     "code check-in",
     "code appeal",
     "code decide",

@@ -385,6 +385,9 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     walk.list("code order --from", &line, &codes, &["codes"]);
     let line = format!("code check-in --key health.key --region {REGION} --from input");
     walk.list("code check-in --from", &line, &codes, &["codes"]);
+    let line =
+        format!("code renew --key authority.key --region {REGION} --valid-days 9 --from input");
+    walk.list("code renew --from", &line, &codes, &["codes"]);
     walk.has_walked("list", &CODES);
 }
 

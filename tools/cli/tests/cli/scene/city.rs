@@ -71,6 +71,7 @@ pub fn trust_file(ledger: &Ledger) -> Vec<u8> {
         }],
         not_after_ms: ledger.certified_ms() + 30 * DAY,
         rejections: Vec::new(),
+        ..Default::default()
     });
     trust.unwrap().write().to_vec()
 }

@@ -35,6 +35,7 @@ pub fn issue(ledger: &mut Ledger, region: &str, range: RangeInclusive<u8>, valid
         codes: codes(range.clone()),
         valid_until_ms,
         holders: range.flat_map(|_| holder.0).collect(),
+        ..Default::default()
     };
     ledger.submit(EntryKind::CodeIssue, &[AUTHORITY], &[], &body);
 }

@@ -48,24 +48,36 @@ async fn in_force(
     Ok(state.filter(|it| !it.revoked).and_then(|it| it.mandate))
 }
 
-/// The form for new codes, and one for an order in each region.
+/// The forms for new codes and for renewals, and one for an order in each region.
 pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
     if mandates.is_empty() {
         return notice("care", &html! { p { (msg.no_mandate()) } });
     }
+    let region = html! {
+        (field(&msg.region(), "", &html! {
+            select name="region" required {
+                @for mandate in mandates { option value=(mandate.region) { (untrusted_str(&mandate.region)) } }
+            }
+        }))
+    };
     html! {
         details {
             summary { (msg.issue_codes()) }
             (widgets::form("/codes/issue", &html! {
-                (field(&msg.region(), "", &html! {
-                    select name="region" required {
-                        @for mandate in mandates { option value=(mandate.region) { (untrusted_str(&mandate.region)) } }
-                    }
-                }))
+                (region)
                 (widgets::list(msg, ListField::Holders, &msg.people_list(), &msg.people_list_hint(), Need::Optional))
                 (field(&msg.id_column(), &msg.id_column_is_found(), &html! { input name="column"; }))
                 (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
                 (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
+                button { (msg.go_on()) }
+            }))
+        }
+        details {
+            summary { (msg.renew_codes()) }
+            (widgets::form("/codes/renew", &html! {
+                (region)
+                (widgets::list(msg, ListField::Codes, &msg.codes_to_renew(), &msg.codes_list_hint(), Need::Required))
+                (field(&msg.renew_days(), &msg.renew_days_hint(), &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
                 button { (msg.go_on()) }
             }))
         }

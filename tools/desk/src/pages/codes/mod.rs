@@ -5,6 +5,7 @@
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `people`: the names in a list, for its review.
 //! - `handouts`: the codes, links and sheets of a finished issue.
+//! - `renewals`: the task that gives codes a later end.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
 //!   `appellants` finds the code for it.
 
@@ -14,6 +15,7 @@ mod corrections;
 mod forms;
 mod handouts;
 mod people;
+mod renewals;
 mod task_list;
 mod tasks;
 mod texts;
@@ -65,6 +67,7 @@ pub fn routes() -> Router<Arc<Desk>> {
         .route("/codes/{step}", post(handle_step))
         .route("/codes/appeal/{id}", get(appeals::show))
         .route("/codes/file/{id}", get(handouts::codes))
+        .route("/codes/not-renewed/{id}", get(renewals::held_back))
         .route("/codes/sheets/{id}", get(handouts::parts))
         .route("/codes/sheets/{id}/{part}", get(handouts::sheets))
 }
@@ -221,6 +224,11 @@ fn kind(msg: Messages, kind: ActKind) -> String {
         ActKind::CodesIssued => msg.act_issued(),
         ActKind::MandateGranted => msg.act_mandate(),
         ActKind::MandateRevoked => msg.act_mandate_revoked(),
+        ActKind::CodesRenewed => msg.act_renewed(),
+        ActKind::LedgerRecognised => msg.act_recognised(),
+        ActKind::RecognitionRevoked => msg.act_recognition_revoked(),
+        ActKind::OrderRejected => msg.act_order_rejected(),
+        ActKind::RejectionRevoked => msg.act_rejection_revoked(),
     }
 }
 
@@ -239,6 +247,7 @@ async fn handle_step(
             "identify" => corrections::identify(&desk, &form).await?,
             "correct" => corrections::start(&desk, &form).await?,
             "issue" => tasks::issue(&desk, &form).await?,
+            "renew" => renewals::begin(&desk, &form).await?,
             "order" => {
                 forms::check_duration(&desk, &form).await?;
                 tasks::give_order(&desk, &form).await?;

@@ -4,6 +4,7 @@ use cairn_client::session::Session;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
+use super::renewals;
 use super::tasks::{ApprovalStage, Task};
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -41,6 +42,9 @@ fn finished(desk: &Desk, task: &Task) -> Markup {
     let has_page = !desk.settings().page.is_empty();
     html! {
         (notice("yes", &html! { p { strong { (msg.pick(&task.done.0, &task.done.1)) } } }))
+        @if renewals::held_back_file(&desk.folder, task).exists() {
+            p.actions { a.button.second href={ "/codes/not-renewed/" (task.id) } download { (msg.save_not_renewed()) } }
+        }
         @if task.is_issue() {
             p.actions {
                 a.button.second href={ "/codes/file/" (task.id) } download { (msg.save_codes()) }

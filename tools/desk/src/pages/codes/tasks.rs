@@ -29,7 +29,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
 use maud::html;
 use serde::{Deserialize, Serialize};
 
-use super::people;
+use super::{people, renewals};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
@@ -46,7 +46,7 @@ use crate::ui::widgets;
 /// The file with the people, or the codes.
 const LIST: &str = "list";
 
-/// Codes that are issued, or an order.
+/// Codes that are issued or renewed, or an order.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Task {
@@ -62,6 +62,8 @@ pub struct Task {
     reading: Reading,
     /// For codes that are issued.
     issue: Option<NewCodes>,
+    /// For a renewal: the new end of the codes.
+    pub renew_until_ms: Option<u64>,
     /// For an order.
     order: Option<NewStatus>,
     /// The draft that waits for an approval.
@@ -192,7 +194,8 @@ fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
 }
 
 impl Task {
-    fn new(folder: &Folder, form: &Form, list: Option<&Upload>) -> Result<Task, DeskError> {
+    /// A task with the region and the list of a form.
+    pub fn new(folder: &Folder, form: &Form, list: Option<&Upload>) -> Result<Task, DeskError> {
         let task = Task {
             id: hex::encode(system::random::<8>()),
             region: form.text("region").to_owned(),
@@ -240,12 +243,13 @@ impl Task {
         folder::write(&path, &text)
     }
 
-    fn dir(&self, folder: &Folder) -> PathBuf {
+    /// Its folder.
+    pub fn dir(&self, folder: &Folder) -> PathBuf {
         folder.codes().join(&self.id)
     }
 
     /// The path under which the office's steps read the list.
-    fn list(&self, folder: &Folder) -> PathBuf {
+    pub fn list(&self, folder: &Folder) -> PathBuf {
         self.reading.of(&self.dir(folder).join(LIST))
     }
 
@@ -260,7 +264,7 @@ impl Task {
         Some((self.list(folder), &new.column))
     }
 
-    /// Whether it issues codes. Otherwise it is an order.
+    /// Whether it issues codes.
     pub fn is_issue(&self) -> bool {
         self.issue.is_some()
     }
@@ -338,6 +342,7 @@ impl Task {
                     widgets::untrusted_str(&order.reason)
                 )
             }
+            None if self.renew_until_ms.is_some() => msg.renew_codes(),
             None => msg.issue_codes(),
         }
     }
@@ -461,7 +466,8 @@ fn after_days(form: &Form, days: u64) -> u64 {
     form.at_ms.saturating_add(days.saturating_mul(DAY_MS))
 }
 
-async fn authority(desk: &Desk, session: &Session) -> Result<Author, DeskError> {
+/// The authority among the office's keys.
+pub async fn authority(desk: &Desk, session: &Session) -> Result<Author, DeskError> {
     let mut own = keys::authors(session, &desk.keys()).await?.into_iter();
     let authority = own.find(|author| author.role == Role::Authority);
     authority.ok_or_else(|| keys::no_key(Purpose::Author))
@@ -479,6 +485,7 @@ pub async fn start(
     let ours = desk.clone();
     let title = match task.order {
         Some(_) => Both::of("正在改变状态", "Changing the status"),
+        None if task.renew_until_ms.is_some() => Both::of("正在续期", "Renewing the codes"),
         None => Both::of("正在发放健康码", "Issuing the codes"),
     };
     let job = desk.jobs.start(&task.job_key(), title, async move |job| {
@@ -517,6 +524,8 @@ async fn run(
             format!("已发放 {codes} 个健康码，都是绿色。"),
             format!("{codes} codes are issued, all green."),
         )
+    } else if let Some(until_ms) = task.renew_until_ms {
+        renewals::run(&desk.folder, &session, &signer, (&task, until_ms), job).await?
     } else {
         let Some(what) = task.to_order(&desk.folder)? else {
             return Err(DeskError::message(

@@ -9,6 +9,26 @@ messages! {
     lapses_within(days) "黄码和红码必须在 1 到 {days} 天后失效，之后变为绿色。" "Yellow and red must lapse after 1 to {days} days. The codes are green again then.";
     appeal_contact_hint() "单位和电话。持码人的手机上会显示。" "An office and its telephone number. Holders see it on their phones.";
 
+    // Renewals.
+    renew_codes() "健康码续期" "Renew codes";
+    codes_to_renew() "要续期的健康码" "Codes to renew";
+    renew_days() "续期天数" "Renew for how many days";
+    renew_days_hint() "从今天算起，到那一天结束为止。" "Counted from today, until the end of that day.";
+    effect_of_renewal() "名单上的码改用新的到期时间，其他不变，链接和领取单继续有效。在延长的时间里会是黄码或红码的，不续期。" "The codes get the new end, and nothing else changes: links and sheets stay valid. A code that would be yellow or red in the added time is not renewed.";
+    renewal_is_final() "不能撤销：到期时间不能提前。" "It cannot be undone: an end cannot be moved back.";
+    codes_renewed(codes) "已续期 {codes} 个健康码。" "{codes} codes are renewed.";
+    codes_already_valid(codes) "{codes} 个的有效期本来就够长。" "{codes} were valid that long already.";
+    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。请在该状态结束后再续期。" "{codes} are not renewed, because they would be yellow or red in the added time. Renew them when that has ended.";
+    save_not_renewed() "保存未续期的名单" "Save the codes that are not renewed";
+
+    // Acts.
+    act_renewed() "健康码续期" "codes renewed";
+    act_recognised() "承认其他账本" "ledger recognised";
+    act_recognition_revoked() "撤销承认" "recognition ended";
+    act_order_rejected() "拒绝赋码决定" "order rejected";
+    act_rejection_revoked() "撤回拒绝" "rejection ended";
+    rejection_can_be_ended() "从第 7 版账本规则起，可以用一条新的记录撤回。在此之前不能撤销。" "From edition 7 of the rules on, a later entry can end it. Until then, it cannot be undone.";
+
     // Links and sheets.
     print_code_sheets() "打印领取单" "Print the holders' sheets";
     code_links_hint() "保存的文件中，link 一列是每个人的链接。链接和领取单只能交给本人。" "The column \"link\" of the saved file has each holder's link. Give a link or a sheet only to its holder.";

@@ -100,7 +100,7 @@ pub fn undo(msg: Messages, kind: EntryKind) -> String {
         | Kind::AuthorRekey
         | Kind::AuthorRevoke
         | Kind::MembershipRestart
-        | Kind::RulesChange
-        | Kind::OrderRejection => msg.cannot_be_undone(),
+        | Kind::RulesChange => msg.cannot_be_undone(),
+        Kind::OrderRejection => msg.rejection_can_be_ended(),
     }
 }

@@ -100,6 +100,14 @@ pub async fn explain(
             orders::complete(desk, msg, session, &order, &mut explanation).await?;
             Ok(explanation)
         }
+        EntryKind::CodeIssue if drafts::body_of::<v1::CodeIssue>(entry, kind)?.renew => {
+            Ok(Explanation {
+                title: msg.renew_codes(),
+                consequences: vec![msg.effect_of_renewal()],
+                undo: msg.renewal_is_final(),
+                ..explainer.other(entry, kind).await?
+            })
+        }
         _ => explainer.other(entry, kind).await,
     }?;
     if leaf.is_none() {

@@ -125,7 +125,7 @@ pub(super) fn entry(act: &Act<'_>, authors: &Authors) -> Result<()> {
     act.report_with_body(event_type, message)
 }
 
-fn region(name: Option<String>) -> String {
+pub(super) fn region(name: Option<String>) -> String {
     name.unwrap_or_else(|| "a region".to_owned())
 }
 

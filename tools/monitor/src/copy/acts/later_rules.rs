@@ -1,10 +1,10 @@
 //! Reports entries that the ledger accepted only because it has not changed to the newest edition.
 //!
-//! Nodes refuse them at admission, but a leader can propose them. A replay finds all of them. Without one,
+//! Nodes refuse some of them at admission, but a leader can propose them. A replay finds all of them. Without one,
 //! the copy shows those that need no restricted body.
 
 use cairn_ledger::disclosure::is_in_lottery_record;
-use cairn_ledger::edition::ORDERS_END_WITH_MANDATE;
+use cairn_ledger::edition::{ORDERS_END_WITH_MANDATE, UNBLOCKED_APPEALS};
 use cairn_proto::v1::EntryKind;
 use rusqlite::params;
 use serde_json::json;
@@ -25,7 +25,7 @@ pub(super) fn entry(act: &Act<'_>, replayed: Option<&String>) -> Result<()> {
     }
     let (name, edition) = (act.name_of(&act.signers.author)?, act.header.rules_version);
     let message = format!(
-        "edition {edition} of the rules accepted an entry of {name} that later editions reject: {why}"
+        "edition {edition} of the rules accepted an entry of {name} that later editions reject, or apply differently: {why}"
     );
     act.report(EventType::RuleNotEnforced, message, json!({ "why": why }))
 }
@@ -34,6 +34,9 @@ fn without_replay(act: &Act<'_>) -> Result<&'static str> {
     Ok(match act.entry.envelope.kind() {
         EntryKind::StatusChunk if has_new_mandate(act)? => {
             "the mandate with which the order was recorded has ended"
+        }
+        EntryKind::Appeal if blocks_appeals(act)? => {
+            "an authority's appeal blocks any other for the same code and order until it is decided"
         }
         kind if is_in_lottery_record(kind) && !act.is_public() => {
             "everybody needs this body to check the lottery, but it is restricted"
@@ -54,4 +57,15 @@ fn has_new_mandate(act: &Act<'_>) -> Result<bool> {
         AND coalesce(body ->> 'region', orders.region) IS orders.region",
     )?;
     Ok(granted.exists(params![act.subject(), act.signers.author])?)
+}
+
+fn blocks_appeals(act: &Act<'_>) -> Result<bool> {
+    if UNBLOCKED_APPEALS.is_in(act.header.rules_version) {
+        return Ok(false);
+    }
+    let sql = "SELECT 1 FROM authors WHERE id = ? AND role = 'authority'";
+    Ok(act
+        .db()
+        .prepare_cached(sql)?
+        .exists([&act.signers.author])?)
 }

@@ -6,10 +6,12 @@
 //! - `governance`: members, rules, authors, mandates and erasure.
 //! - `lotteries`: their status, and what can change who wins.
 //! - `orders`: orders, their effects, and unusual days.
+//! - `codes`: renewals, recognitions, and rejections of orders.
 //! - `later_rules`: entries that only an earlier edition of the rules accepts.
 //! - `act`: one entry, and how its events are written.
 
 mod act;
+mod codes;
 mod governance;
 mod later_rules;
 mod lotteries;
@@ -86,6 +88,7 @@ impl<'a> Acts<'a> {
             (EntryKind::BodyErasure, None) => governance::erasure(&act),
             _ => {
                 governance::entry(&act, authors)?;
+                codes::entry(&act)?;
                 lotteries::entry(&act, matches!(states, OrderStates::Replayed(_)))
             }
         }

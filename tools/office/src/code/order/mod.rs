@@ -15,7 +15,6 @@ mod resume_file;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use cairn_client::authors;
 use cairn_client::cause;
 use cairn_client::clock;
 use cairn_client::drafts;
@@ -29,13 +28,13 @@ use cairn_client::submit::{accepted, draft, sign_entry};
 use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::ends_early;
-use cairn_ledger::code::{DAY_MS, MANDATE_NAMESPACE, changes_root, mandate_key};
+use cairn_ledger::code::{DAY_MS, changes_root};
 use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
 use super::codes_file::List;
-use super::{STEP_MS, recent_times, states};
+use super::{STEP_MS, edition, mandate, recent_times, states};
 use crate::files::problems::Problems;
 use crate::text::language::Both;
 use changes::{Change, Code, before_newest_order, current_changes};
@@ -343,20 +342,6 @@ impl Job<'_> {
     }
 }
 
-/// The mandate under which the authority orders now, if it has one.
-async fn mandate_of(
-    session: &Session,
-    signers: &Signers,
-    region: &str,
-) -> Result<Option<v1::Mandate>, Failure> {
-    let Some(authority) = authors::signer(session, &signers.authority).await? else {
-        return Ok(None);
-    };
-    let key = mandate_key(&authority.id, region);
-    let state: Option<v1::MandateState> = session.map_message(MANDATE_NAMESPACE, &key).await?;
-    Ok(state.filter(|it| !it.revoked).and_then(|it| it.mandate))
-}
-
 impl Order {
     /// The codes that can be changed, in ascending order. The others are added to the problems.
     async fn states(
@@ -367,11 +352,12 @@ impl Order {
     ) -> Result<Vec<Code>, Failure> {
         let (region, now_ms) = (&self.order.region, system::now_ms());
         let order = self.compose(&[], now_ms);
-        let mandate = mandate_of(session, signers, region).await?;
+        let mandate = mandate::in_force(session, &signers.authority, region).await?;
+        let edition = edition(session).await?;
         // Any other order is rejected as a whole, which says more.
         let mandate = mandate.filter(|mandate| mandate.statuses.contains(&order.status));
         let problem = |state: &v1::CodeState| {
-            let status = ends_early(&order, mandate.as_ref()?, state, now_ms)?;
+            let status = ends_early(&order, mandate.as_ref()?, state, now_ms, edition)?;
             let (zh, en) = match status {
                 v1::CodeStatus::Red => ("红码", "red"),
                 _ => ("黄码", "yellow"),

@@ -298,6 +298,7 @@ pub static REJECT_REASON: Group = Group(&[
     ("order-mismatch", Text { zh: "各部分合起来与赋码决定写明的数量或内容不一致。", en: "The chunks do not add up to the order's count or root." }),
     ("order-not-in-effect", Text { zh: "这项赋码决定没有生效。", en: "The order has not taken effect." }),
     ("order-rejection-exists", Text { zh: "该地区此前已拒绝这项赋码决定。", en: "This region has rejected this order before." }),
+    ("order-rejection-unknown", Text { zh: "该地区没有拒绝这项赋码决定，无需撤回。", en: "This region does not reject this order, so there is no rejection to end." }),
     ("order-unknown", Text { zh: "没有这项赋码决定。", en: "The ledger has no such order." }),
     ("outside-mandate", Text { zh: "没有有效的授权同时涵盖这个部门、理由、状态、地区和期限。", en: "No mandate in force covers authority, reason, status, region and duration." }),
     ("promotion-mismatch", Text { zh: "这些人不是候补名单上的下一位。", en: "The serials are not the next ones of the waiting list." }),

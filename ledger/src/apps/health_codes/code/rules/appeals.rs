@@ -4,8 +4,11 @@
 //! For one code and one order, one appeal is open at a time, and it is decided once. A decision
 //! changes no code: that takes another order that cites the contested one, before or after the
 //! decision.
+//!
+//! An authority may file an appeal for a holder who comes to its counter. But that one does not keep
+//! another office from filing one, or an authority could block appeals against its own orders.
 
-use cairn_proto::v1::{self, RejectReason};
+use cairn_proto::v1::{self, RejectReason, Role};
 
 use super::check_ins::decode;
 use super::regions::rule_of;
@@ -14,8 +17,13 @@ use crate::apps::health_codes::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, rewrite,
 };
 use crate::crypto::hash::Hash;
+use crate::data::edition::UNBLOCKED_APPEALS;
+use crate::data::records::{self, Bodies};
+use crate::data::state::StateError;
+use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
+use crate::runtime::signers::KEY_NAMESPACE;
 
 pub(super) fn appeal(
     ctx: &mut Ctx<'_, '_>,
@@ -38,12 +46,21 @@ pub(super) fn appeal(
         RejectReason::RegionRuleMissing,
     )?;
     let pair = [&given.order_id[..], &code].concat();
+    let by_authority = is_authority(ctx, &entry.author)?;
     if let Some(newest) = ctx.map_get(APPEAL_OF_NAMESPACE, &pair)? {
         let newest: Option<v1::AppealState> = ctx.map_message(APPEAL_NAMESPACE, &newest)?;
-        let open = newest.is_some_and(|state| state.decision.is_none());
-        require(!open, RejectReason::AppealOpen)?;
+        if let Some(open) = newest.filter(|state| state.decision.is_none()) {
+            let gives_way = UNBLOCKED_APPEALS.is_in(ctx.edition)
+                && !by_authority
+                && is_by_authority(ctx, &open)?;
+            require(gives_way, RejectReason::AppealOpen)?;
+        }
     }
 
+    if by_authority {
+        let why = "an authority's appeal blocks any other for the same code and order until it is decided";
+        ctx.note_before(UNBLOCKED_APPEALS, why);
+    }
     let state = v1::AppealState {
         appeal: Some(given),
         leaf_index: ctx.leaf_index,
@@ -52,6 +69,23 @@ pub(super) fn appeal(
     rewrite::put(ctx, entry.id.as_bytes(), state);
     ctx.map_put(APPEAL_OF_NAMESPACE, &pair, entry.id.to_bytes());
     Ok(())
+}
+
+fn is_authority(ctx: &Ctx<'_, '_>, id: &[u8]) -> Result<bool, StateError> {
+    let author = ctx.author(id)?;
+    Ok(author.is_some_and(|author| author.role() == Role::Authority))
+}
+
+/// The appeal's state names no author, and it may be of an earlier edition, so this reads its envelope.
+fn is_by_authority(ctx: &Ctx<'_, '_>, appeal: &v1::AppealState) -> Result<bool, StateError> {
+    let signed = records::signed_entry(ctx.state, appeal.leaf_index, Bodies::None)?;
+    let envelope = signed.and_then(|it| canonical::decode::<v1::Envelope>(&it.envelope).ok());
+    let envelope = envelope.ok_or_else(|| StateError::Corrupt {
+        place: format!("the appeal at leaf {}", appeal.leaf_index),
+        detail: "no entry".to_owned(),
+    })?;
+    let key: Option<v1::AuthorKey> = ctx.map_message(KEY_NAMESPACE, &envelope.author)?;
+    is_authority(ctx, &key.unwrap_or_default().author)
 }
 
 pub(super) fn decide(

@@ -3,7 +3,8 @@
 //!
 //! A code counts once per day, from the day on which its status was set. When the region's rule is
 //! met, the code is released in the same block, without a decision by anybody. Codes that the rule
-//! does not release, or that were already counted on that day, do not change.
+//! does not release, or that were already counted on that day, do not change. A release never makes a
+//! code stricter than it would have been, now or later.
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, RejectReason};
@@ -11,6 +12,7 @@ use cairn_proto::v1::{self, RejectReason};
 use super::regions::{only_eases, rule_of};
 use super::{RuleError, codes_of, keys_of, no_approvals, require};
 use crate::apps::health_codes::code::{NAMESPACE, check_in_day, effective_status, history};
+use crate::data::edition::RELEASES_KEEP_LAPSES;
 use crate::data::map;
 use crate::data::state::{StateError, Writes};
 use crate::encoding::canonical;
@@ -48,13 +50,14 @@ pub(super) fn record(
     )?;
     let keys = keys_of(codes);
     let found = ctx.map_get_many(&keys)?;
-    let (mut counted, mut past) = (Vec::new(), Writes::new());
+    let (mut counted, mut past, mut is_stricter) = (Vec::new(), Writes::new(), false);
     for ((code, key), value) in codes.iter().zip(keys).zip(found) {
         let value = value.ok_or(RejectReason::CodeUnknown)?;
         let state = decode(code, &value)?;
         require(state.region == given.region, RejectReason::CodeOtherRegion)?;
         let now = ctx.timestamp_ms;
         let sequence = state.sequence;
+        let milder = keeps_lapse(&state, &rule).then_some((state.lapses_at_ms, state.on_lapse));
         if let Some(mut after) = count(state, &rule, given.observed_at_ms, now, ctx.leaf_index) {
             // Stored without a blind: the previous state of a released code is no secret.
             let replaced = (after.sequence > sequence).then(|| v1::ReplacedState {
@@ -64,14 +67,31 @@ pub(super) fn record(
             if let Some(replaced) = &replaced {
                 after.previous = history::link(replaced).to_bytes();
                 past.push(history::record(&key, sequence, replaced));
+                match milder {
+                    Some(lapse) if RELEASES_KEEP_LAPSES.is_in(ctx.edition) => {
+                        (after.lapses_at_ms, after.on_lapse) = lapse;
+                    }
+                    Some((at_ms, _)) => is_stricter |= at_ms > now && at_ms < after.valid_until_ms,
+                    None => {}
+                }
             }
             counted.push((key, canonical::encode(&after)));
         }
     }
 
+    if is_stricter {
+        let why = "a code that it releases stays restricted beyond the lapse of its order";
+        ctx.note_before(RELEASES_KEEP_LAPSES, why);
+    }
     ctx.state.extend(past);
     ctx.map_put_many(counted);
     Ok(())
+}
+
+/// Whether the code's lapse leads to a milder status than a release by `rule`, which therefore has to keep it.
+#[doc(hidden)]
+pub fn keeps_lapse(code: &v1::CodeState, rule: &v1::RegionRule) -> bool {
+    code.lapses_at_ms != 0 && code.on_lapse < rule.release_to
 }
 
 /// Decodes a value that this node wrote itself.

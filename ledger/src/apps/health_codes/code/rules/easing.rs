@@ -7,7 +7,8 @@
 
 use cairn_proto::v1::{self, CodeStatus, RejectReason};
 
-use crate::apps::health_codes::code::effective_status;
+use crate::apps::health_codes::code::status_if_valid;
+use crate::data::edition::{Edition, RENEWALS};
 use crate::runtime::rejection::Rejection;
 
 /// The status of `code` that `order` would end early if it took effect at `now_ms`, although `mandate` does
@@ -18,6 +19,7 @@ pub fn ends_early(
     mandate: &v1::Mandate,
     code: &v1::CodeState,
     now_ms: u64,
+    edition: Edition,
 ) -> Option<CodeStatus> {
     let has = |status: CodeStatus| mandate.statuses.contains(&status.into());
     if has(CodeStatus::Green) {
@@ -27,7 +29,11 @@ pub fn ends_early(
     let times = [now_ms, code.lapses_at_ms, order.lapses_at_ms];
     times.into_iter().find_map(|time| {
         let time = time.max(now_ms).max(code.valid_from_ms);
-        let before = effective_status(code, time)?;
+        // Otherwise an order could let a status lapse at the code's end, and a renewal make use of that.
+        if time >= code.valid_until_ms && !RENEWALS.is_in(edition) {
+            return None;
+        }
+        let before = status_if_valid(code, time);
         let after = match (1..=time).contains(&order.lapses_at_ms) {
             true => order.on_lapse(),
             false => order.status(),

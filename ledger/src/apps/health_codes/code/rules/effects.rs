@@ -173,7 +173,7 @@ pub(super) fn compute(
                 continue;
             }
         };
-        if easing::ends_early(order, mandate, &before, now_ms).is_some() {
+        if easing::ends_early(order, mandate, &before, now_ms, ctx.edition).is_some() {
             if EASING_NEEDS_MANDATE.is_in(ctx.edition) {
                 let why = Rejected {
                     code: *change.code,

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use cairn_proto::v1::{self, ActKind, CodeStatus, RejectReason};
 
-use super::{RuleError, codes_of, keys_of, mandate, no_approvals, require, require_field};
+use super::{RuleError, codes_of, keys_of, mandate, no_approvals, renewal, require, require_field};
 use crate::apps::health_codes::code::acts;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -21,6 +21,10 @@ pub(super) fn issue(
     let holders = issue.holders.len();
     let is_future = issue.valid_until_ms > ctx.timestamp_ms;
     require_field(is_future, "valid_until_ms: later than now")?;
+    if issue.renew {
+        require_field(holders == 0, "holders: none in a renewal")?;
+        return renewal::renew(ctx, &entry.author, &issue, codes);
+    }
     require_field(
         holders == 0 || holders == issue.codes.len(),
         "holders: 32 bytes for each code, or none at all",

@@ -1,8 +1,8 @@
 //! The rules of entries about health codes and issuing authorities. Only these rules reject such an
 //! entry or change the state for it.
 //!
-//! A rule checks everything before it writes anything. Only an order within a valid mandate, or a
-//! region's own rule, changes a code. Every accepted act of an authority is added to its log.
+//! A rule checks everything before it writes anything. Only an order or a renewal within a valid
+//! mandate, or a region's own rule, changes a code. Every accepted act of an authority is added to its log.
 //! Signatures, expiry and duplicates are checked before a rule is called.
 
 mod appeals;
@@ -15,6 +15,7 @@ mod mandates;
 mod orders;
 mod recognition;
 mod regions;
+mod renewal;
 
 use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
@@ -31,6 +32,8 @@ use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, decode_body, kind, no_approvals};
 
 #[doc(hidden)]
+pub use check_ins::keeps_lapse;
+#[doc(hidden)]
 pub use easing::ends_early;
 pub use effects::{changeable, first_rejected};
 pub use erasure::MAX_ERASED;
@@ -38,6 +41,8 @@ pub(crate) use mandates::problem as mandate_problem;
 pub use orders::{MAX_ORDER_CHUNKS, MAX_ORDER_CODES};
 pub use recognition::MAX_REGIONS;
 pub use regions::MAX_STATIONS;
+#[doc(hidden)]
+pub use renewal::Renewal;
 
 /// Longest text of an entry about codes, in bytes.
 pub const MAX_TEXT: usize = 500;

@@ -140,7 +140,7 @@ fn check_mandate(order: &v1::StatusOrder, mandate: &v1::Mandate, now_ms: u64) ->
 
 /// Checks that exactly one author with the role required by the mandate approved, or nobody if the
 /// mandate requires no approval.
-fn check_approval(
+pub(super) fn check_approval(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     mandate: &v1::Mandate,
@@ -319,7 +319,7 @@ pub(super) fn admit_chunk(
     for ((code, expected), value) in codes.iter().zip(&chunk.expected_sequences).zip(values) {
         let present = value.map(|it| check_ins::decode(code, &it)).transpose()?;
         if let Ok(before) = effects::changeable(&order.region, code, *expected, present)
-            && easing::ends_early(order, &mandate, &before, ctx.timestamp_ms).is_some()
+            && easing::ends_early(order, &mandate, &before, ctx.timestamp_ms, ctx.edition).is_some()
         {
             return ctx.enforce_since(EASING_NEEDS_MANDATE, Err(easing::rejection().into()));
         }

@@ -163,6 +163,7 @@ fn with_both_it_is_recorded_seen_counted_refusable_and_corrected_without_a_trace
         genesis_hash: ledger.chain.id.to_bytes(),
         order_id: order.to_bytes(),
         reason: "no evidence, and 1,317 contacts on one day".to_owned(),
+        ..Default::default()
     };
     let by = [OTHER_AUTHORITY];
     signed(

@@ -48,6 +48,7 @@ pub(super) fn issue_body(ledger: &Ledger, region: &str, codes: &[[u8; 32]]) -> v
         codes: codes.concat().into(),
         valid_until_ms: ledger.now + VALID_FOR,
         holders: Bytes::new(),
+        ..Default::default()
     }
 }
 

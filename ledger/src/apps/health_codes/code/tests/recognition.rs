@@ -124,6 +124,7 @@ fn a_region_rejects_an_order_of_another_and_the_order_stays_what_it_is() {
         genesis_hash: Bytes::copy_from_slice(genesis_hash),
         order_id: order.to_bytes(),
         reason: "the evidence is the hash of nothing".to_owned(),
+        ..Default::default()
     };
     let reject = |ledger: &mut Ledger, by, body: &v1::OrderRejection| {
         let subject = body.order_id.clone();

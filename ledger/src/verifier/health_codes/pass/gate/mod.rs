@@ -309,12 +309,40 @@ impl Gate {
             if self.is_over(until_ms, now_ms) {
                 return Err(Rejection::RecognitionEnded { chain_id, until_ms });
             }
+            self.check_recognitions(proven, now_ms)?;
             &named.regions
         };
         match regions.is_empty() || regions.contains(region) {
             true => Ok(()),
             false => Err(Rejection::Region(region.clone())),
         }
+    }
+
+    /// If the trust file has recognitions of the pass' ledger, checks that one of them holds, and covers the code.
+    fn check_recognitions(&self, proven: &Proven, now_ms: u64) -> Result<(), Rejection> {
+        let chain_id = proven.chain_id;
+        // A status that is not accepted has a reason of its own.
+        let accepted = proven
+            .effective
+            .filter(|it| self.policy.accept.contains(it));
+        let mut why = None;
+        for known in self.trust.recognitions() {
+            let given = &known.recognition;
+            if given.genesis_hash != chain_id.0[..] {
+                continue;
+            }
+            let until_ms = known.ended_ms.unwrap_or(given.not_after_ms);
+            if known.ended_ms.is_some() || self.is_over(until_ms, now_ms) {
+                why = why.or(Some(Rejection::RecognitionEnded { chain_id, until_ms }));
+            } else if !given.regions.contains(&proven.state.region) {
+                why = Some(Rejection::Region(proven.state.region.clone()));
+            } else if accepted.is_some_and(|it| !given.statuses.contains(&it.into())) {
+                why = Some(Rejection::OtherLedger(chain_tag(&chain_id)));
+            } else {
+                return Ok(());
+            }
+        }
+        why.map_or(Ok(()), Err)
     }
 }
 
