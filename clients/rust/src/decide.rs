@@ -18,7 +18,7 @@ use crate::cause_key::NOT_CERTIFIED;
 use crate::failed_nodes;
 use crate::failure::Failure;
 use crate::members_only::is_from_replica;
-use crate::nodes::{Link, Patience, is_retryable};
+use crate::nodes::{Link, Nodes, Patience, is_retryable};
 use crate::outcome::Verdict;
 use crate::session::{Session, ledger_client};
 use crate::submit::{entry_id, reject_reason, state_label};
@@ -95,7 +95,7 @@ impl Session {
                 Err(status) => (Said::Refused(Failure::from(status).during(&what)), None),
             };
             answers.insert(node, (link, said));
-            if let Some(refusal) = take_refusal(&mut answers, nodes.count()) {
+            if let Some(refusal) = take_refusal(&mut answers, nodes) {
                 return Err(refusal);
             }
             if let Some(status) = error {
@@ -221,18 +221,22 @@ fn after_error(before: Option<Said>, status: &Status) -> Said {
 }
 
 /// The refusal that ends the submission, if there is one.
-fn take_refusal(answers: &mut Answers, nodes: usize) -> Option<Failure> {
-    let refusals = answers.iter().filter_map(|(node, (_, said))| match said {
-        Said::Refused(failure) => Some((*node, failure.cause_key())),
+fn take_refusal(answers: &mut Answers, nodes: &Nodes) -> Option<Failure> {
+    let refusals = answers.values().filter_map(|(link, said)| match said {
+        Said::Refused(failure) => Some((*link, failure.cause_key())),
         _ => None,
     });
-    let refusals: Vec<(usize, &str)> = refusals.collect();
-    let is_repeated = |key: &str| refusals.iter().filter(|it| it.1 == key).count() > 1;
+    let refusals: Vec<(Link, &str)> = refusals.collect();
+    let is_repeated = |(link, key): (Link, &str)| {
+        refusals
+            .iter()
+            .any(|it| it.1 == key && nodes.confirms(link, it.0))
+    };
     let may_take_it = |(_, said): &(Link, Said)| matches!(said, Said::Open(_) | Said::Busy);
-    let is_hopeless = answers.len() == nodes && !answers.values().any(may_take_it);
-    let confirmed = refusals.iter().find(|it| is_repeated(it.1));
-    let node = confirmed.or(refusals.first().filter(|_| is_hopeless))?.0;
-    match answers.remove(&node) {
+    let is_hopeless = answers.len() == nodes.count() && !answers.values().any(may_take_it);
+    let confirmed = refusals.iter().find(|it| is_repeated(**it));
+    let link = confirmed.or(refusals.first().filter(|_| is_hopeless))?.0;
+    match answers.remove(&nodes.number(link)) {
         Some((_, Said::Refused(failure))) => Some(failure),
         _ => None,
     }

@@ -19,7 +19,7 @@ use crate::failure::Failure;
 use crate::settings::{REPLICA, Settings, Tls};
 
 /// Timeout for a connection; after it, the next node is tried.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// HTTP/2 flow-control window, in bytes.
 const WINDOW: u32 = 8 << 20;
 

@@ -32,6 +32,7 @@
 //! | | `failed_nodes` | names the nodes whose answers were false |
 //! | | `choice`, `age` | which node answers; whether an answer is old |
 //! | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
+//! | | `hosts` | the nodes behind a name with several addresses |
 //! | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |
 //! | | `members_only` | keeps bodies and requests of the inbox from replicas |
 //! | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
@@ -65,6 +66,7 @@ mod faults;
 pub mod file;
 pub mod form;
 pub mod history;
+mod hosts;
 pub mod ids;
 #[doc(alias = "batch")]
 pub mod in_order;

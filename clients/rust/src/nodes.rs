@@ -9,14 +9,16 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures::StreamExt as _;
+use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, sleep, timeout};
-use tonic::transport::Channel;
+use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use crate::attempts::AttemptLog;
 use crate::failure::Failure;
+use crate::hosts::{self, Host};
 use crate::members_only::{MemberChannel, Role};
 use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
@@ -29,6 +31,8 @@ pub use crate::failed_nodes::show_failed;
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
 /// asked for: behind a load balancer, it leads to another node.
 const CONNECTIONS: usize = 2;
+/// Timeout for the addresses of a name. After it, the name counts as one node.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 /// Timeout for other nodes that are asked whether they know more.
 const OTHER_NODE_TIMEOUT: Duration = Duration::from_secs(3);
 /// A node that has run into that timeout is not asked for a second opinion for this long.
@@ -92,6 +96,8 @@ pub struct Nodes {
     all: Vec<(String, Channel)>,
     /// By link.
     roles: Vec<Role>,
+    /// By node: its URL, and its address if the name has several.
+    labels: Vec<String>,
     /// By node: when it last ran into the timeout for other nodes, by this machine's clock.
     silent_at_ms: Vec<AtomicU64>,
     /// The link in use.
@@ -104,20 +110,49 @@ pub struct Nodes {
 impl Nodes {
     /// Creates channels to the nodes in the settings. They connect when first used.
     pub fn new(settings: &Settings) -> Result<Nodes, Failure> {
+        Ok(Nodes::of(settings, &endpoints::of(settings)?, &[]))
+    }
+
+    /// Like [`Nodes::new`], but a name with several addresses gives several nodes.
+    pub(crate) async fn resolve(settings: &Settings) -> Result<Nodes, Failure> {
         let endpoints = endpoints::of(settings)?;
-        let all = (0..CONNECTIONS).flat_map(|_| &endpoints);
-        let all = all.map(|(url, endpoint)| (url.clone(), path_prefix::channel(endpoint)));
-        let named = (0..CONNECTIONS).flat_map(|_| &settings.nodes);
-        Ok(Nodes {
-            all: all.collect(),
-            roles: named
-                .map(|node| Role::new(node.starts_with(REPLICA)))
+        let within = LOOKUP_TIMEOUT.min(settings.timeout / 4);
+        let lookups = endpoints.iter().map(|(url, _)| hosts::behind(url, within));
+        Ok(Nodes::of(settings, &endpoints, &join_all(lookups).await))
+    }
+
+    /// `hosts` has, by name, the nodes of those names that have several.
+    fn of(settings: &Settings, endpoints: &[(String, Endpoint)], hosts: &[Vec<Host>]) -> Nodes {
+        // The first node of each name comes first, so that no name delays the others.
+        let mut nodes: Vec<(usize, Option<&Host>)> = Vec::new();
+        for place in 0..hosts::MAX_HOSTS {
+            for name in 0..endpoints.len() {
+                let host = hosts.get(name).and_then(|hosts| hosts.get(place));
+                if place == 0 || host.is_some() {
+                    nodes.push((name, host));
+                }
+            }
+        }
+        let links = (0..CONNECTIONS).flat_map(|_| &nodes);
+        let connect = |&(name, host): &(usize, Option<&Host>)| {
+            let (url, endpoint) = &endpoints[name];
+            (url.clone(), path_prefix::channel(endpoint, host))
+        };
+        let label = |&(name, host): &(usize, Option<&Host>)| match host {
+            Some(host) => format!("{} ({host})", endpoints[name].0),
+            None => endpoints[name].0.clone(),
+        };
+        Nodes {
+            all: links.clone().map(connect).collect(),
+            roles: links
+                .map(|(name, _)| Role::new(settings.nodes[*name].starts_with(REPLICA)))
                 .collect(),
-            silent_at_ms: endpoints.iter().map(|_| AtomicU64::new(0)).collect(),
+            labels: nodes.iter().map(label).collect(),
+            silent_at_ms: nodes.iter().map(|_| AtomicU64::new(0)).collect(),
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
             notified: AtomicBool::new(false),
-        })
+        }
     }
 
     /// The node in use: its URL and its channel.
@@ -213,6 +248,14 @@ impl Nodes {
 
     pub(crate) fn url(&self, link: Link) -> &str {
         &self.all[link.0].0
+    }
+
+    /// Whether one node's word confirms that of the other. Whoever has a name can give it more addresses, so
+    /// these count as one, unless there is no other name.
+    pub(crate) fn confirms(&self, one: Link, other: Link) -> bool {
+        let is_only_name = || self.all.iter().all(|(url, _)| url == self.url(one));
+        self.number(one) != self.number(other)
+            && (self.url(one) != self.url(other) || is_only_name())
     }
 
     pub(crate) fn channel(&self, link: Link) -> Channel {
@@ -370,11 +413,11 @@ impl Nodes {
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
         self.role(link).forget();
-        let (url, attempts) = (self.url(link), &mut backoff.attempts);
-        match faults::diagnose(url, status).await {
-            Some(faults::Diagnosis::Permanent(fault)) => attempts.note(url, status, Some(fault)),
-            Some(faults::Diagnosis::Passing(answer)) => attempts.note(url, &answer.into(), None),
-            None => attempts.note(url, status, None),
+        let (node, attempts) = (&self.labels[self.number(link)], &mut backoff.attempts);
+        match faults::diagnose(self.url(link), status).await {
+            Some(faults::Diagnosis::Permanent(fault)) => attempts.note(node, status, Some(fault)),
+            Some(faults::Diagnosis::Passing(answer)) => attempts.note(node, &answer.into(), None),
+            None => attempts.note(node, status, None),
         }
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;
@@ -497,6 +540,32 @@ pub fn passes(status: &Status) -> bool {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn the_addresses_of_a_name_come_last_and_confirm_each_other_only_if_it_is_alone() {
+        let of = |names: &[&str]| {
+            let settings = Settings::new(Default::default(), names.iter().copied());
+            let found = ["127.0.0.2:1", "127.0.0.3:1"].map(|it| it.parse().unwrap());
+            Nodes::of(
+                &settings,
+                &endpoints::of(&settings).unwrap(),
+                &[hosts::of(&found)],
+            )
+        };
+        let nodes = of(&["a:1", "b:1"]);
+        assert_eq!(
+            nodes.labels,
+            [
+                "http://a:1 (127.0.0.2)",
+                "http://b:1",
+                "http://a:1 (127.0.0.3)"
+            ]
+        );
+        assert!(nodes.confirms(Link(0), Link(1)) && nodes.confirms(Link(1), Link(2)));
+        assert!(!nodes.confirms(Link(0), Link(2)));
+        let nodes = of(&["a:1"]);
+        assert!(nodes.confirms(Link(0), Link(1)) && !nodes.confirms(Link(0), Link(2)));
+    }
 
     #[test]
     fn a_long_wait_is_explained() {

@@ -78,9 +78,12 @@ impl Session {
                 && let Some(answer) = answers.next().await
             {
                 if let Some((other, answer)) = answer {
-                    confirmed = std::iter::once(first)
-                        .chain(all.iter().map(|(_, earlier)| earlier))
-                        .position(|earlier| agree(earlier, &answer));
+                    let earlier =
+                        std::iter::once((link, first)).chain(all.iter().map(|(by, it)| (*by, it)));
+                    match earlier.enumerate().find(|(_, (_, it))| agree(it, &answer)) {
+                        Some((_, (by, _))) if !nodes.confirms(by, other) => continue,
+                        same => confirmed = same.map(|(place, _)| place),
+                    }
                     all.push((other, answer));
                 }
             }

@@ -15,22 +15,30 @@ use tonic::transport::{Channel, Endpoint};
 use tower::ServiceExt as _;
 
 use crate::attempts::error_message;
+use crate::hosts::Host;
 
 /// Bytes on their way between the channel and the relay.
 const BUFFER: usize = 256 << 10;
 
-/// A channel to `endpoint` that uses its path. It connects when first used.
-pub(crate) fn channel(endpoint: &Endpoint) -> Channel {
+/// A channel to `endpoint` that uses its path. It connects when first used, to `host` if there is one.
+pub(crate) fn channel(endpoint: &Endpoint, host: Option<&Host>) -> Channel {
     let prefix = endpoint.uri().path().trim_end_matches('/').to_owned();
+    let connector = host.map(Host::connector);
     if prefix.is_empty() {
-        return endpoint.connect_lazy();
+        return match connector {
+            Some(connector) => endpoint.connect_with_connector_lazy(connector),
+            None => endpoint.connect_lazy(),
+        };
     }
     let endpoint = endpoint.clone();
     let connect = tower::service_fn(move |_| {
-        let (endpoint, prefix) = (endpoint.clone(), prefix.clone());
+        let (endpoint, prefix, connector) = (endpoint.clone(), prefix.clone(), connector.clone());
         async move {
             // Connected here, so that the caller gets the error with its cause.
-            let node = endpoint.connect().await?;
+            let node = match connector {
+                Some(connector) => endpoint.connect_with_connector(connector).await?,
+                None => endpoint.connect().await?,
+            };
             let (near, far) = tokio::io::duplex(BUFFER);
             let relay = hyper::service::service_fn(move |request| {
                 forward(node.clone(), prefix.clone(), request)

@@ -76,7 +76,7 @@ pub fn read_genesis(path: &Path) -> Result<Chain, Failure> {
 
 /// Connects to a node, and checks that its genesis is the one that the settings pin.
 pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
-    let nodes = Nodes::new(settings)?;
+    let nodes = Nodes::resolve(settings).await?;
     let (link, chain) = first_genesis(&nodes, settings.pin).await?;
     nodes.use_link(link);
     let chain = Arc::new(chain);
