@@ -65,6 +65,7 @@ mod threads;
 mod types;
 
 pub use crate::core::Core;
+pub use crate::core::backlog::Backlog;
 pub use crate::core::compact::CompactError;
 pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;

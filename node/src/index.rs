@@ -4,7 +4,6 @@
 //! background, so appends do not wait for it. Nothing else depends on it: after any error, or if it belongs to
 //! another history, it is deleted and built again.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -174,6 +173,6 @@ impl Index {
     fn delete(&self) {
         self.state.send_replace(State::Closed);
         // If this fails, so does the next attempt, which says why.
-        let _ = fs::remove_dir_all(&self.folder);
+        let _ = cairn_platform::volume::remove_folder(&self.folder);
     }
 }

@@ -4,6 +4,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Result, Write as _};
 use std::path::{Path, PathBuf};
 
+use cairn_platform::volume;
 pub use cairn_platform::{Locked, own_file, text_file};
 
 use crate::failure::Failure;
@@ -65,7 +66,7 @@ fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
 /// Replaces the content of a file, or creates it.
 ///
 /// The bytes are written to a temporary file beside it, synced, and renamed. Until then the old
-/// content stays. Owner, permissions and symbolic links stay, too. Only devices, pipes, and files in whose
+/// content stays. Owner, permissions and symbolic links stay, too. Only devices, pipes, mounted files, and files in whose
 /// place no equal one can be created are written in place.
 #[expect(
     clippy::disallowed_methods,
@@ -90,15 +91,17 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
         OpenOptions::new().write(true).open(&target)?;
     }
     let partial = partial_name(&target);
-    let written =
-        write_synced(&partial, &target, bytes).and_then(|()| fs::rename(&partial, &target));
+    let written = write_synced(&partial, &target, bytes)
+        .and_then(|()| volume::rename_file(&partial, &target));
     let Err(error) = written else {
         return sync_folder(&target);
     };
     // It may not even exist. The first error is the one to report.
     let _ = fs::remove_file(&partial);
     match error.kind() {
-        ErrorKind::PermissionDenied if target.exists() => fs::write(&target, bytes),
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem if target.exists() => {
+            fs::write(&target, bytes)
+        }
         _ => Err(error),
     }
 }

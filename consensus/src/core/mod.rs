@@ -8,8 +8,9 @@
 //! - `start`: opens the disks and starts Raft. `tasks` spawns every task, and `shared` holds the result.
 //! - `compact`: shortens the Raft log for the operator.
 //! - `inbound`: answers the requests of other members.
-//! - `status`, `lag`, `quorum_monitor`: what operators and clients learn of this node.
+//! - `status`, `lag`, `backlog`, `quorum_monitor`: what operators and clients learn of this node.
 
+pub(crate) mod backlog;
 pub(crate) mod compact;
 pub(crate) mod config;
 mod inbound;

@@ -26,7 +26,7 @@ use crate::pending::tracker::Tracker;
 use crate::raft::commit_notice::CommitNotices;
 use crate::raft::follower::Follower;
 use crate::raft::handle::RaftHandle;
-use crate::raft::log::SyncTimes;
+use crate::raft::log::{Durable, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::recovery::certified_state::CertifiedState;
@@ -66,6 +66,7 @@ pub(crate) struct Shared {
     pub(crate) hashes: Arc<LogHashes>,
     pub(crate) notices: CommitNotices,
     pub(crate) sync_times: SyncTimes,
+    pub(crate) durable: watch::Receiver<Durable>,
     pub(crate) fast_clock_leaders: FastClockLeaders,
     pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) omission: Arc<OmissionMonitor>,

@@ -79,12 +79,11 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     if let Err(error) = certificates.try_for_each(|it| ledger.cosigner.adopt(it)) {
         gossip::stop(&raft.stopped, &error);
     }
-    let durable = raft.durable.clone();
     let (publisher, leadership) = watch::channel(Leadership::default());
     let mut shared = assemble(&config, ledger, raft, &leadership);
 
     let mut tasks = vec![tokio::spawn(follow_leader)];
-    tasks.extend(tasks::spawn(&config, &shared, publisher, durable));
+    tasks.extend(tasks::spawn(&config, &shared, publisher));
     shared.tasks = Mutex::new(tasks);
     Ok(shared)
 }
@@ -331,6 +330,7 @@ fn assemble(
         hashes: raft.hashes,
         notices: raft.notices,
         sync_times: raft.sync_times,
+        durable: raft.durable,
         fast_clock_leaders: FastClockLeaders::default(),
         transfer,
         omission,

@@ -27,8 +27,8 @@ pub(super) fn spawn(
     config: &CoreConfig,
     shared: &Shared,
     publisher: watch::Sender<Leadership>,
-    durable: watch::Receiver<Durable>,
 ) -> Vec<JoinHandle<()>> {
+    let durable = shared.durable.clone();
     let leadership = publisher.subscribe();
     let mut tasks = Vec::new();
     tasks.extend(spawn_raft_watchers(shared, publisher));

@@ -11,9 +11,10 @@ use tonic_health::pb::health_server::{Health, HealthServer};
 use tonic_health::server::HealthReporter;
 
 use crate::backend::Backend;
+use crate::monitoring::watchdog;
 
-/// The interval at which a replica's readiness is polled. Its view becomes stale without any event.
-const REPLICA_INTERVAL: Duration = Duration::from_millis(500);
+/// The interval at which readiness is polled. No event says that a replica's view is stale, or that consensus hangs.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Why clients should be sent to other nodes.
 pub fn not_ready_reason(backend: &Backend) -> Option<String> {
@@ -26,6 +27,9 @@ pub fn not_ready_reason(backend: &Backend) -> Option<String> {
 /// `None` if the node is ready: it has a view, takes part in consensus, and lacks no blocks. A lost
 /// quorum does not count, because no other node has newer data then.
 fn of_member(core: &Core) -> Option<String> {
+    if let Some(stall) = watchdog::stall() {
+        return Some(stall.reason());
+    }
     match core.standing() {
         Standing::Member => {}
         Standing::NotListed => return Some("this node is not a member yet".to_owned()),
@@ -116,16 +120,14 @@ pub async fn follow_health(
                     changed = lag.changed() => changed,
                     changed = epochs.changed() => changed,
                 },
-                None => {
-                    tokio::time::sleep(REPLICA_INTERVAL).await;
-                    Ok(())
-                }
+                None => std::future::pending().await,
             }
         };
         tokio::select! {
             changed = certified.changed() => if changed.is_err() { return },
             changed = stopped.changed() => if changed.is_err() { return },
             changed = of_role => if changed.is_err() { return },
+            () = tokio::time::sleep(POLL_INTERVAL) => {}
             () = stop.cancelled() => {}
         }
     }

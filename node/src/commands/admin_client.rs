@@ -10,9 +10,13 @@ use cairn_proto::v1::admin_service_client::AdminServiceClient;
 use cairn_proto::v1::maintenance_service_client::MaintenanceServiceClient;
 use cairn_proto::v1::recovery_service_client::RecoveryServiceClient;
 use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
+use http_body_util::BodyExt as _;
 use tonic::Code;
+use tonic::body::Body;
+use tonic::codegen::http::Request;
 use tonic::transport::{Channel, Endpoint};
 use tonic_types::StatusExt as _;
+use tower::ServiceExt as _;
 
 use crate::api::errors::reason;
 use crate::log;
@@ -73,6 +77,19 @@ impl AdminClient {
         answer
             .map(tonic::Response::into_inner)
             .map_err(|status| rejected(&status))
+    }
+
+    /// Fails if the node's `/healthz` does.
+    pub async fn check_alive(&self) -> anyhow::Result<()> {
+        let request = Request::get("/healthz").body(Body::empty())?;
+        let (head, body) = self.1.clone().oneshot(request).await?.into_parts();
+        let text = body.collect().await?.to_bytes();
+        anyhow::ensure!(
+            head.status.is_success(),
+            "{}",
+            String::from_utf8_lossy(&text).trim_end()
+        );
+        Ok(())
     }
 
     /// What a replica has copied, and from where.

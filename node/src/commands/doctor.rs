@@ -1,6 +1,7 @@
 //! `cairn-node doctor`: finds problems of a node and its machine, and says how to solve them.
 //!
-//! It changes nothing, and works whether the node runs or not. Each line is one check. The state
+//! It changes nothing, and works whether the node runs or not. Each line is one check, and those of the start come
+//! first. The state
 //! that a running node reports is in `status`. A finding that may be intended is shown as `check`,
 //! and is not a failure.
 
@@ -11,27 +12,22 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
-use rustix::process::{Resource, getrlimit};
 use serde_json::json;
 
 use super::admin_client::AdminClient;
 use super::output::Output;
-use crate::config::setup::{self, Setup};
 use crate::config::{Config, Flags, FollowConfig, MemberConfig, Role};
 use crate::disk::data_folder::recorded_members;
 use crate::disk::{self, mount};
-use crate::log;
 use crate::monitoring::{faults, machine, replica_faults, standing};
 use crate::replica::codes_warning;
 use crate::replica::source::RemoteSource;
-use crate::server::process;
+use crate::server::{preflight, process};
 
 /// With less free space, the disk lasts weeks at best, and snapshots for other members may not fit.
 const MIN_FREE_BYTES: u64 = 10 << 30;
 /// A slower sync noticeably delays each append.
 const MAX_SYNC_TIME: Duration = Duration::from_millis(20);
-/// Connections and SST files need a few thousand file descriptors.
-const MIN_OPEN_FILES: u64 = 8_192;
 /// The timeout for connecting to a member's port.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -80,23 +76,16 @@ fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
             bail!("the remaining checks need valid settings");
         }
     };
-    if let Err(error) = log::check(&config) {
-        report("settings", Err(error));
+    for check in preflight::checks(&config) {
+        let result = match check.name {
+            "data folder" => check
+                .result
+                .and_then(|found| data_folder(&config.data).map(|()| found)),
+            _ => check.result,
+        };
+        report(check.name, result);
     }
-    let chain = match &config.role {
-        Role::Member(_) => Setup::load(&config).map(|setup| setup.chain),
-        Role::Replica(follow) => {
-            RemoteSource::all(follow).and_then(|_| Ok(setup::chain(&config)?.into()))
-        }
-    };
-    let known = chain.map(|chain| {
-        let (name, id) = (&chain.genesis.name, chain.id);
-        format!("{name}, chain {id}: settings, genesis and keys fit together")
-    });
-    report("ledger", known);
-    report("data folder", data_folder(&config.data));
     report("disk", disk_of(&config.data));
-    report("open files", open_files());
     for certificate in machine::certificates(&config) {
         let warning = certificate.as_ref().ok().and_then(|found| found.1.clone());
         report("certificate", certificate.map(|(found, _)| found));
@@ -131,10 +120,7 @@ async fn check_replica(
             };
             report("node", found);
         }
-        Err(_) => {
-            report("node", Ok("does not run".to_owned()));
-            report("ports", ports(config));
-        }
+        Err(_) => report("node", Ok("does not run".to_owned())),
     }
     let mut warning = None;
     // Unusable certificates were already reported by an earlier check.
@@ -196,7 +182,6 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
                 "node",
                 Ok("does not run; this command made the following checks itself".to_owned()),
             );
-            report("ports", ports(config));
             let members = recorded_members(&config.data);
             for (raft_id, address) in &member.peers {
                 if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
@@ -221,38 +206,25 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
     Ok(())
 }
 
-fn data_folder(data: &Path) -> anyhow::Result<String> {
+/// What is wrong with the data folder, although the node would start.
+fn data_folder(data: &Path) -> anyhow::Result<()> {
     let at = data.display();
-    // This is an error even if the folder has data: they are an old copy, or from a start without the disk.
+    // The data are an old copy, or from a start without the disk.
     if let Some(mount_point) = mount::missing(data) {
         bail!(
             "the disk of {} is not mounted, and {at} belongs on it: mount it, and do not replace this node",
             mount_point.display()
         );
     }
-    data.join("identity")
-        .try_exists()
-        .with_context(|| format!("cannot read {at}; run this as the node's user"))?;
-    disk::owners::check_files(data)?;
-    if mount::is_unused(data) {
-        return Ok(format!(
-            "{}. A new node gets its data at the first start",
-            mount::advice(data)
-        ));
+    // In a volume, the node keeps its parts private instead.
+    if mount::is_unused(data) || cairn_platform::is_provided(data) {
+        return Ok(());
     }
-    let found = std::fs::metadata(data)?;
-    let mode = found.permissions().mode() & 0o7777;
+    let mode = std::fs::metadata(data)?.permissions().mode() & 0o7777;
     if mode & 0o077 != 0 {
         bail!("{at} has mode {mode:04o}, so others can read restricted data; run: chmod 700 {at}");
     }
-    let owner = cairn_platform::own_file::read_to_string(data.join("identity")).unwrap_or_default();
-    Ok(format!(
-        "{at}, owned by {}",
-        match owner.trim() {
-            "" => "nobody yet",
-            owner => owner,
-        }
-    ))
+    Ok(())
 }
 
 fn disk_of(data: &Path) -> anyhow::Result<String> {
@@ -268,6 +240,13 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
             data.display()
         );
     }
+    // Entries wait for the Raft log, which may have a disk of its own.
+    let raft = data.join("raft");
+    let folder = if mount::has_own_disk(&raft) {
+        raft.as_path()
+    } else {
+        folder
+    };
     let sync = disk::sync_time(folder).with_context(|| {
         format!(
             "cannot write in {}; run this command as the node's user",
@@ -283,23 +262,6 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
     Ok(format!(
         "{gib:.0} GiB are left; a small write reaches it in {ms:.1} ms"
     ))
-}
-
-fn open_files() -> anyhow::Result<String> {
-    match getrlimit(Resource::Nofile).maximum {
-        Some(max) if max < MIN_OPEN_FILES => {
-            bail!("at most {max}; raise the limit: LimitNOFILE=65536 in the service, or ulimit -Hn")
-        }
-        Some(max) => Ok(format!("up to {max}")),
-        None => Ok("unlimited".to_owned()),
-    }
-}
-
-fn ports(config: &Config) -> anyhow::Result<String> {
-    for (key, address) in config.ports() {
-        process::bind(key, address)?;
-    }
-    Ok("are free".to_owned())
 }
 
 /// Measures the round trip to a member's port, which may be at most `longest`.

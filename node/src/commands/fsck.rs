@@ -11,8 +11,8 @@ use cairn_storage::{
 };
 
 use crate::config::{Config, setup};
-use crate::disk::CLOSE_TIMEOUT;
 use crate::disk::data_folder::DataFolder;
+use crate::disk::{CLOSE_TIMEOUT, mount};
 use crate::log;
 
 /// A damaged state can be repaired; a damaged Raft log cannot.
@@ -24,8 +24,8 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     let began = Instant::now();
     let chain = setup::chain(config)?;
     let data = config.data.display();
-    if !config.data.join("raft").is_dir() {
-        if config.data.join("ledger").is_dir() {
+    if !mount::holds(&config.data, "raft") {
+        if mount::holds(&config.data, "ledger") {
             bail!(
                 "{data} has a state, but no Raft log. If it was just restored, cairn-node restore has verified it: \
                  start the node. If the node has run, see docs/emergencies.md, The disk is lost or damaged"

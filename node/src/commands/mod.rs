@@ -1,6 +1,6 @@
 //! The command line of `cairn-node`, and the subcommands that an operator runs.
 //!
-//! `run` starts the server (`crate::server`), `check` checks its configuration, and `init` forms the
+//! `run` starts the server (`crate::server`), `check` runs the checks of its start, and `init` forms the
 //! cluster, once. Commands for authors and auditors are in the program `cairn`.
 //!
 //! - `admin_client`: calls to the running node, over its socket.
@@ -37,7 +37,7 @@ use self::output::Output;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, Flags, Role, VERSION};
 use crate::replica::source::RemoteSource;
-use crate::server::process;
+use crate::server::{preflight, process};
 use crate::{log, tls};
 
 /// One institution's node of a Cairn ledger.
@@ -58,7 +58,7 @@ enum Command {
     /// Serve until SIGTERM or SIGINT
     #[command(after_help = EXAMPLE)]
     Run(Flags),
-    /// Check settings, genesis and keys, and print what would be served; reads no data
+    /// Run the checks of the start, and print what would be served; changes nothing, and opens no database
     Check(Flags),
     /// Form the cluster of the genesis members: once, on one running node, when all are up
     #[command(after_help = SOCKET_HELP)]
@@ -74,7 +74,7 @@ enum Command {
     Status {
         #[command(flatten)]
         flags: Flags,
-        /// Fail only if the node does not answer, for health checks of containers
+        /// Fail only if the node does not answer or its consensus hangs, for health checks of containers
         #[arg(long)]
         alive: bool,
         #[command(flatten)]
@@ -353,13 +353,15 @@ pub fn main() -> ExitCode {
             clap_mangen::generate_to(self::command(), folder).map_err(anyhow::Error::from)
         }
     };
-    match result {
+    let code = match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             log::print_error(&error);
             ExitCode::FAILURE
         }
-    }
+    };
+    log::drain();
+    code
 }
 
 /// The command line. Every subcommand takes the flags that override settings, but only those that are
@@ -413,8 +415,7 @@ fn run(flags: Flags) -> anyhow::Result<()> {
 
 fn check(flags: Flags) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
-    log::check(&config)?;
-    for warning in config.warnings() {
+    for warning in [preflight::require(&config)?, config.warnings()].concat() {
         log::print_warning(&warning);
     }
     let (chain, role) = match &config.role {
@@ -436,10 +437,6 @@ fn check(flags: Flags) -> anyhow::Result<()> {
             Ok(Some(warning)) => log::print_warning(&format!("tls: {warning}")),
             Err(error) => log::print_warning(&format!("tls: {error}")),
         }
-    }
-    for (key, listener) in config.restricted_listeners() {
-        tls::ClientCertificates::load(key, &listener.certificates)?;
-        listener.tls.clone().map(tls::Tls::load).transpose()?;
     }
     let (identity, others) = role;
     log::print(format_args!("chain      {}", chain.id));

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use cairn_platform::volume::contents;
 use cairn_storage::database_versions::RESTORE_FOLDER;
 
 use super::admin_client::AdminClient;
@@ -76,9 +77,14 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
 
 /// Whether a repair has left the state that it replaced. The node does not touch it.
 fn has_damaged_state(config: &Config) -> std::io::Result<bool> {
-    let mut files = std::fs::read_dir(&config.data)?.flatten();
-    Ok(files.any(|file| {
+    let files = [
+        contents(&config.data)?,
+        contents(&config.data.join("ledger"))?,
+    ]
+    .concat();
+    Ok(files.iter().any(|file| {
         file.file_name()
+            .unwrap_or_default()
             .to_string_lossy()
             .starts_with("ledger.damaged-")
     }))

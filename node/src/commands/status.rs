@@ -23,11 +23,11 @@ use crate::monitoring::standing;
 use crate::server::process;
 
 /// Prints the node's status. Fails if somebody has to do something or, with `alive`, only if the node
-/// does not answer.
+/// does not answer or its consensus hangs.
 pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
     let asked = || {
         let config = Config::load(flags)?;
-        process::runtime()?.block_on(ask(&config))
+        process::runtime()?.block_on(ask(&config, alive))
     };
     let (lines, json, faults) = asked().inspect_err(|error| {
         output.json(&json!({"healthy": false, "answers": false, "error": format!("{error:#}")}));
@@ -43,8 +43,12 @@ pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
 }
 
 /// The node's status for people and for programs, and what is wrong.
-async fn ask(config: &Config) -> anyhow::Result<(Vec<String>, Value, Vec<v1::Fault>)> {
+async fn ask(config: &Config, alive: bool) -> anyhow::Result<(Vec<String>, Value, Vec<v1::Fault>)> {
     let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+    // First, because the status may wait for a thread that hangs.
+    if alive {
+        node.check_alive().await?;
+    }
     if let Role::Replica(_) = config.role {
         let status = node.replica_status().await?;
         let (lines, json) = (

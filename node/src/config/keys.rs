@@ -1,7 +1,7 @@
 //! Loads the node's own keys (`cairn_keys`).
 //!
-//! A key file that others may read, that belongs to another user, or that is a link is rejected,
-//! with the command that repairs it. Keys are made with `cairn key`. Seed keys and author keys must
+//! A key file that others may read, or that belongs to another user, is rejected
+//! with what repairs it. Keys are made with `cairn key`. Seed keys and author keys must
 //! not be on a node.
 
 use std::io;
@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
     /// The file could not be read.
-    #[error("cannot read the {purpose} key {path}: {error}")]
+    #[error("cannot read the {purpose} key {path}: {error}{}", cairn_keys::advice(.error))]
     Read {
         purpose: Purpose,
         path: PathBuf,

@@ -56,6 +56,20 @@ impl MemoryBudget {
         }
     }
 
+    /// Fails if this process cannot get so much.
+    pub fn check(self) -> anyhow::Result<String> {
+        let (mib, limit) = (
+            self.mib,
+            available(Path::new("/")).unwrap_or(u64::MAX) / MIB,
+        );
+        anyhow::ensure!(
+            mib <= limit,
+            "the node may use {mib} MiB, but the machine or the container has {limit}, so it can be killed: lower \
+             memory_mib, or raise that limit"
+        );
+        Ok(format!("up to {mib} MiB"))
+    }
+
     /// The whole budget.
     pub fn mib(self) -> u64 {
         self.mib

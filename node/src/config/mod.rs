@@ -28,7 +28,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use cairn_ledger::tlog::NamedKey;
 use cairn_platform::text_file;
@@ -71,12 +71,12 @@ pub enum ConfigError {
         flaw: text_file::Flaw,
     },
     /// A required setting is neither in the file nor given as a flag.
-    #[error("{key} is not set: add it to {path}, or give --{flag}")]
+    #[error("{key} is not set: add it to {file}, or give --{flag} or CAIRN_{}", .key.to_uppercase())]
     Missing {
         /// The key in the file.
         key: &'static str,
         flag: String,
-        path: PathBuf,
+        file: String,
     },
     /// A value that cannot work.
     #[error("{key}: {detail}")]
@@ -100,7 +100,8 @@ struct File {
     /// Genesis file.
     /// Default: required.
     genesis: Option<PathBuf>,
-    /// Data folder, created with mode 0700; access by others is removed, with a warning.
+    /// Data folder, created with mode 0700; access by others is removed, with a warning. It may be a
+    /// [volume](../operations.md#secrets-and-volumes).
     /// Default: required.
     data: Option<PathBuf>,
     /// This member's number: `cairn member show`.
@@ -247,9 +248,15 @@ struct FileTiming {
 /// Command-line flags and their environment variables. They override the file.
 #[derive(Debug, Clone, Default, clap::Args)]
 pub struct Flags {
-    /// The configuration file
-    #[arg(long, short, env = "CAIRN_CONFIG", value_name = "FILE")]
-    pub config: PathBuf,
+    /// The configuration file; not needed if flags or variables give all settings
+    #[arg(
+        long,
+        short,
+        env = "CAIRN_CONFIG",
+        value_name = "FILE",
+        required_unless_present = "data"
+    )]
+    pub config: Option<PathBuf>,
     /// The genesis file; its hash is the chain id
     #[arg(long, env = "CAIRN_GENESIS", value_name = "FILE")]
     genesis: Option<PathBuf>,
@@ -403,7 +410,9 @@ pub struct Config {
 impl Config {
     /// Reads the file, applies the flags, and validates the result.
     pub fn load(flags: Flags) -> Result<Config, ConfigError> {
-        let path = flags.config.clone();
+        let Some(path) = flags.config.clone() else {
+            return resolve::resolve(flags, File::default(), Path::new(""));
+        };
         let text = text_file::read_toml(&path).map_err(|error| match error {
             text_file::Error::Io(path, error) => ConfigError::Read { path, error },
             text_file::Error::Text(path, flaw) => ConfigError::Text { path, flaw },

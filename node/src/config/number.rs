@@ -19,8 +19,10 @@ pub(super) fn find(data: &Path, genesis: &Path, cosign_key: &Path) -> Result<u64
         key: "raft_id",
         detail: format!("it is not set, and cannot be looked up: {cause}"),
     };
-    let chain = read_genesis(genesis).map_err(|error| invalid(format!("{error:#}")))?;
-    let key = keys::cosign(cosign_key).map_err(|error| invalid(error.to_string()))?;
+    let unusable = |key, detail| ConfigError::Invalid { key, detail };
+    let chain = read_genesis(genesis).map_err(|error| unusable("genesis", format!("{error:#}")))?;
+    let key =
+        keys::cosign(cosign_key).map_err(|error| unusable("cosign_key", error.to_string()))?;
     let mut members = chain.members.members.iter();
     let own = members.find(|member| member.cosign_key[..] == key.verifying_key().as_bytes()[..]);
     own.map(|member| member.raft_id).ok_or_else(|| {

@@ -26,7 +26,7 @@ const MAX_SOCKET_PATH: usize = 107;
 /// A higher value is probably a typing error, and each thread needs a socket and a stack.
 const MAX_READ_THREADS: usize = 256;
 
-/// Applies the flags to the file at `path`, and validates the result.
+/// Applies the flags to the file at `path`, and validates the result. Without a file, `path` is empty.
 pub(super) fn resolve(flags: Flags, mut file: File, path: &Path) -> Result<Config, ConfigError> {
     let given = flags.clone();
     let folder = folder_of(path);
@@ -172,7 +172,10 @@ fn missing(path: &Path, key: &'static str) -> ConfigError {
     ConfigError::Missing {
         key,
         flag: key.replace('_', "-"),
-        path: path.to_owned(),
+        file: match path.as_os_str().is_empty() {
+            true => "a file that --config names".to_owned(),
+            false => path.display().to_string(),
+        },
     }
 }
 

@@ -35,7 +35,7 @@ impl Setup {
         setup.check_owner(&setup.chain.members)?;
         // A node that has run before, or is joining, is checked against its ledger
         // ([`cairn_consensus::Core`]), which may be newer than the genesis.
-        if settings.joining || config.data.join("ledger").exists() {
+        if settings.joining || mount::holds(&config.data, "ledger") {
             return Ok(setup);
         }
         // A member that joined later, or rotated its keys, is told to set `joining` if its ledger is missing.

@@ -1,7 +1,5 @@
 //! Settings for tests of other modules.
 
-use std::path::Path;
-
 use super::*;
 
 /// All required settings.

@@ -1,7 +1,5 @@
 //! Tests of a node's settings.
 
-use std::path::Path;
-
 use super::testing::COMPLETE;
 use super::*;
 
@@ -10,7 +8,7 @@ fn load(text: &str, flags: Flags) -> Result<Config, ConfigError> {
     let path = folder.path().join("node.toml");
     std::fs::write(&path, text).unwrap();
     Config::load(Flags {
-        config: path,
+        config: Some(path),
         ..flags
     })
 }
@@ -101,7 +99,7 @@ fn mistakes_of_editors_are_named() {
     let bytes = [&b"\n# \xb6\xcb\xbf\xda\n"[..], COMPLETE.as_bytes()].concat();
     std::fs::write(&config, bytes).unwrap();
     let flags = Flags {
-        config,
+        config: Some(config),
         ..Flags::default()
     };
     let error = Config::load(flags).unwrap_err().to_string();

@@ -13,7 +13,7 @@ use cairn_ledger::epochs::Epochs;
 use cairn_ledger::file;
 use cairn_ledger::hash::Hash;
 use cairn_platform::folder_format::{self, FormatError};
-use cairn_platform::own_file;
+use cairn_platform::{own_file, volume};
 use cairn_proto::v1;
 
 use super::owners;
@@ -58,7 +58,7 @@ pub struct DataFolder {
 impl DataFolder {
     /// Locks `path` for member `raft_id` of the chain, and creates it if needed.
     pub fn open(path: &Path, chain_id: &Hash, raft_id: u64) -> Result<DataFolder, DataError> {
-        Self::open_as(path, format!("member {raft_id} of chain {chain_id}"))
+        Self::open_as(path, identity(chain_id, Some(raft_id)))
     }
 
     /// Like [`Self::open`], for a command that works only on the data of a stopped node.
@@ -76,16 +76,13 @@ impl DataFolder {
 
     /// Locks `path` for a replica of the chain, and creates it if needed.
     pub fn open_for_replica(path: &Path, chain_id: &Hash) -> Result<DataFolder, DataError> {
-        Self::open_as(path, format!("a replica of chain {chain_id}"))
+        Self::open_as(path, identity(chain_id, None))
     }
 
     fn open_as(path: &Path, wanted: String) -> Result<DataFolder, DataError> {
-        let failed = |at: &Path| {
-            let path = at.to_owned();
-            move |error| DataError::Io { path, error }
-        };
         owners::check(path)
             .and_then(|()| make_private(path))
+            .and_then(|()| close_parts(path))
             .map_err(failed(path))?;
         let lock_path = path.join("lock");
         #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
@@ -110,19 +107,8 @@ impl DataFolder {
                 "the data folder now has the format of this version; earlier versions cannot use it"
             );
         }
-        match own_file::read_to_string(&identity) {
-            Ok(found) if found.trim_end() == wanted => {}
-            Ok(found) => {
-                return Err(DataError::Foreign {
-                    path: path.to_owned(),
-                    found: found.trim_end().to_owned(),
-                    wanted,
-                });
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                write_durably(path, &identity, &wanted).map_err(failed(&identity))?;
-            }
-            Err(error) => return Err(failed(&identity)(error)),
+        if read_identity(path, Some(&wanted))?.is_none() {
+            write_durably(path, &identity, &wanted).map_err(failed(&identity))?;
         }
         Ok(DataFolder {
             path: path.to_owned(),
@@ -133,6 +119,65 @@ impl DataFolder {
     pub fn path(&self) -> &Path {
         &self.path
     }
+}
+
+fn failed(at: &Path) -> impl FnOnce(io::Error) -> DataError + use<> {
+    let path = at.to_owned();
+    move |error| DataError::Io { path, error }
+}
+
+/// The content of the file `identity` of this member or, without one, of a replica.
+pub fn identity(chain_id: &Hash, raft_id: Option<u64>) -> String {
+    match raft_id {
+        Some(raft_id) => format!("member {raft_id} of chain {chain_id}"),
+        None => format!("a replica of chain {chain_id}"),
+    }
+}
+
+/// The identity of the folder, if it has one. Fails if another one is `wanted`.
+fn read_identity(data: &Path, wanted: Option<&str>) -> Result<Option<String>, DataError> {
+    let file = data.join("identity");
+    let found = match own_file::read_to_string(&file) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        read => read.map_err(failed(&file))?.trim_end().to_owned(),
+    };
+    match wanted.filter(|wanted| *wanted != found) {
+        None => Ok(Some(found)),
+        Some(wanted) => Err(DataError::Foreign {
+            path: data.to_owned(),
+            found,
+            wanted: wanted.to_owned(),
+        }),
+    }
+}
+
+/// Fails if this process could not open the folder as the node `wanted`, and otherwise returns its identity.
+/// Changes nothing.
+pub fn check(data: &Path, wanted: Option<&str>) -> Result<Option<String>, DataError> {
+    // The files come first, so that root learns of them, too.
+    let usable = owners::check_files(data).and_then(|()| owners::check(data));
+    usable.map_err(failed(data))?;
+    let absolute = std::path::absolute(data).map_err(failed(data))?;
+    // The node makes the folders that are missing.
+    let existing = absolute
+        .ancestors()
+        .find(|at| at.symlink_metadata().is_ok());
+    let parts = owners::PARTS.map(|part| data.join(part));
+    for folder in existing
+        .into_iter()
+        .chain(parts.iter().map(PathBuf::as_path).filter(|it| it.is_dir()))
+    {
+        super::check_writable(folder).map_err(|error| {
+            let message = format!(
+                "the node cannot write in {}: {error}. Give that folder to its user, or mount a volume there that \
+                 its group may write to (in Kubernetes: fsGroup)",
+                folder.display()
+            );
+            failed(data)(io::Error::new(error.kind(), message))
+        })?;
+    }
+    folder_format::check(data)?;
+    read_identity(data, wanted)
 }
 
 /// The `raft_id` of the member that the folder belongs to. `None`: it is unused, or cannot be read.
@@ -204,17 +249,38 @@ pub fn recorded_epochs(data: &Path) -> Vec<v1::EpochChange> {
 }
 
 /// Creates the folder with access for its owner only, because it holds restricted bodies and this
-/// member's vote. If it exists, access by others is removed.
+/// member's vote. If it exists, access by others is removed. A volume keeps the mode that the platform gave it:
+/// then all that this process makes from now on is private.
 pub fn make_private(path: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true).mode(OWNER_ONLY).create(path)?;
     let mode = fs::metadata(path)?.permissions().mode() & 0o7777;
-    if mode & 0o077 != 0 {
+    if mode & 0o077 != 0 && cairn_platform::is_provided(path) {
+        rustix::process::umask(rustix::fs::Mode::RWXG | rustix::fs::Mode::RWXO);
+    } else if mode & 0o077 != 0 {
         fs::set_permissions(path, fs::Permissions::from_mode(OWNER_ONLY))?;
         let path = path.display();
         tracing::warn!(
             "the data folder {path} had mode {mode:04o}, so others could read it; it has 0700 now"
         );
+    }
+    Ok(())
+}
+
+/// In a volume, removes access by others from what the node has there already. The platform may have granted it.
+fn close_parts(data: &Path) -> io::Result<()> {
+    if !cairn_platform::is_provided(data) {
+        return Ok(());
+    }
+    let mut left = Vec::from(owners::PARTS.map(|part| data.join(part)));
+    while let Some(path) = left.pop() {
+        let Ok(found) = path.metadata() else { continue };
+        let mode = found.permissions().mode();
+        if cairn_platform::is_provided(&path) {
+            left.extend(volume::contents(&path).unwrap_or_default());
+        } else if mode & 0o077 != 0 {
+            fs::set_permissions(&path, fs::Permissions::from_mode(mode & OWNER_ONLY))?;
+        }
     }
     Ok(())
 }

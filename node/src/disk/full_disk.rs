@@ -1,19 +1,13 @@
-//! Restarts a node automatically when its full disk has space again.
+//! Recognises a full disk, and waits until it has space again.
 //!
-//! After a failed write its databases accept no more, because nobody knows what reached the disk. They
-//! have to be opened again, so the program re-executes itself. The process id stays the same, so a
-//! supervisor notices nothing.
+//! After a failed write the databases accept no more, because nobody knows what reached the disk. They
+//! have to be opened again, so the node then restarts itself.
 
-use std::convert::Infallible;
-use std::os::unix::process::CommandExt as _;
 use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
-use anyhow::Context as _;
 use cairn_storage::DISK_FULL;
 use indicatif::HumanBytes;
-use tokio::signal::unix::{SignalKind, signal};
 
 use crate::disk;
 
@@ -43,29 +37,6 @@ pub async fn wait_for_space(data: &Path) {
         }
     }
     tracing::info!("there is space on the disk again: restarting");
-}
-
-/// Like [`wait_for_space`], for a node that did not start. Returns false if it was told to stop.
-pub async fn wait_for_space_or_signal(data: &Path) -> anyhow::Result<bool> {
-    let mut term = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
-    Ok(tokio::select! {
-        () = wait_for_space(data) => true,
-        _ = term.recv() => false,
-        _ = interrupt.recv() => false,
-    })
-}
-
-/// Re-executes this program with the same arguments. Returns only if that fails.
-pub fn restart_process() -> anyhow::Result<Infallible> {
-    let mut args = std::env::args_os();
-    // This is the running executable, even if an upgrade has replaced its file.
-    let mut program = Command::new("/proc/self/exe");
-    if let Some(name) = args.next() {
-        program.arg0(name);
-    }
-    let error = program.args(args).exec();
-    Err(error).context("this node could not restart itself: restart it")
 }
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use rustix::fs::statvfs;
+use rustix::fs::{Access, access, statvfs};
 
 /// How long the last threads may take to close a database.
 pub const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -34,10 +34,20 @@ const SYNCS: usize = 21;
 /// The bytes written before each sync, as in a small proposal.
 const BYTES: usize = 4096;
 
-/// Bytes that can still be written below `folder`.
+/// Bytes that can still be written below `folder`. If its databases are on other disks, the fullest one counts.
 pub fn free(folder: &Path) -> io::Result<u64> {
-    let stat = statvfs(folder)?;
-    Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
+    let of = |path: &Path| statvfs(path).map(|stat| stat.f_bavail.saturating_mul(stat.f_frsize));
+    let parts = ["raft", "ledger", "map"].map(|part| of(&folder.join(part)));
+    Ok(parts.into_iter().flatten().fold(of(folder)?, u64::min))
+}
+
+/// Fails if this process cannot make files in `folder`, also because it is mounted read-only.
+pub fn check_writable(folder: &Path) -> io::Result<()> {
+    // The dot fails for what is no folder.
+    Ok(access(
+        folder.join("."),
+        Access::WRITE_OK | Access::EXEC_OK,
+    )?)
 }
 
 /// How long a small write takes to reach the disk below `folder`: the median of a few.

@@ -7,7 +7,8 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::own_file;
+use cairn_platform::{own_file, volume};
+use cairn_storage::database_versions::BACKUP_FOLDER;
 
 /// The system's list of disks and where they are mounted.
 const FSTAB: &str = "/etc/fstab";
@@ -48,11 +49,25 @@ fn is_mounted(mount_point: &Path) -> bool {
     device(mount_point).is_some_and(|here| Some(here) != above)
 }
 
+/// Whether this folder, or one in it, is a link or on another file system.
+pub fn has_own_disk(folder: &Path) -> bool {
+    let is_own = |path: &Path| path.is_symlink() || (path.is_dir() && is_mounted(path));
+    is_own(folder)
+        || volume::contents(folder).is_ok_and(|paths| paths.iter().any(|path| is_own(path)))
+}
+
 /// Whether no node has ever used this folder, or it is not there.
 pub fn is_unused(data: &Path) -> bool {
     // Without permission to read the folder, it does not count as unused.
-    let lacks = |name: &str| matches!(data.join(name).try_exists(), Ok(false));
-    lacks("identity") && lacks("ledger") && lacks("raft")
+    let is_new = matches!(data.join("identity").try_exists(), Ok(false));
+    is_new && !holds(data, "ledger") && !holds(data, "raft")
+}
+
+/// Whether the data folder has this database. Its folder alone may be an empty volume, or have only the copy that
+/// an interrupted restore has left.
+pub fn holds(data: &Path, database: &str) -> bool {
+    let is_data = |path: &PathBuf| !path.ends_with(BACKUP_FOLDER) && volume::has_files(path);
+    volume::contents(&data.join(database)).map_or(true, |paths| paths.iter().any(is_data))
 }
 
 /// Advice for an unused folder that was expected to hold a node's data.
@@ -64,13 +79,19 @@ pub fn advice(data: &Path) -> String {
     )
 }
 
-/// Fails if `data` is empty because its disk is not mounted.
+/// Fails if `data`, or a database in it, is empty because its disk is not mounted.
 pub fn check(data: &Path) -> anyhow::Result<()> {
-    if is_unused(data)
-        && let Some(mount_point) = missing(data)
+    let is_own_disk =
+        |mount_point: &PathBuf| is_unused(data) || missing(data).as_ref() != Some(mount_point);
+    let empty = ["raft", "ledger", "map"]
+        .into_iter()
+        .filter(|it| !holds(data, it));
+    if let Some(mount_point) = empty
+        .filter_map(|it| missing(&data.join(it)))
+        .find(is_own_disk)
     {
         anyhow::bail!(
-            "the disk of {} is not mounted, and {} belongs on it: run mount {}, then start the node",
+            "the disk of {} is not mounted, and data of {} belong on it: run mount {}",
             mount_point.display(),
             data.display(),
             mount_point.display()

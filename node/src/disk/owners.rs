@@ -4,16 +4,14 @@ use std::io::{Error, ErrorKind, Result};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::owner;
+use cairn_platform::{owner, volume};
 use cairn_storage::database_versions::{BACKUP_LOCK, RESTORE_FOLDER};
 use rustix::fs::{Access, access};
 use rustix::io::Errno;
 use rustix::process::geteuid;
 
-use super::usage::children;
-
 /// What the node writes or links. Operators may keep other files in the folder.
-const PARTS: [&str; 9] = [
+pub(super) const PARTS: [&str; 9] = [
     "lock",
     BACKUP_LOCK,
     "reads.log",
@@ -42,16 +40,23 @@ pub fn check(data: &Path) -> Result<()> {
 /// Fails if the node cannot use a file, because another user has made it. Changes nothing, so root may ask.
 pub fn check_files(data: &Path) -> Result<()> {
     let me = geteuid();
-    let user = match reference(data).metadata() {
-        Ok(found) if me.is_root() => found.uid(),
-        _ => me.as_raw(),
-    };
+    let node = reference(data).metadata().ok().filter(|_| me.is_root());
+    let user = node.as_ref().map_or(me.as_raw(), |found| found.uid());
     let mut left = Vec::from(PARTS.map(|part| data.join(part)));
     while let Some(path) = left.pop().filter(|_| user != 0) {
         // Files of a running node disappear.
         let Ok(found) = path.metadata() else { continue };
-        let is_denied = || {
-            me.is_root() || access(&path, Access::READ_OK | Access::WRITE_OK) == Err(Errno::ACCESS)
+        let is_denied = || match &node {
+            // Root has to judge by the mode. A volume is root's, and open to the node's group or to all.
+            Some(node) => {
+                let needed = if found.gid() == node.gid() {
+                    0o060
+                } else {
+                    0o006
+                };
+                found.mode() & needed != needed
+            }
+            None => access(&path, Access::READ_OK | Access::WRITE_OK) == Err(Errno::ACCESS),
         };
         if found.uid() != user && is_denied() {
             let (path, other, data) = (path.display(), found.uid(), data.display());
@@ -60,7 +65,7 @@ pub fn check_files(data: &Path) -> Result<()> {
             );
             return Err(Error::new(ErrorKind::PermissionDenied, message));
         }
-        left.extend(children(&path));
+        left.extend(volume::contents(&path).unwrap_or_default());
     }
     Ok(())
 }

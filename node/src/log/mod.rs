@@ -2,9 +2,11 @@
 //!
 //! Every event is one line, even if it contains text from others (names, errors of peers, clients'
 //! data). The number of lines per minute is limited for each place in the source, so that strangers
-//! cannot fill the log. Which levels are logged is set in `config`, and parsed in `filter`.
+//! cannot fill the log. Which levels are logged is set in `config`, and parsed in `filter`. No thread
+//! waits for the reader of the log (`queue`).
 
 mod filter;
+mod queue;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 pub mod testing;
@@ -27,6 +29,7 @@ use tracing_subscriber::registry::LookupSpan;
 use tracing_subscriber::reload;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
+use self::queue::Queue;
 use crate::config::Config;
 
 /// The maximum number of lines per call site within [`WINDOW`]. It is many times what a restart of all
@@ -41,6 +44,9 @@ type Setter = Box<dyn Fn(&str) -> Result<String, String> + Send + Sync>;
 /// Set when logging is initialised.
 static LEVELS: OnceLock<Setter> = OnceLock::new();
 
+/// The lines on their way to standard error. Set when logging is initialised.
+static QUEUE: OnceLock<Queue> = OnceLock::new();
+
 /// Initialises logging to standard error, as configured.
 pub fn start(config: &Config) -> anyhow::Result<()> {
     let filter = filter::parse(&config.log).map_err(|error| anyhow!("log: {error}"))?;
@@ -52,7 +58,14 @@ pub fn start(config: &Config) -> anyhow::Result<()> {
         changed.map(|()| before).map_err(|error| error.to_string())
     };
     let _ = LEVELS.set(Box::new(setter));
-    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
+    let queue = Queue::start(std::io::stderr(), |lines| {
+        tracing::warn!(
+            lines,
+            "lines of the log were dropped, because standard error was not read"
+        );
+    })?;
+    let queue: &'static Queue = QUEUE.get_or_init(|| queue);
+    let lines = tracing_subscriber::fmt::layer().with_writer(move || queue);
     let log = tracing_subscriber::registry().with(filter);
     if config.log_json {
         log.with(lines.json().map_event_format(LimitedFormat::new))
@@ -62,6 +75,26 @@ pub fn start(config: &Config) -> anyhow::Result<()> {
         log.with(lines.map_event_format(LimitedFormat::new)).init();
     }
     Ok(())
+}
+
+/// How many lines were lost because standard error did not take them.
+pub fn dropped_lines() -> u64 {
+    QUEUE.get().map_or(0, Queue::dropped)
+}
+
+/// Waits briefly until the log is written. Call it before the process ends.
+pub fn drain() {
+    if let Some(queue) = QUEUE.get() {
+        queue.drain();
+    }
+}
+
+/// Prints to standard error. Once there is a log, the text goes through its queue.
+fn print_to_stderr(text: impl fmt::Display) {
+    match QUEUE.get() {
+        Some(queue) => queue.push(format!("{text}\n").into_bytes()),
+        None => drop(writeln!(std::io::stderr(), "{text}")),
+    }
 }
 
 /// Checks the levels in the settings.
@@ -86,19 +119,19 @@ pub fn print(line: impl fmt::Display) {
 
 /// Prints the progress of a command to standard error.
 pub fn meter() -> cairn_consensus::Meter {
-    cairn_consensus::Meter::new(|line| drop(writeln!(std::io::stderr(), "{line}")))
+    cairn_consensus::Meter::new(|line| print_to_stderr(line))
 }
 
 /// Prints a warning to standard error.
 pub fn print_warning(warning: &str) {
     let warning = visible::escape(warning);
-    let _ = writeln!(std::io::stderr(), "cairn-node: warning: {warning}");
+    print_to_stderr(format_args!("cairn-node: warning: {warning}"));
 }
 
 /// Prints the error with which the program ends.
 pub fn print_error(error: &anyhow::Error) {
     let error = format!("cairn-node: {error:#}");
-    let _ = writeln!(std::io::stderr(), "{}", visible::escape_lines(&error));
+    print_to_stderr(visible::escape_lines(&error));
 }
 
 /// Writes what `format` makes of an event as one escaped line, and limits how many lines each place

@@ -7,7 +7,7 @@ use anyhow::{Context as _, anyhow, bail};
 use cairn_platform::own_file;
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
-use super::{faults, memory};
+use super::{faults, memory, watchdog};
 use crate::config::{Config, TlsFiles};
 use crate::disk::{self, last_runs, scrubber};
 use crate::tls::{ClientCertificates, Tls};
@@ -45,7 +45,7 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
     faults
 }
 
-/// What this process has found out about its data.
+/// What this process has found out about its data and its threads.
 pub fn data_faults(config: &Config) -> Vec<Fault> {
     let damaged = scrubber::findings().damaged.into_iter().map(|path| {
         let path = path.display();
@@ -59,6 +59,7 @@ pub fn data_faults(config: &Config) -> Vec<Fault> {
     damaged
         .take(MAX_NAMED_FILES)
         .chain(memory::fault(config.memory))
+        .chain(watchdog::stall().map(watchdog::Stall::fault))
         .collect()
 }
 

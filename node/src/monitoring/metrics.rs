@@ -23,6 +23,7 @@ use crate::backend::Backend;
 use crate::config::Config;
 use crate::disk::usage::{self, Usage};
 use crate::disk::{self, last_runs};
+use crate::log;
 use crate::replica::Replica;
 use crate::tls::Tls;
 
@@ -136,6 +137,7 @@ pub struct Metrics {
     last_verification: Gauge,
     last_scrub: Gauge,
     damaged_files: Gauge,
+    dropped_lines: Counter,
     pending_erasures: Gauge,
     erasure_running: Seconds,
     clock_offset: Seconds,
@@ -236,6 +238,8 @@ impl Metrics {
         );
         let help = "Disk space of each part of the data folder";
         registry.register("data_bytes", help, self.data.clone());
+        let help = "Lines of the log that were lost, because standard error was not read";
+        registry.register("log_dropped_lines", help, self.dropped_lines.clone());
         let help = "Version of this program";
         registry.register("build_info", help, self.build.clone());
         let help = "Call latency, by method; for a stream, the time until it begins";
@@ -421,6 +425,9 @@ impl Metrics {
             &self.rehearsed,
             last_runs::rehearsed_rate(data).unwrap_or(0),
         );
+        self.dropped_lines
+            .inner()
+            .store(log::dropped_lines(), Ordering::Relaxed);
         let found = disk::scrubber::findings();
         set(&self.damaged_files, found.damaged.len() as u64);
         set(&self.last_scrub, found.finished_ms / 1000);

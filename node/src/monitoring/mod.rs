@@ -6,6 +6,7 @@
 //! - `machine`: adds the problems of disk, backup and certificate.
 //! - `memory`: whether the map has outgrown the memory budget.
 //! - `replica_faults`: the problems of a replica.
+//! - `watchdog`: whether consensus hangs.
 
 pub mod faults;
 pub mod machine;
@@ -13,3 +14,4 @@ pub mod memory;
 pub mod metrics;
 pub mod replica_faults;
 pub mod standing;
+pub mod watchdog;

@@ -18,6 +18,7 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 use super::member::runtime;
+use super::preflight;
 use super::reload::Reloader;
 use crate::api::{
     Admitted, ApiServer, AuditLog, BACKLOG, Callers, MemberParts, ReadSockets, Site, WorkerPools,
@@ -225,8 +226,7 @@ impl Serving {
 /// Loads the page for browsers. It is optional.
 fn site(config: &Config, chain: &Chain) -> anyhow::Result<Site> {
     let folder = config.web.display();
-    let site = Site::read(&config.web, &chain.id, &config.web_nodes);
-    let site = site.with_context(|| format!("the page for browsers in {folder}"))?;
+    let site = preflight::site(config, &chain.id)?;
     match site.exists() {
         true => tracing::info!("page for browsers loaded from {folder}"),
         false => tracing::info!("no page for browsers: there is none in {folder}"),
@@ -294,17 +294,9 @@ fn bind_socket(path: &Path) -> anyhow::Result<Socket> {
 }
 
 /// Binds the address of the setting `key`.
-pub fn bind(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
-    let listener = TcpListener::bind(address).map_err(|error| {
-        let hint = match error.kind() {
-            io::ErrorKind::AddrInUse => {
-                "; another process has this port: stop it or change the setting"
-            }
-            io::ErrorKind::AddrNotAvailable => "; this machine does not have that address",
-            _ => "",
-        };
-        anyhow!("{key}: cannot listen on {address}: {error}{hint}")
-    })?;
+fn bind(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
+    let listener = TcpListener::bind(address)
+        .map_err(|error| preflight::cannot_listen(key, address, &error))?;
     listener.set_nonblocking(true)?;
     // The socket is already listening; this only enlarges its backlog.
     socket2::SockRef::from(&listener).listen(BACKLOG)?;

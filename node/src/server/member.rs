@@ -22,6 +22,7 @@ use crate::config::Config;
 use crate::config::setup::Setup;
 use crate::disk::data_folder::{self, DataFolder};
 use crate::disk::integrity;
+use crate::monitoring::watchdog;
 use crate::peers::{Peers, PeersConfig};
 
 /// A runtime that runs on the calling thread only.
@@ -167,6 +168,7 @@ impl Member {
             Core::start(config).await?
         };
         panics::stop(core.stop_signal().clone());
+        watchdog::start(core.clone())?;
         tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
         tokio::spawn(log_standing(core.clone()));
         let notified = core.clone();

@@ -1,6 +1,8 @@
 //! The running node (`cairn-node run`): what joins consensus, peers and the API in one process.
 //!
 //! - `process`: start, threads, signals and shutdown.
+//! - `restart`: waits for what the start lacks, and starts again.
+//! - `preflight`: the checks of the start.
 //! - `member`: the thread of Raft and the peers. `replica`: instead, the thread that follows a source.
 //! - `listeners`: the sockets for clients, and the threads that serve them.
 //! - `panics`: logs a panic, and stops a member whose consensus it hit.
@@ -10,7 +12,9 @@
 mod listeners;
 mod member;
 mod panics;
+pub mod preflight;
 pub mod process;
 mod reload;
 mod replica;
+mod restart;
 mod systemd;

@@ -27,12 +27,14 @@ static MEMBER: OnceLock<StopSignal> = OnceLock::new();
 
 /// Installs a panic hook that writes panics to the log.
 pub(super) fn log() {
-    let print = panic::take_hook();
-    panic::set_hook(Box::new(move |info| {
+    panic::set_hook(Box::new(|info| {
         if !tracing::enabled!(Level::ERROR) {
-            print(info);
+            crate::log::print_error(&anyhow::anyhow!("{info}"));
         }
         report(info, MEMBER.get());
+        if std::thread::current().name() == Some("main") {
+            crate::log::drain();
+        }
     }));
 }
 

@@ -4,7 +4,7 @@
 //! that none delays another. The main thread waits for a signal. On SIGTERM or SIGINT, the node hands over
 //! leadership, stops accepting calls, lets running ones end, leaves Raft and closes its databases, in this
 //! order. A second signal ends it at once. SIGHUP, which a closing terminal sends, is ignored. A node that
-//! stopped because its disk was full restarts itself once there is space (`full_disk`).
+//! stopped because its disk was full restarts itself once there is space (`restart`).
 
 use std::io;
 use std::path::Path;
@@ -19,20 +19,21 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{oneshot, watch};
 
-pub use super::listeners::bind;
 use super::listeners::{ListenerErrors, Listeners, join};
 pub use super::member::runtime;
 use super::member::{Member, RaftThread};
+use super::preflight::{self, Late};
 use super::replica::FollowerThread;
-use super::{panics, systemd};
+use super::{panics, restart, systemd};
 use crate::api::MemberParts;
 use crate::backend::Backend;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, FollowConfig, Role};
 use crate::disk::data_folder::{DataError, DataFolder};
-use crate::disk::{CLOSE_TIMEOUT, backup_lock, full_disk, mount};
+use crate::disk::{CLOSE_TIMEOUT, backup_lock, full_disk};
 use crate::inbox::Inbox;
 use crate::index::Index;
+use crate::log;
 use crate::peers::Peers;
 use crate::transparency::publisher::Publisher;
 
@@ -59,25 +60,23 @@ pub fn run(config: Config) -> anyhow::Result<()> {
     );
     set_limits();
     ignore_sighup()?;
-    let ended = match run_once(&config) {
-        Err(error) if full_disk::is_cause(&format!("{error:#}")) => {
-            tracing::error!("{error:#}");
-            systemd::ready("not serving: the disk is full");
-            match runtime()?.block_on(full_disk::wait_for_space_or_signal(&config.data))? {
-                true => Exit::SpaceFreed,
-                false => Exit::Signal,
-            }
+    match run_once(&config) {
+        Ok(Exit::Signal) => Ok(()),
+        Ok(Exit::SpaceFreed) => match restart::now()? {},
+        Err(error) if error.is::<Late>() => {
+            restart::after(&error, restart::arrival(&config, &error))
         }
-        ended => ended?,
-    };
-    match ended {
-        Exit::Signal => Ok(()),
-        Exit::SpaceFreed => match full_disk::restart_process()? {},
+        Err(error) if full_disk::is_cause(&format!("{error:#}")) => {
+            restart::after(&error, full_disk::wait_for_space(&config.data))
+        }
+        Err(error) => Err(error),
     }
 }
 
 fn run_once(config: &Config) -> anyhow::Result<Exit> {
-    mount::check(&config.data)?;
+    for warning in preflight::require(config)? {
+        tracing::warn!("{warning}");
+    }
     let (ended, folder) = match &config.role {
         Role::Member(member) => {
             let setup = Setup::load(config)?;
@@ -283,6 +282,7 @@ async fn wait_for_exit(
             };
             tokio::select! { _ = term.recv() => {}, _ = interrupt.recv() => {} }
             tracing::warn!("second signal: exiting immediately");
+            log::drain();
             std::process::exit(130);
         });
     });

@@ -1,5 +1,6 @@
-//! Key files on disk. A new file has mode 0600; a file that other users can access is rejected. Windows
-//! has no modes: there, a key file has the access rights of its folder.
+//! Key files on disk. A new file has mode 0600; a file that other users can access is rejected. Root may
+//! also let a group read its own file, because that is how Kubernetes and systemd hand a secret to a program.
+//! Windows has no modes: there, a key file has the access rights of its folder.
 //!
 //! Type, mode, owner and size are checked on the open file, before its content is used, so
 //! replacing the file in between has no effect. Symbolic links are followed, because containers
@@ -18,6 +19,11 @@ use super::{Locked, MAX_BYTES, Purpose, Secret, TokenKey, parse, render};
 const MODE: u32 = 0o600;
 /// Also accepted: the mode that secret managers set to prevent changes.
 const READ_ONLY: u32 = 0o400;
+/// The user id of root.
+const ROOT: u32 = 0;
+/// How a platform has to provide a key.
+const AS_SECRET: &str = "a mounted secret has to belong to root and this program's group, with mode 0440 \
+                         (in Kubernetes: fsGroup, and defaultMode: 0440)";
 
 /// Why a key file was rejected.
 #[derive(Debug, thiserror::Error)]
@@ -74,6 +80,15 @@ pub fn open(path: &Path) -> Result<KeyFile, ReadError> {
     Ok(KeyFile::Open(purpose, secret))
 }
 
+/// What to add to the message of an error of [`open`].
+#[doc(hidden)]
+pub fn advice(error: &io::Error) -> String {
+    match cfg!(unix) && error.kind() == io::ErrorKind::PermissionDenied {
+        true => format!("; run this as the key's user; {AS_SECRET}"),
+        false => String::new(),
+    }
+}
+
 /// Writes a key to the new file `path`. Fails with [`io::ErrorKind::AlreadyExists`] if the file
 /// exists.
 pub fn create(path: &Path, purpose: Purpose, secret: &Secret) -> io::Result<()> {
@@ -110,16 +125,16 @@ pub enum Unfit {
     /// The path is a folder, a pipe or a device.
     #[error("is not a regular file, so it cannot hold a key")]
     NotAFile,
-    /// The mode is neither 0600 nor 0400.
+    /// The mode is neither 0600 nor 0400, nor that of a secret which root provides.
     #[error(
-        "has mode {mode:04o}; a key file needs 0600 or 0400, so that only its owner can use it"
+        "has mode {mode:04o}; a key file needs 0600 or 0400, so that only its owner can use it, and {AS_SECRET}"
     )]
     Mode {
         /// The file's permission bits.
         mode: u32,
     },
     /// Another user owns the file.
-    #[error("belongs to user {owner}, but this process runs as user {me}")]
+    #[error("belongs to user {owner}, but this process runs as user {me}; {AS_SECRET}")]
     Owner {
         /// User id of the file's owner.
         owner: u32,
@@ -144,7 +159,10 @@ pub enum Unfit {
 impl Unfit {
     /// The command that corrects the problem for the file `path`, if there is one.
     pub fn cure(&self, path: &str) -> Option<String> {
+        let is_provided = cairn_platform::is_provided(Path::new(path));
         match self {
+            // The message says what to change where it is mounted.
+            Unfit::Mode { .. } if is_provided => None,
             Unfit::Mode { .. } => Some(format!("chmod 0600 '{path}'")),
             // Do not change the owner to root: the command was run by the wrong user.
             Unfit::Owner { owner, me: 0 } => Some(format!(
@@ -163,10 +181,13 @@ fn check(plain: bool, len: u64, access: Option<Access>) -> Result<(), Unfit> {
         return Err(Unfit::NotAFile);
     }
     if let Some(Access { mode, owner, me }) = access {
-        if mode != MODE && mode != READ_ONLY {
+        // The file is open, so this process has that group, or an ACL names its user. For root itself, 0640 is
+        // more likely the result of a umask than a decision.
+        let is_secret = owner == ROOT && (mode == 0o440 || (mode == 0o640 && me != ROOT));
+        if mode != MODE && mode != READ_ONLY && !is_secret {
             return Err(Unfit::Mode { mode });
         }
-        if owner != me {
+        if owner != me && !is_secret {
             return Err(Unfit::Owner { owner, me });
         }
     }
@@ -191,6 +212,27 @@ mod tests {
             let refused = create_token(Path::new("/nowhere/token.key"), &key).unwrap_err();
             assert_eq!(refused.kind(), io::ErrorKind::InvalidInput);
         }
+    }
+
+    #[test]
+    fn root_may_let_a_group_read_a_key_but_not_everybody() {
+        let accepted = |me| {
+            let fits = |&mode: &u32| {
+                check(
+                    true,
+                    88,
+                    Some(Access {
+                        mode,
+                        owner: ROOT,
+                        me,
+                    }),
+                )
+                .is_ok()
+            };
+            (0..=0o7777).filter(fits).collect::<Vec<u32>>()
+        };
+        assert_eq!(accepted(990), [0o440, 0o640]);
+        assert_eq!(accepted(ROOT), [0o400, 0o440, 0o600]);
     }
 
     #[test]

@@ -11,6 +11,9 @@ use std::path::{Path, PathBuf};
 /// of the formats 1 to 3 have no such file. In format 5, a crashed node's database lacks pages of the map.
 const FORMAT: u32 = 5;
 
+/// The file's name.
+pub const FILE: &str = "format";
+
 /// Why a folder must not be used.
 #[derive(Debug, thiserror::Error)]
 pub enum FormatError {
@@ -39,7 +42,16 @@ pub enum FormatError {
 /// Refuses a folder with a newer format, and otherwise records this program's. Call it before anything else in
 /// the folder is read or changed. Returns whether the format is new there.
 pub fn check_and_record(folder: &Path) -> Result<bool, FormatError> {
-    let path = folder.join("format");
+    let (is_new, path) = (check(folder)?, folder.join(FILE));
+    if is_new {
+        record(folder, &path).map_err(|error| FormatError::Io(path, error))?;
+    }
+    Ok(is_new)
+}
+
+/// Like [`check_and_record`], but changes nothing.
+pub fn check(folder: &Path) -> Result<bool, FormatError> {
+    let path = folder.join(FILE);
     let found = match fs::read(&path) {
         Ok(bytes) => String::from_utf8_lossy(&bytes).trim().parse(),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(0),
@@ -47,9 +59,7 @@ pub fn check_and_record(folder: &Path) -> Result<bool, FormatError> {
     };
     match found {
         Ok(FORMAT) => Ok(false),
-        Ok(..FORMAT) => record(folder, &path)
-            .map(|()| true)
-            .map_err(|error| FormatError::Io(path, error)),
+        Ok(..FORMAT) => Ok(true),
         Ok(found) => {
             let folder = folder.to_owned();
             Err(FormatError::Newer { folder, found })

@@ -6,7 +6,7 @@
 //! This file is the interface; `unix` and `windows` implement it. `locked` has the types through
 //! which a file is locked before it is read and changed. Files are read with [`text_file`] if people
 //! make or save them, and otherwise with [`own_file`]. [`folder_format`] keeps programs from newer data,
-//! and [`owner`] from the files of other users.
+//! and [`owner`] from the files of other users. [`volume`] moves and removes what may be mounted.
 
 pub mod folder_format;
 mod locked;
@@ -15,6 +15,7 @@ pub mod owner;
 pub mod text_file;
 #[cfg(unix)]
 mod unix;
+pub mod volume;
 #[cfg(windows)]
 mod windows;
 
@@ -64,6 +65,12 @@ pub struct Access {
 /// Who may use an open file. `None` where files have no modes.
 pub fn access(file: &File) -> Result<Option<Access>> {
     system::access(file)
+}
+
+/// Whether there is a file whose mode and owner this process cannot change: another user's, or one on a
+/// read-only mount.
+pub fn is_provided(path: &Path) -> bool {
+    system::is_provided(path)
 }
 
 /// Syncs a folder, which makes new and renamed files in it durable.

@@ -5,6 +5,8 @@ use std::io::{Error, ErrorKind, Result};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 
+use rustix::fs::{StatVfs, StatVfsMountFlags, statvfs};
+
 use super::Access;
 
 pub(crate) fn restrict(options: &mut OpenOptions) {
@@ -28,6 +30,13 @@ pub(crate) fn access(file: &File) -> Result<Option<Access>> {
         owner: meta.uid(),
         me: rustix::process::geteuid().as_raw(),
     }))
+}
+
+pub(crate) fn is_provided(path: &Path) -> bool {
+    let me = rustix::process::geteuid();
+    let is_foreign = |found: std::fs::Metadata| !me.is_root() && found.uid() != me.as_raw();
+    let is_read_only = |found: StatVfs| found.f_flag.contains(StatVfsMountFlags::RDONLY);
+    path.metadata().is_ok_and(is_foreign) || statvfs(path).is_ok_and(is_read_only)
 }
 
 pub(crate) fn sync_folder(folder: &Path) -> Result<()> {

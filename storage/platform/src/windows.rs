@@ -26,6 +26,10 @@ pub(crate) fn access(_: &File) -> Result<Option<Access>> {
     Ok(None)
 }
 
+pub(crate) fn is_provided(_: &Path) -> bool {
+    false
+}
+
 /// NTFS records new names in its own journal.
 pub(crate) fn sync_folder(folder: &Path) -> Result<()> {
     fs::metadata(folder).map(|_| ())

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::Bytes;
+use cairn_platform::volume;
 
 use crate::database_versions::{
     BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, RESTORE_FOLDER, SnapshotFile,
@@ -455,8 +456,7 @@ fn versions(folder: &Path) -> Result<Vec<u64>, DiskError> {
 fn sweep(folder: &Path, current: u64) -> Result<(), DiskError> {
     for number in versions(folder)? {
         if number != current {
-            let path = folder.join(number.to_string());
-            fs::remove_dir_all(&path).map_err(io_error("removing a database version", &path))?;
+            remove_folder(&folder.join(number.to_string()))?;
         }
     }
     Ok(())
@@ -464,14 +464,7 @@ fn sweep(folder: &Path, current: u64) -> Result<(), DiskError> {
 
 /// Removes snapshots without a note, notes without a snapshot, and unfinished files.
 fn sweep_kept(kept: &Path) -> Result<(), DiskError> {
-    let failed = io_error("listing snapshots", kept);
-    let entries = match fs::read_dir(kept) {
-        Ok(entries) => entries,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
-        Err(error) => return Err(failed(error)),
-    };
-    for entry in entries {
-        let path = entry.map_err(&failed)?.path();
+    for path in volume::contents(kept).map_err(io_error("listing snapshots", kept))? {
         let name = path
             .file_name()
             .and_then(|name| name.to_str())

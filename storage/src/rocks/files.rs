@@ -6,6 +6,8 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use cairn_platform::volume;
+
 use crate::disk::DiskError;
 
 /// Suffix of a small file before its rename.
@@ -85,9 +87,5 @@ pub(crate) fn sync_folder(folder: &Path) -> Result<(), DiskError> {
 }
 
 pub(crate) fn remove_folder(folder: &Path) -> Result<(), DiskError> {
-    match fs::remove_dir_all(folder) {
-        Ok(()) => Ok(()),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(io_error("removing a folder", folder)(error)),
-    }
+    volume::remove_folder(folder).map_err(io_error("removing a folder", folder))
 }

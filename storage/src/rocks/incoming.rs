@@ -5,8 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
+use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
+
+use cairn_platform::volume;
 
 use crate::database_versions::SnapshotFile;
 use crate::disk::DiskError;
@@ -39,8 +42,7 @@ impl Incoming {
             }
         }
         let failed = io_error("removing received files", folder);
-        for entry in fs::read_dir(folder).map_err(&failed)? {
-            let path = entry.map_err(&failed)?.path();
+        for path in volume::contents(folder).map_err(&failed)? {
             if !kept.contains(&path) {
                 fs::remove_file(path).map_err(&failed)?;
             }
@@ -78,9 +80,13 @@ pub(super) fn link(
         let to = folder.join(&file.name);
         let made = if file.bytes == 0 {
             File::create(&to).map(drop)
-        } else if file.is_table() {
-            fs::hard_link(&from, &to)
+        } else if file.is_table() && fs::hard_link(&from, &to).is_ok() {
+            Ok(())
+        } else if to.exists() {
+            // It may be a link to `from`, which a copy would empty.
+            Err(io::ErrorKind::AlreadyExists.into())
         } else {
+            // Also a table on another mount, or on a file system without hard links.
             fs::copy(&from, &to).map(drop)
         };
         made.and_then(|()| File::open(&to)?.sync_all())

@@ -1,6 +1,7 @@
 //! Plain HTTP for browsers and load balancers, on the same port as gRPC.
 //!
-//! `/healthz` says that the process answers, and `/readyz` whether clients should be sent here.
+//! `/healthz` says that the process answers and its consensus does not hang, and
+//! `/readyz` whether clients should be sent here.
 
 use axum::Router;
 use axum::http::StatusCode;
@@ -10,16 +11,33 @@ use cairn_consensus::{Core, Cosigners, Quorum};
 use crate::api::limits::pools::{SchedulingDelay, Work};
 use crate::api::readiness::not_ready_reason;
 use crate::backend::Backend;
+use crate::monitoring::watchdog;
 
 /// `/healthz` and `/readyz`, for a listener with the load `delay`.
 pub fn routes(backend: Backend, delay: SchedulingDelay) -> Router {
     let ready = move || {
-        let lost = backend.core().and_then(lost_quorum);
-        std::future::ready(readiness(not_ready_reason(&backend), lost, &delay))
+        let reason = not_ready_reason(&backend);
+        // A thread that hangs may hold a lock that this needs.
+        let lost = backend
+            .core()
+            .filter(|_| reason.is_none())
+            .and_then(lost_quorum);
+        std::future::ready(readiness(reason, lost, &delay))
     };
     Router::new()
-        .route("/healthz", get(async || "ok\n"))
+        .route("/healthz", get(async || liveness()))
         .route("/readyz", get(ready))
+}
+
+/// Fails only if a restart may help.
+fn liveness() -> (StatusCode, String) {
+    match watchdog::stall().filter(|stall| stall.hangs) {
+        Some(stall) => (
+            StatusCode::SERVICE_UNAVAILABLE,
+            format!("{}\n", stall.reason()),
+        ),
+        None => (StatusCode::OK, "ok\n".to_owned()),
+    }
 }
 
 /// Says that too few members answer to record entries, or to certify them.

@@ -207,7 +207,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("GetNodeStatusResponse.ledger", Bytes(200)),
     // One for each link, and some about the node itself.
     ("GetNodeStatusResponse.faults", Times(2 * MAX_MEMBERS + 30)),
-    ("GetNodeStatusResponse.data_faults", Times(11)),
+    ("GetNodeStatusResponse.data_faults", Times(12)),
     ("Fault.text", Bytes(1_600)),
     ("Fault.text_zh", Bytes(1_600)),
     ("PeerStatus.institution", Bytes(200)),

@@ -27,7 +27,6 @@ mod uncertified;
 mod upload;
 mod verify;
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
@@ -80,7 +79,7 @@ pub struct Destination {
 pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Result<()> {
     let began = Instant::now();
     let chain = setup::chain(config)?;
-    if !config.data.join("ledger").is_dir() {
+    if !mount::holds(&config.data, "ledger") {
         bail!(
             "{}. A new node has to run before it can be backed up",
             mount::advice(&config.data)
@@ -192,9 +191,7 @@ struct TempFolder(PathBuf);
 
 impl Drop for TempFolder {
     fn drop(&mut self) {
-        if self.0.exists()
-            && let Err(error) = fs::remove_dir_all(&self.0)
-        {
+        if let Err(error) = cairn_platform::volume::remove_folder(&self.0) {
             tracing::warn!(%error, "{} could not be removed", self.0.display());
         }
     }
@@ -243,7 +240,7 @@ fn stage_stopped(folder: &DataFolder, chain: &Chain) -> anyhow::Result<v1::Check
 /// The database with a stopped node's Raft log.
 fn raft_disk(folder: &DataFolder, memory: &Memory) -> anyhow::Result<Arc<dyn Disk>> {
     let path = folder.path().join("raft");
-    if !path.is_dir() {
+    if !mount::holds(folder.path(), "raft") {
         bail!(
             "the node of {} has never run: there is nothing to back up",
             folder.path().display()

@@ -12,9 +12,9 @@ use anyhow::{Context as _, ensure};
 use cairn_consensus::backup::RestoredState;
 use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
-use cairn_platform::own_file;
+use cairn_platform::{sync_folder, volume};
 use cairn_proto::v1;
-use cairn_storage::database_versions::RESTORE_FOLDER;
+use cairn_storage::database_versions::{BACKUP_FOLDER, RESTORE_FOLDER};
 use cairn_storage::{
     DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore, wait_until_closed,
 };
@@ -27,8 +27,8 @@ use super::{CLOSE_TIMEOUT, TempFolder, date};
 use crate::commands::fsck;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, Role};
-use crate::disk::backup_lock;
 use crate::disk::data_folder::DataFolder;
+use crate::disk::{backup_lock, mount};
 use crate::log;
 
 /// The flags for a restart, which the offices sign after the quorum was lost for good.
@@ -78,12 +78,12 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let data = config.data.display();
     for used in ["raft", "ledger"] {
         ensure!(
-            restart.restart.is_none() || !config.data.join(used).exists(),
+            restart.restart.is_none() || !mount::holds(&config.data, used),
             "{data} is not empty: it contains {used}/. A restart needs an empty data folder: set data to \
              another one"
         );
         ensure!(
-            !config.data.join(used).exists(),
+            !mount::holds(&config.data, used),
             "{data} is the folder of a node that has run or was restored: it contains {used}/. If that is intact, start the \
              node. If not, keep it, and use a new folder for cairn-node recover, or have the members replace \
              this node under a new raft_id (docs/emergencies.md, The disk is lost or damaged)"
@@ -143,8 +143,16 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 fn adopt(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
     let ledger = folder.path().join("ledger");
+    // A volume cannot be replaced. The state is copied into it, to where the node removes what is unfinished.
+    let into_volume = |_| {
+        let copy = TempFolder(ledger.join(BACKUP_FOLDER));
+        volume::remove_folder(&copy.0)?;
+        volume::move_contents(&part.0, &copy.0)?;
+        volume::move_contents(&copy.0, &ledger)
+    };
     fs::rename(&part.0, &ledger)
-        .and_then(|()| own_file::open(folder.path())?.sync_all())
+        .or_else(into_volume)
+        .and_then(|()| sync_folder(folder.path()))
         .with_context(|| format!("cannot make {}", ledger.display()))
 }
 
@@ -173,7 +181,8 @@ pub async fn restore_if_empty(
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
     let RestoredState { checked, .. } =
         fetch(&store, chain, manifest, None, &part.0, config).await?;
-    fs::remove_dir_all(&ledger).with_context(|| format!("cannot remove {}", ledger.display()))?;
+    volume::remove_folder(&ledger)
+        .with_context(|| format!("cannot remove {}", ledger.display()))?;
     adopt(&part, folder)?;
     log::print(format_args!(
         "backup     of block {}: {}",
@@ -183,13 +192,30 @@ pub async fn restore_if_empty(
     Ok(())
 }
 
-/// Replaces the damaged state of a node by that of a backup. Its votes and its sign guard stay.
+/// Moves the state out of the way, and returns where it is. That of a volume stays on the volume.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
+fn set_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
+    let ledger = folder.path().join("ledger");
+    let names = (1..u32::MAX).map(|n| format!("ledger.damaged-{n}"));
+    let (beside, inside) = names
+        .map(|name| (folder.path().join(&name), ledger.join(name)))
+        .find(|(beside, inside)| !beside.exists() && !inside.exists())
+        .context("there is no unused folder name for the damaged state")?;
+    // A folder with mounts in it could be renamed, but would take them along.
+    if !mount::has_own_disk(&ledger) && fs::rename(&ledger, &beside).is_ok() {
+        return Ok(beside);
+    }
+    volume::move_contents(&ledger, &inside)
+        .with_context(|| format!("cannot move {}", ledger.display()))?;
+    Ok(inside)
+}
+
+/// Replaces the damaged state of a node by that of a backup. Its votes and its sign guard stay.
 pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let data = config.data.display();
     ensure!(
-        config.data.join("raft").is_dir(),
+        mount::holds(&config.data, "raft"),
         "{data} contains no Raft log or sign guard, so there is nothing to repair: a new member begins with cairn-node restore, and one that lost its disk with cairn-node recover"
     );
     let folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
@@ -214,14 +240,8 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     }
     wait_until_closed(CLOSE_TIMEOUT);
 
-    let ledger = folder.path().join("ledger");
-    if ledger.exists() {
-        let damaged_path = (1..).map(|n: u32| folder.path().join(format!("ledger.damaged-{n}")));
-        let damaged_path = damaged_path.into_iter().find(|path| !path.exists());
-        let damaged_path =
-            damaged_path.context("there is no unused folder name for the damaged state")?;
-        fs::rename(&ledger, &damaged_path)
-            .with_context(|| format!("cannot move {}", ledger.display()))?;
+    if mount::holds(folder.path(), "ledger") {
+        let damaged_path = set_aside(&folder)?;
         log::print(format_args!(
             "the damaged state is in {}: delete it once the node runs again",
             damaged_path.display()

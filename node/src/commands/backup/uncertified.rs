@@ -16,6 +16,7 @@ use cairn_storage::{Memory, RocksDatabaseVersions, StateStore, wait_until_closed
 use super::{CLOSE_TIMEOUT, date, raft_disk};
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{DataFolder, make_private};
+use crate::disk::mount;
 use crate::log;
 
 /// Which entries, and where they go.
@@ -35,7 +36,7 @@ pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()
     let chain = setup::chain(config)?;
     let folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
     let path = folder.path().join("ledger");
-    if !path.is_dir() {
+    if !mount::holds(folder.path(), "ledger") {
         bail!("{} holds no ledger", folder.path().display());
     }
     let memory = Memory::new();

@@ -90,7 +90,7 @@ pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
 fn config_files(folder: Rc<Folder>) -> Box<dyn Target> {
     fn_target("config", vec![CONFIG.into()], move |input| {
         let mut flags = Flags::default();
-        flags.config = folder.file("node.toml", input)?;
+        flags.config = Some(folder.file("node.toml", input)?);
         Ok(match Config::load(flags) {
             Ok(_) => "settings".to_owned(),
             // The lines above quote the file.

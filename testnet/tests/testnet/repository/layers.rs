@@ -32,7 +32,7 @@ const MAY_USE: [MayUse; 24] = [
     ("platform", &[], &[]),
     ("net", &[], &[]),
     ("keys", &["platform"], &[]),
-    ("storage", &["ledger", "proto"], &[]),
+    ("storage", &["ledger", "platform", "proto"], &[]),
     ("consensus", &["ledger", "proto", "storage"], &["sim"]),
     (
         "node",

@@ -45,7 +45,10 @@ impl Folder {
     /// Opens the folder, and creates what it lacks.
     pub fn open(path: &Path) -> Result<Folder, Failure> {
         let path = std::path::absolute(path).map_err(|error| file_error(path, &error))?;
-        cairn_platform::owner::check(&path).map_err(|error| file_error(&path, &error))?;
+        // The folder may be root's volume. Then only a file in it shows the desk's user.
+        for used in [&path, &path.join(folder_format::FILE)] {
+            cairn_platform::owner::check(used).map_err(|error| file_error(&path, &error))?;
+        }
         create(&path)?;
         folder_format::check_and_record(&path).map_err(|error| {
             let path = path.display();
@@ -65,7 +68,7 @@ impl Folder {
 
     /// Removes what an earlier run received and did not use.
     pub fn clear_uploads(&self) {
-        let _ = fs::remove_dir_all(self.uploads());
+        let _ = cairn_platform::volume::remove_folder(&self.uploads());
         let _ = create(&self.uploads());
     }
 
@@ -173,7 +176,7 @@ impl Upload {
         // Windows syncs only files that are open for writing.
         let file = fs::File::options().write(true).open(&self.path);
         file.and_then(|file| file.sync_all())
-            .and_then(|()| fs::rename(&self.path, path))
+            .and_then(|()| cairn_platform::volume::rename_file(&self.path, path))
             .and_then(|()| sync_folder(path))
             .map_err(|error| file_error(path, &error))
     }

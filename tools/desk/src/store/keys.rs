@@ -180,6 +180,8 @@ impl Keys {
         let mut keys = Keys::default();
         let files = fs::read_dir(folder.keys()).into_iter().flatten().flatten();
         let mut files: Vec<PathBuf> = files.map(|file| file.path()).collect();
+        // A mounted secret has folders beside its keys.
+        files.retain(|path| !path.is_dir());
         files.sort();
         for path in files {
             match Key::read(path.clone()) {

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::file::{Locked, folder_of, sync_folder};
 use cairn_client::system;
-use cairn_platform::own_file;
+use cairn_platform::{own_file, volume};
 
 /// Write buffer in bytes.
 const BUFFER: usize = 1 << 20;
@@ -69,7 +69,7 @@ fn write_as(
     let file = cairn_platform::private_file().open(partial)?;
     let mut buffer = BufWriter::with_capacity(BUFFER, file);
     let filled = fill(&mut buffer).and_then(|()| buffer.flush());
-    let written = filled.and_then(|()| fs::rename(partial, path));
+    let written = filled.and_then(|()| volume::rename_file(partial, path));
     drop(buffer);
     if written.is_err() {
         // The first error is the one to report.

@@ -154,7 +154,10 @@ pub fn unlock(path: &Path, locked: &Locked, passphrase: &str) -> Result<Secret, 
 /// Reads the key file `path`, without asking for a passphrase.
 pub fn open(path: &Path) -> Result<KeyFile, Failure> {
     cairn_keys::open(path).map_err(|error| match error {
-        ReadError::Io(error) => failed(path, format!("cannot be read: {error}")),
+        ReadError::Io(error) => failed(
+            path,
+            format!("cannot be read: {error}{}", cairn_keys::advice(&error)),
+        ),
         ReadError::Unfit(unfit) => match unfit.cure(&path.display().to_string()) {
             Some(command) => failed(path, format!("{unfit}; run: {command}")),
             None => failed(path, unfit),

@@ -128,7 +128,7 @@ fn key_path(keys: &KeyFiles, purpose: Purpose) -> Result<&Path, Failure> {
 /// Creates the folders, and returns where the keys belong.
 fn create_folder(out: &Path) -> Result<KeyFiles, Failure> {
     let name = out.display();
-    if out.read_dir().is_ok_and(|mut files| files.next().is_some()) {
+    if cairn_platform::volume::contents(out).is_ok_and(|files| !files.is_empty()) {
         return Err(Failure::Failed(format!(
             "{name} is not empty, and keys are never overwritten; choose a new folder"
         )));

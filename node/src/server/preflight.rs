@@ -1,0 +1,215 @@
+//! The checks of the start, which `check` and `doctor` run, too. They change nothing, and open no database.
+
+use std::io::{self, ErrorKind};
+use std::net::{SocketAddr, ToSocketAddrs as _};
+use std::os::unix::fs::FileTypeExt as _;
+use std::os::unix::net::UnixStream;
+use std::path::Path;
+
+use anyhow::{Context as _, anyhow, ensure};
+use cairn_ledger::hash::Hash;
+use rustix::process::{Resource, getrlimit};
+use socket2::{Domain, Socket, Type};
+
+use crate::api::Site;
+use crate::config::setup::{self, Setup};
+use crate::config::{Config, Role};
+use crate::disk::{self, data_folder, mount};
+use crate::log;
+use crate::replica::source::RemoteSource;
+use crate::tls::{ClientCertificates, Tls};
+
+/// Connections and SST files need a few thousand file descriptors.
+const MIN_OPEN_FILES: u64 = 8_192;
+/// The folder that systemd makes for the time that the service runs.
+const RUNTIME_FOLDER: &str = "/run/cairn";
+
+/// Something that may come late at boot: a disk, an address or a name. A starting node waits for it.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}. Until then, a node that is started waits")]
+pub(super) struct Late(String);
+
+/// The result of one check.
+pub struct Check {
+    /// As `doctor` prints it.
+    pub name: &'static str,
+    /// What was found, or what is wrong.
+    pub result: anyhow::Result<String>,
+    /// Whether the node cannot start if it fails.
+    is_required: bool,
+}
+
+/// Runs all checks. The addresses come after the others, so that no node waits only to fail then.
+pub fn checks(config: &Config) -> Vec<Check> {
+    let (chain_id, ledger) = match ledger(config) {
+        Ok((chain_id, found)) => (Some(chain_id), Ok(found)),
+        Err(error) => (None, Err(error)),
+    };
+    let check = |is_required| {
+        move |(name, result)| Check {
+            name,
+            result,
+            is_required,
+        }
+    };
+    let required = [
+        ("data folder", folder(config, chain_id.as_ref())),
+        ("ledger", ledger),
+        ("settings", files(config)),
+        ("ports", sockets(config)),
+    ];
+    let advised = [
+        ("open files", open_files()),
+        ("memory", config.memory.check()),
+    ];
+    let required = required.into_iter().map(check(true));
+    required
+        .chain(advised.into_iter().map(check(false)))
+        .collect()
+}
+
+/// Fails if the node cannot start, and otherwise returns the warnings.
+pub fn require(config: &Config) -> anyhow::Result<Vec<String>> {
+    let mut warnings = Vec::new();
+    for check in checks(config) {
+        match check.result {
+            Err(error) if check.is_required => return Err(error),
+            Err(error) => warnings.push(format!("{}: {error:#}", check.name)),
+            Ok(_) => {}
+        }
+    }
+    Ok(warnings)
+}
+
+fn ledger(config: &Config) -> anyhow::Result<(Hash, String)> {
+    let chain = match &config.role {
+        Role::Member(_) => Setup::load(config)?.chain,
+        Role::Replica(follow) => {
+            RemoteSource::all(follow)?;
+            setup::chain(config)?.into()
+        }
+    };
+    let (name, id) = (&chain.genesis.name, chain.id);
+    Ok((
+        id,
+        format!("{name}, chain {id}: settings, genesis and keys fit together"),
+    ))
+}
+
+fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
+    let (data, raft_id) = (&config.data, config.member().ok().map(|it| it.raft_id));
+    mount::check(data).map_err(|error| Late(error.to_string()))?;
+    let wanted = chain_id.map(|chain_id| data_folder::identity(chain_id, raft_id));
+    Ok(match data_folder::check(data, wanted.as_deref())? {
+        Some(owner) => format!("{}, owned by {owner}", data.display()),
+        None if mount::is_unused(data) => {
+            format!(
+                "{}. A new node gets its data at the first start",
+                mount::advice(data)
+            )
+        }
+        None => format!("{}, owned by nobody yet", data.display()),
+    })
+}
+
+/// The other settings, and the files that they name.
+fn files(config: &Config) -> anyhow::Result<String> {
+    log::check(config)?;
+    config.tls.clone().map(Tls::load).transpose()?;
+    for (key, listener) in config.restricted_listeners() {
+        ClientCertificates::load(key, &listener.certificates)?;
+        listener.tls.clone().map(Tls::load).transpose()?;
+    }
+    site(config, &Hash::ZERO)?;
+    Ok("the files that they name can be used".to_owned())
+}
+
+/// Loads the page for browsers. It is optional.
+pub(super) fn site(config: &Config, chain_id: &Hash) -> anyhow::Result<Site> {
+    let site = Site::read(&config.web, chain_id, &config.web_nodes);
+    site.with_context(|| format!("the page for browsers in {}", config.web.display()))
+}
+
+fn sockets(config: &Config) -> anyhow::Result<String> {
+    let is_running = UnixStream::connect(&config.admin).is_ok();
+    admin_socket(config)?;
+    let mut ports = config.ports();
+    if let Ok(member) = config.member() {
+        let name = member.listen.to_string();
+        let found = name.to_socket_addrs().ok().and_then(|mut all| all.next());
+        let late = || {
+            Late(format!(
+                "listen: the name in {name} is not found: correct it, or this machine's DNS"
+            ))
+        };
+        ports.retain(|(key, _)| *key != "listen");
+        ports.push(("listen", found.ok_or_else(late)?));
+    }
+    for (key, address) in ports {
+        match try_port(address) {
+            Err(error) if is_running && error.kind() == ErrorKind::AddrInUse => {}
+            tried => tried.map_err(|error| cannot_listen(key, address, &error))?,
+        }
+    }
+    Ok(if is_running {
+        "are in use, and the node runs"
+    } else {
+        "are free"
+    }
+    .to_owned())
+}
+
+/// Binds without listening, which takes the port from no node that is starting, and accepts no client.
+fn try_port(address: SocketAddr) -> io::Result<()> {
+    let socket = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
+    socket.set_reuse_address(true)?;
+    socket.bind(&address.into())
+}
+
+/// Explains why the address of the setting `key` cannot be used.
+pub(super) fn cannot_listen(key: &str, address: SocketAddr, error: &io::Error) -> anyhow::Error {
+    let what = format!("{key}: cannot listen on {address}: {error}");
+    match error.kind() {
+        ErrorKind::AddrNotAvailable => Late(format!(
+            "{what}; this machine does not have that address: add it, or change the setting"
+        ))
+        .into(),
+        ErrorKind::AddrInUse => {
+            anyhow!("{what}; another process has this port: stop it or change the setting")
+        }
+        ErrorKind::PermissionDenied => {
+            anyhow!("{what}; ports below 1024 need privileges: choose a higher one")
+        }
+        _ => anyhow!(what),
+    }
+}
+
+fn admin_socket(config: &Config) -> anyhow::Result<()> {
+    let (path, at) = (std::path::absolute(&config.admin)?, config.admin.display());
+    ensure!(
+        !path
+            .symlink_metadata()
+            .is_ok_and(|found| !found.file_type().is_socket()),
+        "admin: {at} is not a socket; set another path"
+    );
+    let folder = path.parent().unwrap_or(&path);
+    let is_made_later = std::path::absolute(&config.data)?.starts_with(folder)
+        || folder == Path::new(RUNTIME_FOLDER);
+    match disk::check_writable(folder) {
+        Err(error) if is_made_later && error.kind() == ErrorKind::NotFound => Ok(()),
+        checked => {
+            checked.with_context(|| format!("admin: cannot make the socket {at}; set another path"))
+        }
+    }
+}
+
+fn open_files() -> anyhow::Result<String> {
+    let Some(max) = getrlimit(Resource::Nofile).maximum else {
+        return Ok("unlimited".to_owned());
+    };
+    ensure!(
+        max >= MIN_OPEN_FILES,
+        "at most {max}; raise the limit: LimitNOFILE=65536 in the service, or ulimit -Hn"
+    );
+    Ok(format!("up to {max}"))
+}

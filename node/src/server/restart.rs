@@ -1,0 +1,72 @@
+//! Starts the node again once what it lacked is there: space on its disk, the disk itself, or an address.
+//!
+//! The program re-executes itself. The process id stays the same, so a supervisor notices nothing.
+
+use std::convert::Infallible;
+use std::os::unix::process::CommandExt as _;
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use tokio::signal::unix::{SignalKind, signal};
+
+use super::member::runtime;
+use super::preflight;
+use super::systemd;
+use crate::config::Config;
+use crate::log;
+
+/// The interval at which the checks of the start are repeated.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Restarts a node that did not start for this `reason`, once `passed` returns. Returns if it is told to stop.
+pub(super) fn after(
+    reason: &anyhow::Error,
+    passed: impl Future<Output = ()>,
+) -> anyhow::Result<()> {
+    let has_passed = runtime()?.block_on(async {
+        let mut term = signal(SignalKind::terminate())?;
+        let mut interrupt = signal(SignalKind::interrupt())?;
+        tracing::error!("{reason:#}");
+        // Otherwise the rest of the boot would wait, too.
+        systemd::ready(&format!("not serving: {reason:#}").replace('\n', " "));
+        anyhow::Ok(tokio::select! {
+            () = passed => true,
+            _ = term.recv() => false,
+            _ = interrupt.recv() => false,
+        })
+    })?;
+    match has_passed {
+        true => match now()? {},
+        false => Ok(()),
+    }
+}
+
+/// Waits until the start no longer lacks what was `late`, also because the settings were corrected.
+pub(super) async fn arrival(config: &Config, late: &anyhow::Error) {
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        // A file that is being edited ends nothing.
+        let Ok(config) = config.reload() else {
+            continue;
+        };
+        match preflight::require(&config) {
+            // For anything else that is late, the next start waits, and says so.
+            Err(error) if error.to_string() == late.to_string() => {}
+            _ => return,
+        }
+    }
+}
+
+/// Re-executes this program with the same arguments. Returns only if that fails.
+pub(super) fn now() -> anyhow::Result<Infallible> {
+    let mut args = std::env::args_os();
+    // This is the running executable, even if an upgrade has replaced its file.
+    let mut program = Command::new("/proc/self/exe");
+    if let Some(name) = args.next() {
+        program.arg0(name);
+    }
+    log::drain();
+    let error = program.args(args).exec();
+    Err(error).context("this node could not restart itself: restart it")
+}
