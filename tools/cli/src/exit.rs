@@ -140,7 +140,7 @@ fn advice(cause: &Cause) -> Option<String> {
         Cause::Doubtful(lines) => {
             let lines: Vec<String> = lines.iter().map(u64::to_string).collect();
             let lines = lines.join(",");
-            format!("to confirm lines that are people of their own, add --confirm-lines {lines}")
+            format!("to confirm lines that are right as they stand, add --confirm-lines {lines}")
         }
         Cause::TierNumbers => {
             "to say what a number means, add --tier-value NUMBER=NAME for each".to_owned()

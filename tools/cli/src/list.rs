@@ -1,16 +1,20 @@
-//! Lists that people type as the value of one flag, such as `3,1,4`, and the flags for lists in workbooks.
+//! Lists that people type as the value of one flag, such as `3,1,4`, and the flags for lists in files.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::text;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_office::table::{Asked, Part, Reading};
+use cairn_office::table::{Asked, ListSource, Part, Reading};
 use clap::{Args, ValueEnum};
 
-/// How a list in a workbook is read.
+/// How a list in a workbook or a CSV file is read.
 #[derive(Debug, Args)]
 pub struct Workbook {
+    /// Lines of the list that are right as they stand, although they were named as doubtful, separated by
+    /// commas
+    #[arg(long, value_name = "LINES", value_delimiter = ',')]
+    confirm_lines: Vec<u64>,
     /// If the list is in a workbook with several sheets: the sheet to read
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
@@ -18,32 +22,25 @@ pub struct Workbook {
     #[arg(long, value_name = "PARTS", value_parser = included)]
     include: Vec<List<Part>>,
     /// What does not count in a workbook: the parts of --include, formulas (without a result),
-    /// unknown-formats, number-formats, corrections. This takes precedence over --include
+    /// unknown-formats, number-formats, corrections. In any list: line-checks, which confirms all damaged
+    /// lines. This takes precedence over --include
     #[arg(long, value_name = "PARTS", value_parser = left_out)]
     leave_out: Vec<List<Part>>,
 }
 
 impl Workbook {
-    /// The path under which the list in `file` is read as these flags say.
-    pub fn of(&self, file: &Path) -> PathBuf {
-        self.reading().of(file)
+    /// The list in `file`, as these flags say.
+    pub fn of(&self, file: &Path) -> ListSource {
+        self.of_sheet(file, self.sheet.as_deref())
     }
 
     /// The same for a further list, whose sheet another flag names.
-    pub fn of_sheet(&self, file: &Path, sheet: Option<&str>) -> PathBuf {
-        self.with(sheet).of(file)
-    }
-
-    /// What these flags say.
-    pub fn reading(&self) -> Reading {
-        self.with(self.sheet.as_deref())
-    }
-
-    fn with(&self, sheet: Option<&str>) -> Reading {
+    pub fn of_sheet(&self, file: &Path, sheet: Option<&str>) -> ListSource {
         let reading = sheet.into_iter().fold(Reading::default(), Reading::sheet);
         let included = all(self.include.clone()).into_iter();
         let left_out = all(self.leave_out.clone()).into_iter();
-        left_out.fold(included.fold(reading, Reading::include), Reading::leave_out)
+        let reading = left_out.fold(included.fold(reading, Reading::include), Reading::leave_out);
+        ListSource::new(file, reading.confirming(self.confirm_lines.clone()))
     }
 }
 
@@ -151,6 +148,7 @@ pub fn enum_values<T: ValueEnum>(typed: &str) -> Result<List<T>, String> {
 mod tests {
     use std::any::TypeId;
     use std::collections::BTreeMap;
+    use std::path::PathBuf;
 
     use clap::{Command, CommandFactory as _};
 

@@ -52,6 +52,8 @@ mod transparency;
 mod wait;
 
 pub use admin::{genesis, members, rules};
+#[doc(hidden)]
+pub use files::csv_writer::CsvWriter;
 pub use files::{encoding, entered, holders, private_file, problems, scanner, table, totals};
 pub use gate::{gate_policy, trust};
 pub use keys::{card, key_file, public_part, token};

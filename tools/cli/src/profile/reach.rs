@@ -41,6 +41,13 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("entry sign", "copy", Never),
     ("member diff", "copy", Never),
     ("member recover", "copy", Never),
+    // `lottery register` and others, where they are lines of another list.
+    ("code check-in", "confirm-lines", Never),
+    ("code issue", "confirm-lines", Never),
+    ("code order", "confirm-lines", Never),
+    ("code renew", "confirm-lines", Never),
+    ("lottery choose", "confirm-lines", Never),
+    ("lottery open", "confirm-lines", Never),
     // `lottery recompute` and others, where it is a file.
     ("audit report", "from", Valid),
     // `lottery register`.

@@ -22,7 +22,7 @@ use cairn_client::failure::Failure;
 use cairn_client::file::{read_toml, sync_folder};
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
-use cairn_office::table::Reading;
+use cairn_office::table::{ListSource, Reading};
 use cairn_platform::folder_format::{self, FormatError};
 use serde::{Deserialize, Serialize};
 
@@ -148,7 +148,7 @@ pub struct Upload {
     pub name: String,
     /// Where its content is.
     pub path: PathBuf,
-    /// What was decided about its hidden parts, if it is a workbook.
+    /// What was decided about it, if it is a list.
     pub reading: Reading,
     /// Its hash, once it has moved to the documents. A form is read again when it is confirmed.
     pub document: Arc<OnceLock<Hash>>,
@@ -165,9 +165,9 @@ impl Upload {
         }
     }
 
-    /// The path under which the office's steps read it as a list.
-    pub fn as_decided(&self) -> PathBuf {
-        self.reading.of(&self.path)
+    /// The file as a list.
+    pub fn as_decided(&self) -> ListSource {
+        ListSource::new(&self.path, self.reading.clone())
     }
 
     /// Keeps the file at this path, also through a power loss.

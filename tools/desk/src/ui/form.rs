@@ -43,7 +43,7 @@ impl<S: Send + Sync> FromRequest<S> for Sent {
     }
 }
 
-/// The fields that take a list. The desk asks about what their workbooks hide before a step sees them.
+/// The fields that take a list. The desk asks about hidden parts and doubtful lines before a step sees them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ListField {
     /// The applicants of a lottery.

@@ -128,7 +128,7 @@ messages! {
     drop_here() "也可以把文件拖到这里。" "Or drop it here.";
 
     // Workbooks that hide something.
-    workbook_question() "请确认表格的内容" "A question about the workbook";
+    workbook_question() "请确认表格的内容" "A question about the list";
     decide_hidden() "还没有提交任何内容。请选择怎样处理，不必重新上传。" "Nothing was submitted. Choose what to do: the file is here already.";
     choose_another_file() "返回，另选一个文件" "Go back, and choose another file";
 
@@ -315,7 +315,7 @@ messages! {
     what_to_do() "怎么办" "What to do";
     correct_line() "请更正" "Correct the line";
     save_problems() "保存问题清单" "Save the list of problems";
-    confirm_lines(lines) "第 {lines} 行没有错，是另外的人" "Lines {lines} are right: these are other people";
+    confirm_lines(lines) "第 {lines} 行没有错，照原样读取" "Lines {lines} are right: read them as they are";
     tag_key_missing() "规则中写的标签密钥不在本机，请把它放到密钥文件夹。" "The tag key that the rules name is not here. Put it into the folder with the keys.";
     prepare_for_notary() "准备交给公证处的文件" "Prepare the file for the notary";
     make_file() "生成并发送" "Make and send it";

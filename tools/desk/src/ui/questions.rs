@@ -1,4 +1,4 @@
-//! Forms that wait because a workbook in them hides something, until the person has decided about it.
+//! Forms that wait because a list in them hides something or has doubtful lines, until the person has decided.
 //!
 //! The form is kept with its files, so that nothing is chosen or typed again.
 
@@ -7,7 +7,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::system;
-use cairn_office::table::{Question, Table};
+use cairn_office::code::codes_file;
+use cairn_office::lottery::choices_file::{self, Offer};
+use cairn_office::table::{ListSource, Question, Table};
 use maud::{Markup, html};
 
 use crate::error::DeskError;
@@ -43,11 +45,11 @@ impl Questions {
             false => sent,
         };
         for field in ListField::ALL {
-            let Some(path) = form.list(field).map(|list| list.as_decided()) else {
+            let Some(list) = form.list(field).map(|list| list.as_decided()) else {
                 continue;
             };
-            // Why a file is no table at all is for the step to say.
-            let read = move || Table::read(&path, None).ok()?.question();
+            let column = form.text("column").to_owned();
+            let read = move || next_question(field, &list, column);
             let Ok(Some(question)) = tokio::task::spawn_blocking(read).await else {
                 continue;
             };
@@ -109,6 +111,27 @@ impl Questions {
         open.retain(|_, waiting| waiting.since.elapsed() < PATIENCE);
         open
     }
+}
+
+/// What has to be decided next about the list in a field. Why a file is no table at all, or lacks a column, is
+/// for the step to say. `column` is the one that was typed for the holders' identities.
+fn next_question(field: ListField, list: &ListSource, column: String) -> Option<Question> {
+    let table = Table::open(list, None).ok()?;
+    if let Some(question) = table.question() {
+        return Some(question);
+    }
+    let table = match field {
+        // Its columns are chosen later, and its check then offers to confirm lines.
+        ListField::Applicants => return None,
+        ListField::Units => Offer::headed(table),
+        ListField::Choices => choices_file::headed(table),
+        ListField::Codes => codes_file::List::headed(table),
+        ListField::Holders if column.is_empty() => {
+            table.headed(&[&codes_file::column_of_identities(list).ok()?])
+        }
+        ListField::Holders => table.headed(&[&column]),
+    };
+    table.confirmation()
 }
 
 fn closed() -> DeskError {

@@ -7,11 +7,10 @@ use cairn_client::json::{words, write};
 use cairn_client::submit::reject_reason;
 use cairn_client::text::timestamp;
 use cairn_ledger::{kinds, visible};
-use csv::ByteRecord;
 use serde_json::Value;
 
 use super::filter::{Found, Signer};
-use crate::files::spreadsheet::push_text;
+use crate::files::csv_writer::CsvWriter;
 
 /// The columns, which have the names of the keys in JSON. `body` is only there on request.
 const COLUMNS: [&str; 16] = [
@@ -52,7 +51,8 @@ impl Csv {
     /// The first line. It begins with a byte order mark, without which Excel does not read UTF-8.
     pub fn header(self) -> String {
         let columns = &COLUMNS[..COLUMNS.len() - usize::from(!self.with_body)];
-        format!("\u{feff}{}", columns.join(","))
+        let header = line(|row| columns.iter().for_each(|name| row.push(name)));
+        format!("\u{feff}{header}")
     }
 
     /// The line of an entry.
@@ -62,7 +62,7 @@ impl Csv {
             all.join(", ")
         };
         let envelope = &found.envelope;
-        let mut record = ByteRecord::from(vec![
+        let first = [
             found
                 .outcome
                 .map(|leaf| leaf.to_string())
@@ -73,21 +73,24 @@ impl Csv {
             words::kind_word(envelope.kind()),
             outcome(found).to_owned(),
             found.outcome.err().map_or("", reject_reason).to_owned(),
-        ]);
-        push_foreign(&mut record, &found.author.name);
-        push_foreign(&mut record, &approvers(|one| one.name.clone()));
-        record.extend([
+        ];
+        let last = [
             hex::encode(&envelope.subject),
             found.id.to_string(),
             hex::encode(&found.author.id),
             approvers(|one| hex::encode(&one.id)),
             visibility(found),
             envelope.body_len.to_string(),
-        ]);
-        if self.with_body {
-            record.push_field(body_cell(body(found)).as_bytes());
-        }
-        line(&record)
+        ];
+        line(|row| {
+            first.iter().for_each(|field| row.push(field));
+            push_foreign(row, &found.author.name);
+            push_foreign(row, &approvers(|one| one.name.clone()));
+            last.iter().for_each(|field| row.push(field));
+            if self.with_body {
+                row.push(&body_cell(body(found)));
+            }
+        })
     }
 }
 
@@ -116,19 +119,18 @@ fn body_cell(body: Option<Value>) -> String {
 }
 
 /// Adds a text of somebody else. One that could be a formula, a number or a date gets an apostrophe.
-fn push_foreign(record: &mut ByteRecord, text: &str) {
+fn push_foreign(row: &mut CsvWriter<Vec<u8>>, text: &str) {
     let text = visible::escape(text);
-    match text.starts_with(|c: char| c.is_numeric() || c.is_whitespace() || ".(".contains(c)) {
-        true => record.push_field(format!("'{text}").as_bytes()),
-        false => push_text(record, &text),
-    }
+    let may_change = |c: char| c.is_numeric() || c.is_whitespace() || ".(".contains(c);
+    row.push_marked(&text, text.starts_with(may_change));
 }
 
-fn line(record: &ByteRecord) -> String {
-    let mut writer = csv::Writer::from_writer(Vec::new());
+fn line(fill: impl FnOnce(&mut CsvWriter<Vec<u8>>)) -> String {
+    let mut writer = CsvWriter::with_buffer(Vec::new(), 1 << 10);
+    fill(&mut writer);
     // Writing to memory does not fail.
-    let _ = writer.write_byte_record(record);
-    let bytes = writer.into_inner().unwrap_or_default();
+    let _ = writer.end_row();
+    let bytes = writer.finish().unwrap_or_default();
     String::from_utf8_lossy(&bytes)
         .trim_end_matches('\n')
         .to_owned()
@@ -152,9 +154,7 @@ mod tests {
             ("a\",=1", "\"a\"\",=1\""),
             ("湖滨公证处", "湖滨公证处"),
         ] {
-            let mut record = ByteRecord::new();
-            push_foreign(&mut record, text);
-            assert_eq!(line(&record), written);
+            assert_eq!(line(|row| push_foreign(row, text)), written);
         }
     }
 

@@ -12,13 +12,14 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
 use cairn_ledger::hash::Hash;
-use csv::{ByteRecord, StringRecord};
+use csv::StringRecord;
 
+use crate::files::csv_writer::CsvWriter;
 use crate::files::entered::{self, Cell};
-use crate::files::problems::{Problems, wrong_width};
+use crate::files::problems::Problems;
 use crate::files::scanner::health_code;
-use crate::files::spreadsheet::{push_text, unmarked};
-use crate::files::table::{Reading, Table, TableError};
+use crate::files::spreadsheet::unmarked;
+use crate::files::table::{ListSource, Table, TableError};
 use crate::files::totals::{self, TOTAL};
 use crate::files::{beside, private_file};
 use crate::print::mask::Personal;
@@ -53,16 +54,34 @@ pub struct List {
 impl List {
     /// Reads a file. Invalid lines and duplicates fail, with their line numbers.
     pub fn read(path: &Path) -> Result<List, Failure> {
-        read_strictly(path, |problems| List::read_noting(path, problems))
+        List::of(&ListSource::named(path))
+    }
+
+    /// Like [`List::read`].
+    #[doc(hidden)]
+    pub fn of(list: &ListSource) -> Result<List, Failure> {
+        read_strictly(&list.path, |problems| List::noting(list, problems))
+    }
+
+    /// The table below the row that names the column of the codes.
+    #[doc(hidden)]
+    pub fn headed(table: Table) -> Table {
+        table.headed(&[CODE])
     }
 
     /// Reads the valid codes of a file, and adds the other lines to `problems`.
     #[doc(alias = "read_with_problems")]
     pub fn read_noting(path: &Path, problems: &mut Problems) -> Result<List, Failure> {
-        let listed = unique(path, &table(path, CODE)?, CODE, problems, code)?;
+        List::noting(&ListSource::named(path), problems)
+    }
+
+    /// Like [`List::read_noting`].
+    #[doc(hidden)]
+    pub fn noting(list: &ListSource, problems: &mut Problems) -> Result<List, Failure> {
+        let listed = unique(&list.path, &table(list, CODE)?, CODE, problems, code)?;
         let listed = listed.into_iter().map(|(line, code)| Listed { code, line });
         Ok(List {
-            file: Reading::split(path).0,
+            file: list.path.clone(),
             codes: listed.collect(),
         })
     }
@@ -94,7 +113,9 @@ pub fn read_new(path: &Path) -> Result<Vec<NewCode>, Failure> {
 
 /// Like [`read_new`]. Fails if the file says that its codes are for others than these `holders`.
 pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<NewCode>, Failure> {
-    let table = table(path, CODE)?.of_any_length();
+    let list = ListSource::named(path);
+    let path = &list.path;
+    let table = table(&list, CODE)?.of_any_length();
     let codes = read_strictly(path, |problems| unique(path, &table, CODE, problems, code))?;
     let salts = match table.has(SALT) {
         false => vec![None; codes.len()],
@@ -172,7 +193,13 @@ pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> 
 /// The column with the numbers of identity documents: [`ID_CARD`], or the only one whose name says so.
 /// Fails with the names of all columns if there is none, or more than one.
 pub fn identity_column(path: &Path) -> Result<String, Failure> {
-    let table = table(path, ID_CARD)?;
+    column_of_identities(&ListSource::named(path))
+}
+
+/// Like [`identity_column`].
+#[doc(hidden)]
+pub fn column_of_identities(list: &ListSource) -> Result<String, Failure> {
+    let table = table(list, ID_CARD)?;
     if table.has(ID_CARD) {
         return Ok(ID_CARD.to_owned());
     }
@@ -186,14 +213,20 @@ pub fn identity_column(path: &Path) -> Result<String, Failure> {
     }
     let all = table.header().join(", ");
     let unclear = format_args!("name the column with the identity numbers, one of: {all}");
-    Err(file_error(path, unclear).in_chinese(format!(
+    Err(file_error(&list.path, unclear).in_chinese(format!(
         "看不出证件号码在哪一列。请填写其中一列的名称：{all}"
     )))
 }
 
 /// Like [`read_id_cards`]: the line of each holder, and the numbers.
 pub fn read_holders(path: &Path, column: &str) -> Result<(Vec<u64>, Vec<String>), Failure> {
-    let table = table(path, column)?;
+    holders(&ListSource::named(path), column)
+}
+
+/// Like [`read_holders`].
+#[doc(hidden)]
+pub fn holders(list: &ListSource, column: &str) -> Result<(Vec<u64>, Vec<String>), Failure> {
+    let (path, table) = (&list.path, table(list, column)?);
     let read = |problems: &mut Problems| unique(path, &table, column, problems, entered::holder);
     Ok(read_strictly(path, read)?.into_iter().unzip())
 }
@@ -215,35 +248,30 @@ pub(super) fn create_locked(
     }
     let salted = codes.iter().any(|code| code.salt.is_some());
     let written = private_file::update(locked, |file| {
-        let mut lines = csv::WriterBuilder::new().flexible(true).from_writer(file);
+        let mut lines = CsvWriter::for_programs(file);
         let added = beside::COLUMNS
             .into_iter()
             .filter(|_| !holders.numbers.is_empty());
-        lines.write_record(
+        lines.row(
             [CODE]
                 .into_iter()
                 .chain(salted.then_some(SALT))
                 .chain(added),
         )?;
-        let mut record = ByteRecord::new();
         for (at, NewCode { code, salt }) in codes.iter().enumerate() {
-            record.clear();
             for bytes in [code].into_iter().chain(salt) {
-                record.push_field(hex::encode(bytes).as_bytes());
+                lines.push(&hex::encode(bytes));
             }
-            for field in holders.beside(at).into_iter().flatten() {
-                push_text(&mut record, &field);
-            }
-            lines.write_byte_record(&record)?;
+            lines.row(holders.beside(at).into_iter().flatten())?;
         }
-        lines.flush()
+        lines.finish().map(drop)
     });
     written
         .map_err(|error| file_error(path, error).in_chinese("无法写入健康码文件。请检查磁盘空间。"))
 }
 
 fn file_error(path: &Path, what: impl Display) -> Failure {
-    Failure::Failed(format!("{}: {what}", Reading::split(path).0.display()))
+    Failure::Failed(format!("{}: {what}", path.display()))
 }
 
 /// Returns the result of `read` if no line was invalid.
@@ -276,8 +304,8 @@ fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
 }
 
 /// The list in a file, with the header that names `column`.
-fn table(path: &Path, column: &str) -> Result<Table, Failure> {
-    let table = Table::read(path, None).map_err(|error| error.failure(path))?;
+fn table(list: &ListSource, column: &str) -> Result<Table, Failure> {
+    let table = Table::open(list, None).map_err(|error| error.failure(&list.path))?;
     Ok(table.headed(&[column]))
 }
 
@@ -307,17 +335,10 @@ fn parse<T: Ord + Clone>(
     let place = table.column(column)?;
     let mut found = Vec::new();
     let mut lines_of = BTreeMap::new();
-    let mut rows = table.body()?;
+    let mut rows = table.body_noting(place, problems)?;
     let mut row = StringRecord::new();
     while let Some(line) = rows.next_row(&mut row)? {
-        // Spreadsheet programs add empty fields at the end.
-        let mut extra = row.iter().skip(table.width());
-        let fits = row.len() >= table.width() && extra.all(|field| field.trim().is_empty());
-        let read = match fits {
-            true => value(rows.cell(&row, place)),
-            false => Err(wrong_width(row.len(), table.width())),
-        };
-        match read {
+        match value(rows.cell(&row, place)) {
             Ok(value) => match lines_of.insert(value.clone(), line) {
                 Some(before) => problems.tell(line, || {
                     Both::of(
@@ -420,7 +441,7 @@ mod tests {
         let text = read(&path).unwrap_err().to_string();
         let lines: Vec<&str> = text.lines().skip(1).collect();
         let expected = [
-            "  line 4: 1 field, the header has 2",
+            "  line 4: 1 field, the header has 2; look for a delimiter too many or too few, or confirm the line",
             "  line 5: the code is not 64 hex digits",
             "  line 6: the same code as in line 2",
         ];
@@ -445,7 +466,7 @@ mod tests {
     fn titles_and_totals_get_no_code() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("people.csv");
-        let people = "Staff of the north desk,\nname,id_card\nA,11X\nB,12X,\n";
+        let people = "Staff of the north desk,\nname,id_card\nA,11X\nB,12X\n";
         std::fs::write(&path, people).unwrap();
         assert_eq!(read_id_cards(&path, ID_CARD).unwrap(), ["11X", "12X"]);
         for total in ["合计,2\n", "Total\n", "2,Total\n"] {

@@ -15,12 +15,13 @@ use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::link::HolderLink;
 use cairn_proto::v1;
-use csv::{ByteRecord, StringRecord};
+use csv::StringRecord;
 
 use super::{codes_file, states};
 use crate::cores;
-use crate::files::spreadsheet::{push_text, unmarked};
-use crate::files::table::{Table, TableError};
+use crate::files::csv_writer::CsvWriter;
+use crate::files::spreadsheet::unmarked;
+use crate::files::table::{ListSource, Table, TableError};
 use crate::files::{beside, private_file};
 use crate::print::mask::Personal;
 use crate::print::paper::{self, Both, Sheet};
@@ -106,7 +107,13 @@ impl Handout {
 
     /// Puts names on the sheets, if the list from which the codes were issued has a column of them.
     pub fn add_names(&mut self, list: &Path, identity_column: &str) -> Result<(), Failure> {
-        self.names = read_names(list, identity_column).map_err(|error| error.failure(list))?;
+        self.add_names_of(&ListSource::named(list), identity_column)
+    }
+
+    /// Like [`Handout::add_names`].
+    #[doc(hidden)]
+    pub fn add_names_of(&mut self, list: &ListSource, column: &str) -> Result<(), Failure> {
+        self.names = read_names(list, column).map_err(|error| error.failure(&list.path))?;
         Ok(())
     }
 
@@ -125,18 +132,13 @@ impl Handout {
             reason = "a result, which does not depend on the old content"
         )]
         let written = private_file::write(path, |file| {
-            let mut lines = csv::Writer::from_writer(file);
-            lines.write_record([LINK].iter().chain(&beside::COLUMNS[..added]))?;
-            let mut record = ByteRecord::new();
+            let mut lines = CsvWriter::for_programs(file);
+            lines.row([LINK].iter().chain(&beside::COLUMNS[..added]))?;
             for (holder, link) in self.holders.iter().zip(self.links()) {
-                record.clear();
-                record.push_field(link.as_bytes());
-                for field in &holder.beside[..added] {
-                    push_text(&mut record, field);
-                }
-                lines.write_byte_record(&record)?;
+                lines.push(&link);
+                lines.row(&holder.beside[..added])?;
             }
-            lines.flush()
+            lines.finish().map(drop)
         });
         written.map_err(|error| cannot_write(path, &error))
     }
@@ -225,7 +227,9 @@ impl Handout {
 
 /// What stands beside each code. Files of earlier releases lack these columns.
 fn read_beside(codes: &Path) -> Result<Vec<[String; 2]>, TableError> {
-    let table = Table::read(codes, None)?.headed(&[codes_file::CODE]);
+    // The file was checked when its codes were read.
+    let codes = ListSource::named(codes).unchecked();
+    let table = Table::open(&codes, None)?.headed(&[codes_file::CODE]);
     let table = table.of_any_length();
     let columns = beside::COLUMNS.map(|name| table.column(name).ok());
     let (mut rows, mut row, mut all) = (table.body()?, StringRecord::new(), Vec::new());
@@ -236,8 +240,11 @@ fn read_beside(codes: &Path) -> Result<Vec<[String; 2]>, TableError> {
     Ok(all)
 }
 
-fn read_names(list: &Path, identity_column: &str) -> Result<HashMap<u64, String>, TableError> {
-    let table = Table::read(list, None)?.headed(&[identity_column]);
+fn read_names(
+    list: &ListSource,
+    identity_column: &str,
+) -> Result<HashMap<u64, String>, TableError> {
+    let table = Table::open(list, None)?.headed(&[identity_column]);
     let is_names = |name: &String| Personal::of(name, std::iter::empty()) == Some(Personal::Names);
     let mut names = HashMap::new();
     if let Some(column) = table.header().iter().position(is_names) {

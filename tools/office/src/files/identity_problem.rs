@@ -5,6 +5,7 @@ use cairn_ledger::spelling::document::{self, DocumentError};
 use cairn_ledger::spelling::document_number;
 use cairn_ledger::spelling::resident_id::{self, ResidentIdError};
 
+use crate::files::shape::{self, SEVERAL};
 use crate::text::language::{Both, Text};
 
 const OLD_NUMBER: Text = Text {
@@ -17,6 +18,19 @@ const COMPANY: Text = Text {
     en: "this is the unified social credit code of an organisation; enter the number of the person's own \
          document",
 };
+const TAIWAN: Text = Text {
+    zh: "这是台湾身份证的号码，不能用于登记；请填写本人台湾居民来往大陆通行证的 8 位号码，或居住证的 18 位号码",
+    en: "this is the number of a Taiwanese identity card, which cannot be registered; enter the 8 digits of \
+         the person's travel permit, or the 18 characters of the residence permit",
+};
+const OTHER_OR_WRONG: Text = Text {
+    zh: "这十位既不是带正确校验位的护照号码，也不是其他可以登记的证件号码；请对照原件，如果是别的证件，请改填护照、通行证或居住证的号码",
+    en: "these ten characters are neither a passport's number with its check digit, nor that of another \
+         document that can be registered; compare them with the document, and if that is of another kind, \
+         enter the number of a passport, a travel permit or a residence permit",
+};
+/// The first letters of Taiwanese identity numbers, in the order of their values from 10.
+const TAIWAN_LETTERS: &[u8] = b"ABCDEFGHJKLMNPQRSTUVXYWZIO";
 /// The characters of a unified social credit code, in the order of their values (GB 32100).
 const CREDIT_CODE: &[u8] = b"0123456789ABCDEFGHJKLMNPQRTUWXY";
 
@@ -28,6 +42,17 @@ pub(crate) fn describe(error: &IdentityError, written: &str) -> Both {
     }
     if is_credit_code(&number) {
         return COMPANY.into();
+    }
+    if shape::is_several(written, None) {
+        return SEVERAL.into();
+    }
+    match error {
+        IdentityError::Document(_) if is_taiwanese(&number) => return TAIWAN.into(),
+        // Only the fillers of the machine-readable zone show that the last digit is a check digit.
+        IdentityError::Document(DocumentError::Check) if !number.contains('<') => {
+            return OTHER_OR_WRONG.into();
+        }
+        _ => {}
     }
     if let (IdentityError::ResidentId(_), Some(kind)) = (error, other_document(written)) {
         return Both::of(
@@ -72,11 +97,35 @@ fn is_credit_code(number: &str) -> bool {
     values.len() == 17 && values.iter().any(|value| *value > 9) && (sum + check).is_multiple_of(31)
 }
 
+/// Whether this is a letter and nine digits that pass the check of Taiwan's identity and resident cards.
+fn is_taiwanese(number: &str) -> bool {
+    let [letter, digits @ ..] = number.as_bytes() else {
+        return false;
+    };
+    let letter = TAIWAN_LETTERS.iter().position(|it| it == letter);
+    let has_form = digits.len() == 9 && digits.iter().all(u8::is_ascii_digit);
+    let Some(letter) = letter.filter(|_| has_form).map(|at| at + 10) else {
+        return false;
+    };
+    let weighted = digits.iter().zip([8, 7, 6, 5, 4, 3, 2, 1, 1]);
+    let weighted = weighted.map(|(digit, weight)| usize::from(digit - b'0') * weight);
+    (letter / 10 + letter % 10 * 9 + weighted.sum::<usize>()).is_multiple_of(10)
+}
+
 /// The kind of document whose numbers have this form.
 fn other_document(written: &str) -> Option<Text> {
+    let printed = document_number(written);
+    if is_taiwanese(&printed) {
+        let (zh, en) = ("台湾身份证", "a Taiwanese identity card");
+        return Some(Text { zh, en });
+    }
     let number = document::number(written).ok()?;
     let letters = number.bytes().take_while(u8::is_ascii_uppercase).count();
     let (zh, en) = match (letters, number.len()) {
+        // Their check digit is in brackets.
+        (_, 8 | 9) if printed.ends_with(')') && printed.len() == number.len() + 2 => {
+            ("香港或澳门身份证", "an identity card of Hong Kong or Macao")
+        }
         (3, 15) => (
             "旧版外国人永久居留身份证",
             "a permanent residence card from before 2023",
@@ -158,11 +207,30 @@ mod tests {
             ("E00000042", "a passport or"),
             ("H0000004201", "Hong Kong and Macao"),
             ("00000042", "Taiwan"),
+            ("A123456789", "a Taiwanese identity card"),
+            ("A123456(3)", "identity card of Hong Kong"),
+            ("1234567(8)", "or Macao"),
+            ("690101196001051000/690101196302061077", "several numbers"),
             ("UTO690160010210", "permanent residence card"),
             ("69010119600101107", "has 18 characters, this has 17"),
         ] {
             let error = identity(Cell::typed(number), ResidentId).unwrap_err();
             assert!(error.en.contains(what), "{number}: {error:?}");
+        }
+        for (number, what) in [
+            ("A123456789", "a Taiwanese identity card"),
+            ("a123456789", "a Taiwanese identity card"),
+            ("AB12345670", "of another kind"),
+            ("E0000004<1", "mistyped"),
+        ] {
+            let cell = Cell::typed(number);
+            for error in [
+                identity(cell, Document).unwrap_err(),
+                holder(cell).unwrap_err(),
+            ] {
+                assert!(error.en.contains(what), "{number}: {error:?}");
+                assert_eq!(error.en.contains("mistyped"), what == "mistyped");
+            }
         }
     }
 }

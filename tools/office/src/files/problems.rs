@@ -9,7 +9,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::text::many;
 
-use crate::files::reading::Reading;
+use crate::files::reading::ListSource;
 use crate::text::language::Both;
 
 /// Maximum number of lines that are shown.
@@ -55,7 +55,19 @@ impl Problems {
 
     /// Adds a cause for which the caller may know a remedy.
     pub fn because(&mut self, cause: Cause) {
-        self.causes.push(cause);
+        // One remedy confirms all lines.
+        let known = self.causes.iter_mut().find_map(|known| match known {
+            Cause::Doubtful(lines) => Some(lines),
+            _ => None,
+        });
+        match (known, cause) {
+            (Some(known), Cause::Doubtful(lines)) => {
+                known.extend(lines);
+                known.sort_unstable();
+                known.truncate(MAX_SHOWN);
+            }
+            (_, cause) => self.causes.push(cause),
+        }
     }
 
     /// The causes that were added.
@@ -87,9 +99,16 @@ impl Problems {
 
     /// The failure that lists the invalid lines of `file` and says that nothing was submitted.
     pub fn into_failure(self, file: &Path) -> Failure {
+        let file = ListSource::named(file).path;
+        let failure = self.listed().into_failure(Failure::Failed);
+        let failure = failure.during(&file.display().to_string());
+        self.causes.into_iter().fold(failure, Failure::because)
+    }
+
+    /// The invalid lines, below a sentence that says that nothing was submitted.
+    pub(super) fn listed(&self) -> Both {
         let mut text = format!(
-            "{}: {}, nothing was submitted; correct the file, then try again",
-            Reading::split(file).0.display(),
+            "{}, nothing was submitted; correct the file, then try again",
             many(self.count as u64, "bad line")
         );
         let mut zh = format!(
@@ -105,8 +124,7 @@ impl Problems {
             text.push_str(&format!("\n  and {more} more"));
             zh.push_str(&format!("\n  另有 {more} 行"));
         }
-        let failure = Failure::Failed(text).in_chinese(zh);
-        self.causes.into_iter().fold(failure, Failure::because)
+        Both::of(zh, text)
     }
 }
 

@@ -1,8 +1,8 @@
-//! What a person has decided about a workbook: which sheet is the list, and whether what it hides counts.
-//! In any list, lines that name nobody can be skipped.
+//! What a person has decided about a list: which sheet of a workbook it is, whether what that hides counts,
+//! and which lines are skipped or confirmed.
 //!
-//! Released functions and types name a list by its path only. So the decisions are appended to the path, as
-//! a last component that no file has, and thereby reach every function that reads a list.
+//! Cairn passes a [`ListSource`]. Released functions and `Applicants` name a list by a path only, so for them
+//! the decisions can be appended to it, as a last component that no file has. They take it apart on entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -13,12 +13,13 @@ use serde::{Deserialize, Serialize};
 
 /// How the last component of a path with decisions begins.
 const PREFIX: &str = "#read,";
+const CONFIRM: &str = "confirm";
 const INCLUDE: &str = "include";
 const LEAVE_OUT: &str = "leave-out";
 const SHEET: &str = "sheet";
 const SKIP: &str = "skip";
 
-/// A part of a workbook about which a person decides.
+/// A part of a list about which a person decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Part {
@@ -41,6 +42,9 @@ pub enum Part {
     /// The corrections of the reader since release cb65fe7f. Nobody is asked about them. Leave them out for a
     /// list that this release has registered, which read `A-301` under the format `"A-"General` as `A-`.
     Corrections,
+    /// The checks for swallowed rows, the widths of rows, and several values in one. To leave them out is to
+    /// confirm every line, as for a list that was checked before.
+    LineChecks,
 }
 
 impl Part {
@@ -54,6 +58,7 @@ impl Part {
         Part::UnknownFormats,
         Part::NumberFormats,
         Part::Corrections,
+        Part::LineChecks,
     ];
 
     /// A stable name, such as `hidden-rows`.
@@ -67,6 +72,7 @@ impl Part {
             Part::UnknownFormats => "unknown-formats",
             Part::NumberFormats => "number-formats",
             Part::Corrections => "corrections",
+            Part::LineChecks => "line-checks",
         }
     }
 
@@ -81,8 +87,41 @@ impl Part {
     }
 }
 
+/// A list, and what a person has decided about it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListSource {
+    /// The file, or `-` for standard input.
+    pub path: PathBuf,
+    /// The decisions.
+    pub reading: Reading,
+}
+
+impl ListSource {
+    /// The list in a file.
+    pub fn new(path: impl Into<PathBuf>, reading: Reading) -> ListSource {
+        let path = path.into();
+        ListSource { path, reading }
+    }
+
+    /// The list that a released function was given, whose path may be from [`Reading::of`].
+    pub(crate) fn named(path: &Path) -> ListSource {
+        let last = path.file_name().and_then(|name| name.to_str());
+        let reading = last.and_then(|last| last.strip_prefix(PREFIX)?.parse().ok());
+        match (path.parent(), reading) {
+            (Some(file), Some(reading)) => ListSource::new(file, reading),
+            _ => ListSource::new(path, Reading::default()),
+        }
+    }
+
+    /// The same list with every line confirmed: to show a part of it, or after it has passed its check.
+    #[must_use]
+    pub fn unchecked(self) -> ListSource {
+        ListSource::new(self.path, self.reading.leave_out(Part::LineChecks))
+    }
+}
+
 /// How a workbook is read. By default nothing is decided, and a workbook that hides something is refused.
-/// Other files are affected only by the lines that are skipped.
+/// Other files are affected only by the lines that are skipped or confirmed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct Reading {
@@ -90,6 +129,7 @@ pub struct Reading {
     /// Whether each part is included.
     parts: BTreeMap<Part, bool>,
     skipped: BTreeSet<u64>,
+    confirmed: BTreeSet<u64>,
 }
 
 impl Reading {
@@ -127,9 +167,17 @@ impl Reading {
         &self.skipped
     }
 
+    /// These lines are read as they stand, beside those that were confirmed before.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn confirming(mut self, lines: impl IntoIterator<Item = u64>) -> Reading {
+        self.confirmed.extend(lines);
+        self
+    }
+
     /// The path under which functions read the list in `file` in this way.
     pub fn of(&self, file: &Path) -> PathBuf {
-        let (file, _) = Reading::split(file);
+        let file = ListSource::named(file).path;
         match *self == Reading::default() {
             true => file,
             false => file.join(format!("{PREFIX}{self}")),
@@ -138,12 +186,12 @@ impl Reading {
 
     /// The file and the decisions in the path of a list.
     pub fn split(path: &Path) -> (PathBuf, Reading) {
-        let last = path.file_name().and_then(|name| name.to_str());
-        let reading = last.and_then(|last| last.strip_prefix(PREFIX)?.parse().ok());
-        match (path.parent(), reading) {
-            (Some(file), Some(reading)) => (file.to_owned(), reading),
-            _ => (path.to_owned(), Reading::default()),
-        }
+        let ListSource { path, reading } = ListSource::named(path);
+        (path, reading)
+    }
+
+    pub(crate) fn confirmed(&self) -> &BTreeSet<u64> {
+        &self.confirmed
     }
 
     pub(crate) fn named_sheet(&self) -> Option<&str> {
@@ -169,7 +217,9 @@ impl fmt::Display for Reading {
         let sheet = self.sheet.iter();
         let sheet = sheet.map(|name| format!("{SHEET}={}", hex::encode(name)));
         let skipped = self.skipped.iter().map(|line| format!("{SKIP}={line}"));
-        let all: Vec<String> = parts.chain(sheet).chain(skipped).collect();
+        let confirmed = self.confirmed.iter();
+        let confirmed = confirmed.map(|line| format!("{CONFIRM}={line}"));
+        let all: Vec<String> = parts.chain(sheet).chain(skipped).chain(confirmed).collect();
         f.write_str(&all.join(","))
     }
 }
@@ -189,6 +239,7 @@ impl FromStr for Reading {
                     reading.skipped.insert(line.parse().ok()?);
                     reading
                 }
+                (CONFIRM, line) => reading.confirming([line.parse().ok()?]),
                 _ => return None,
             })
         });
@@ -218,7 +269,8 @@ mod tests {
     fn decisions_come_back_from_a_path() {
         let decided = Reading::default()
             .include(Part::StruckRows)
-            .skipping([7, 9]);
+            .skipping([7, 9])
+            .confirming([3, 8]);
         let decided = decided.leave_out(Part::Formulas).sheet("名单, a/b=#");
         for file in ["list.xlsx", "/a/#read,b.xlsx", "-"].map(Path::new) {
             for reading in [Reading::default(), decided.clone()] {

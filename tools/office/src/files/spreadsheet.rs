@@ -1,7 +1,5 @@
 //! What spreadsheet programs do to the values of a list, and how texts are protected from them.
 
-use csv::ByteRecord;
-
 use crate::text::language::Text;
 
 /// Error for a long number that a spreadsheet program converted to a floating-point number.
@@ -57,21 +55,30 @@ pub fn corruption(value: &str) -> Option<Text> {
 /// Characters with which spreadsheet programs recognise a formula, some also in full width.
 const FORMULAS: [&str; 11] = ["=", "+", "-", "@", "\t", "\r", "\n", "＝", "＋", "－", "＠"];
 /// The mark that makes spreadsheet programs treat a value as text.
-const MARK: &str = "'";
+pub(super) const MARK: &str = "'";
 
 /// Whether a value gets a mark in the file. One that begins with a mark gets a second one, so that
 /// reading restores it exactly.
-fn is_marked(text: &str) -> bool {
-    let begins = |with: &str| text.starts_with(with);
-    begins(MARK) || FORMULAS.into_iter().any(begins)
+pub(super) fn is_marked(text: &str) -> bool {
+    // Most values are numbers, and a file may have millions.
+    if text.starts_with(|c: char| c.is_ascii_alphanumeric()) {
+        return false;
+    }
+    // Some programs remove blanks first.
+    let begins = |with: &str| text.starts_with(with) || text.trim_start().starts_with(with);
+    text.starts_with(MARK) || FORMULAS.into_iter().any(begins)
 }
 
-/// Writes a text from an applicant, marked if a spreadsheet program would run it.
-pub(crate) fn push_text(record: &mut ByteRecord, text: &str) {
-    match is_marked(text) {
-        true => record.push_field([MARK, text].concat().as_bytes()),
-        false => record.push_field(text.as_bytes()),
-    }
+/// Whether this is a number of which a spreadsheet program would lose digits, at its end or its beginning.
+pub(super) fn is_fragile_number(text: &str) -> bool {
+    let loses = text.len() > KEPT_DIGITS || text.len() > 1 && text.starts_with('0');
+    loses && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Removes the mark from a number that needs one.
+pub(super) fn unmarked_number(field: &str) -> &str {
+    let number = field.strip_prefix(MARK);
+    number.filter(|it| is_fragile_number(it)).unwrap_or(field)
 }
 
 /// Removes the mark from a value.

@@ -113,6 +113,7 @@ impl TitledList {
     }
 
     fn xlsx_in_parts(&self, rows_per_sheet: usize) -> Result<Vec<u8>, XlsxError> {
+        #[expect(clippy::disallowed_methods, reason = "this is the one writer")]
         let mut workbook = Workbook::new();
         let widths = self.widths();
         // An empty list has a sheet, too.

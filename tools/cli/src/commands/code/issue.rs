@@ -82,7 +82,7 @@ impl Issue {
             return false;
         };
         let has = |column: &str| {
-            let table = Table::read(&self.workbook.of(path), None);
+            let table = Table::open(&self.workbook.of(path), None);
             table.is_ok_and(|table| table.headed(&[column]).has(column))
         };
         !has(self.identity_column()) && has(codes_file::ID_CARD)
@@ -152,7 +152,7 @@ async fn hand_out(
         return Ok(Vec::new());
     };
     if let Some(list) = &args.holders {
-        handout.add_names(&args.workbook.of(list), args.identity_column())?;
+        handout.add_names_of(&args.workbook.of(list), args.identity_column())?;
     }
     let bar = progress::bar(global, 0, "sheets");
     let files = handout.write_sheets(session, folder, &bar).await?;
@@ -175,7 +175,7 @@ fn people(args: &Issue) -> Result<(Vec<u64>, People), Failure> {
         return Ok((Vec::new(), People::Unnamed(args.count.unwrap_or(0))));
     };
     let column = args.identity_column();
-    let (lines, numbers) = codes_file::read_holders(&args.workbook.of(path), column)?;
+    let (lines, numbers) = codes_file::holders(&args.workbook.of(path), column)?;
     let holders = numbers.len() as u64;
     match args.count {
         Some(requested) if requested != holders => Err(Failure::Usage(format!(

@@ -34,10 +34,6 @@ pub struct Applicants {
     /// What a value in the tier column means, such as 1="no home"; can be repeated
     #[arg(long, value_name = "VALUE=TIER", value_parser = parse_tier_value)]
     tier_value: Vec<(String, String)>,
-    /// Lines that name a person, although they look like a total or like another line, separated by
-    /// commas
-    #[arg(long, value_name = "LINES", value_delimiter = ',')]
-    confirm_lines: Vec<u64>,
     /// Lines that name nobody and are not read, such as a total, separated by commas
     #[arg(long, value_name = "LINES", value_delimiter = ',')]
     skip_lines: Vec<u64>,
@@ -120,17 +116,16 @@ impl Applicants {
 
     /// The list, with further columns.
     pub fn with(&self, others: ColumnNames) -> applicants::Applicants {
-        let reading = self.workbook.reading();
+        let mut list = self.workbook.of(&self.csv);
+        list.reading = list.reading.skipping(self.skip_lines.clone());
         applicants::Applicants {
-            csv: reading.skipping(self.skip_lines.clone()).of(&self.csv),
             columns: ColumnNames {
                 identity: self.identity_column.clone(),
                 tier_values: self.tier_value.iter().cloned().collect(),
                 ..others
             },
             encoding: self.encoding.map(encoding::Encoding::from),
-            confirmed_lines: self.confirm_lines.clone(),
-            in_first_tier: false,
+            ..applicants::Applicants::of_list(&list, &self.identity_column)
         }
     }
 }

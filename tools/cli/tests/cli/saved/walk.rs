@@ -186,6 +186,39 @@ impl Walk {
             }
             assert_eq!(self.run(line, &flags, keys), expected, "{flag}, {name}");
         }
+        self.damaged(flag, line, csv, keys, &expected);
+    }
+
+    /// Damages line 2 of a list, which must stop the command until that line is confirmed.
+    fn damaged(&self, flag: &str, line: &str, csv: &str, keys: &[&str], expected: &(i32, Value)) {
+        let rows: Vec<&str> = csv.lines().collect();
+        let (header, first, second) = (rows[0], rows[1], rows[2]);
+        let with_remarks = |lines: &str| {
+            let rest: String = rows[3..].iter().map(|row| format!("{row},\n")).collect();
+            self.live
+                .write("input", format!("{header},remark\n{lines}\n{rest}"));
+        };
+        let main = usize::from(header.starts_with("姓名"));
+        let mut two: Vec<String> = first.split(',').map(str::to_owned).collect();
+        two[main] = format!("{}、{}", two[main], second.split(',').nth(main).unwrap());
+        let swallowing = format!("{first},\"late\n{second},has \"proof\"");
+        let wide = format!("{first},,\n{second},");
+        let several = format!("{},\n{second},", two.join(","));
+        for lines in [swallowing, several, wide] {
+            with_remarks(&lines);
+            let (code, refusal) = self.run(line, &[], &[]);
+            let refusal = refusal.to_string();
+            // A dry run has the lines in its result.
+            let is_named = refusal.contains("line 2: ") || line.contains("--dry-run");
+            let is_named = is_named && refusal.contains("--confirm-lines 2");
+            assert!(code == 1 && is_named, "{flag}, {lines}: {refusal}");
+        }
+        let confirmed = self.run(line, &["--confirm-lines", "2"], keys);
+        assert_eq!(confirmed, *expected, "{flag}, confirmed");
+        with_remarks(&format!(
+            "{first},\"Called twice\nShe will come, she says, on Monday\"\n{second},"
+        ));
+        assert_eq!(self.run(line, &[], keys), *expected, "{flag}, a remark");
     }
 
     fn has_walked(self, kind: &str, beginnings: &[&str]) {

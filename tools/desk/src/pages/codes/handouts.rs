@@ -2,15 +2,15 @@
 //!
 //! Both are made when they are asked for, so they always have the page's address from the settings.
 
-use std::path;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::session::read_genesis;
+use cairn_office::CsvWriter;
 use cairn_office::code::handout::{Handout, LINK};
-use cairn_office::table::Table;
+use cairn_office::table::{ListSource, Reading, Table};
 use cairn_platform::own_file;
 use csv::StringRecord;
 use maud::html;
@@ -65,7 +65,7 @@ pub async fn sheets(
         let task = Task::read(&desk.folder, &id)?;
         let mut handout = handout(&desk, &task)?;
         if let Some((list, column)) = task.people(&desk.folder) {
-            handout.add_names(&list, column)?;
+            handout.add_names_of(&list, column)?;
         }
         let part = handout.parts().into_iter().nth(at);
         let part = part.ok_or_else(DeskError::unknown_step)?;
@@ -94,28 +94,32 @@ fn export_csv(desk: &Desk, task: &Task) -> Result<Vec<u8>, Failure> {
         links.extend(handout(desk, task)?.links());
     }
     let joined = || -> Option<Vec<u8>> {
-        let issued = read_table(&codes, "code")?;
+        let issued = read_table(&ListSource::new(&codes, Reading::default()), "code")?;
         let list = people.and_then(|(list, column)| read_table(&list, column));
         // They have the same order. One line more or less would give people others' codes.
         let list = list.filter(|list| list.len() == issued.len());
-        let mut out = csv::Writer::from_writer(b"\xef\xbb\xbf".to_vec());
+        let mut out = CsvWriter::for_people(Vec::new()).ok()?;
         for (at, code) in issued.iter().enumerate() {
-            let person = list.iter().flat_map(|list| &list[at]);
+            for field in list.iter().flat_map(|list| &list[at]) {
+                out.push_exact(field);
+            }
             let link = links.get(at).map(String::as_str);
-            out.write_record(person.chain(code).chain(link)).ok()?;
+            out.row(code.iter().chain(link)).ok()?;
         }
-        out.into_inner().ok()
+        out.finish().ok()
     };
     joined().map_or_else(plain, Ok)
 }
 
 /// All lines of the table that has this column, the names of the columns first.
-fn read_table(path: &path::Path, column: &str) -> Option<Vec<StringRecord>> {
-    let table = Table::read(path, None).ok()?.headed(&[column]);
+fn read_table(list: &ListSource, column: &str) -> Option<Vec<StringRecord>> {
+    let table = Table::open(list, None).ok()?.headed(&[column]);
     let mut all = vec![StringRecord::from(table.header().to_vec())];
     let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
     while rows.next_row(&mut row).ok()?.is_some() {
-        all.push(row.iter().take(table.width()).collect());
+        // A confirmed line of another width must not move the columns behind it.
+        let fields = (0..table.width()).map(|at| row.get(at).unwrap_or_default());
+        all.push(fields.collect());
     }
     Some(all)
 }

@@ -26,7 +26,7 @@ pub fn named(msg: Messages, list: &Upload) -> (String, Markup) {
 }
 
 fn names(list: &Upload) -> Option<Vec<String>> {
-    let table = Table::read(&list.as_decided(), None).ok()?;
+    let table = Table::open(&list.as_decided().unchecked(), None).ok()?;
     let is_names = |column: &String| Personal::of_column(column) == Some(Personal::Names);
     let column = table.header().iter().position(is_names)?;
     let (mut lines, mut line, mut names) = (table.body().ok()?, StringRecord::new(), Vec::new());

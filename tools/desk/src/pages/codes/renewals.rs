@@ -33,7 +33,7 @@ use crate::ui::widgets::Tab;
 pub async fn begin(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let msg = desk.messages();
     let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
-    let listed = List::read(&codes.as_decided())?.codes.len() as u64;
+    let listed = List::of(&codes.as_decided())?.codes.len() as u64;
     let valid_days: Option<u64> = form.number("days");
     let Some(valid_days) = valid_days.filter(|days| *days > 0) else {
         return Err(DeskError::message(
@@ -74,7 +74,7 @@ pub async fn run(
 ) -> Result<Both, DeskError> {
     let what = Renew {
         region: task.region.clone(),
-        codes: List::read(&task.list(folder))?,
+        codes: List::of(&task.list(folder))?,
         valid_until_ms,
         visibility: default_visibility(EntryKind::CodeIssue),
     };

@@ -22,7 +22,7 @@ use cairn_office::code::issue::{Issue, People, issue_to};
 use cairn_office::code::order::{Approval, Order, Signers, order};
 use cairn_office::code::states;
 use cairn_office::language::Both;
-use cairn_office::table::{Reading, Table};
+use cairn_office::table::{ListSource, Reading, Table};
 use cairn_office::terms;
 use cairn_platform::own_file;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
@@ -58,7 +58,7 @@ pub struct Task {
     pub at_ms: u64,
     /// Whether a file has the people, or the codes.
     has_list: bool,
-    /// What was decided about the hidden parts of that file, if it is a workbook.
+    /// What was decided about that file.
     reading: Reading,
     /// For codes that are issued.
     issue: Option<NewCodes>,
@@ -178,9 +178,9 @@ pub enum ApprovalStage {
 /// The column that was typed, if the list has it; otherwise the one that the list suggests.
 fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
     if typed.is_empty() {
-        return Ok(codes_file::identity_column(&people.as_decided())?);
+        return Ok(codes_file::column_of_identities(&people.as_decided())?);
     }
-    let table = Table::read(&people.as_decided(), None);
+    let table = Table::open(&people.as_decided(), None);
     let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
     let table = table.headed(&[typed]);
     if table.has(typed) {
@@ -248,9 +248,9 @@ impl Task {
         folder.codes().join(&self.id)
     }
 
-    /// The path under which the office's steps read the list.
-    pub fn list(&self, folder: &Folder) -> PathBuf {
-        self.reading.of(&self.dir(folder).join(LIST))
+    /// The list. Its lines were checked when it arrived, maybe by an earlier release.
+    pub fn list(&self, folder: &Folder) -> ListSource {
+        ListSource::new(self.dir(folder).join(LIST), self.reading.clone()).unchecked()
     }
 
     /// The file with the codes that were issued.
@@ -259,7 +259,7 @@ impl Task {
     }
 
     /// The list of people and its column of identities, if the codes are bound to holders.
-    pub fn people(&self, folder: &Folder) -> Option<(PathBuf, &str)> {
+    pub fn people(&self, folder: &Folder) -> Option<(ListSource, &str)> {
         let new = self.issue.as_ref().filter(|_| self.has_list)?;
         Some((self.list(folder), &new.column))
     }
@@ -278,7 +278,7 @@ impl Task {
     pub fn codes_of_order(&self, folder: &Folder, id: &[u8]) -> Option<List> {
         let id = hex::encode(id);
         let is_it = self.order_id == id || self.draft == id;
-        is_it.then(|| List::read(&self.list(folder)).ok())?
+        is_it.then(|| List::of(&self.list(folder)).ok())?
     }
 
     /// Whether it corrects a code after this appeal.
@@ -359,7 +359,7 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let mut with_code = 0;
     if let Some(people) = people {
         new.column = identity_column(people, form.text("column"))?;
-        let (_, holders) = codes_file::read_holders(&people.as_decided(), &new.column)?;
+        let (_, holders) = codes_file::holders(&people.as_decided(), &new.column)?;
         new.count = holders.len() as u64;
         with_code = having_a_code(&desk.folder, form, holders);
     } else if new.count == 0 {
@@ -411,10 +411,7 @@ fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
         let Some((list, column)) = task.people(folder).filter(|_| counts) else {
             continue;
         };
-        for holder in codes_file::read_holders(&list, column)
-            .unwrap_or_default()
-            .1
-        {
+        for holder in codes_file::holders(&list, column).unwrap_or_default().1 {
             without.remove(&holder);
         }
     }
@@ -424,7 +421,7 @@ fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
 /// Gives the order that a form describes.
 pub async fn give_order(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
-    let listed = List::read(&codes.as_decided())?.codes.len();
+    let listed = List::of(&codes.as_decided())?.codes.len();
     let order = NewStatus::of(&desk.folder, form)?;
     let passphrases = order.confirmed(desk, form, listed).await?;
     let task = Task {
@@ -507,7 +504,7 @@ async fn run(
         let (lines, people) = match task.has_list {
             true => {
                 let list = task.list(&desk.folder);
-                let (lines, numbers) = codes_file::read_holders(&list, &new.column)?;
+                let (lines, numbers) = codes_file::holders(&list, &new.column)?;
                 (lines, People::Holders(numbers))
             }
             false => (Vec::new(), People::Unnamed(new.count)),
@@ -581,7 +578,7 @@ impl Task {
             return Ok(None);
         };
         Ok(Some(Order {
-            codes: List::read(&self.list(folder))?,
+            codes: List::of(&self.list(folder))?,
             order: new.body(&self.region),
             lapses_days: new.lapses_days,
             visibility: order_visibility(),

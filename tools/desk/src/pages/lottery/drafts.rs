@@ -206,7 +206,7 @@ async fn unsigned(
         DraftStep::Choose => {
             let sheet = form.list(ListField::Choices);
             let sheet = sheet.ok_or_else(DeskError::no_file)?.as_decided();
-            let read = in_its_encoding(|encoding| choices_file::read(&sheet, encoding, None))?;
+            let read = in_its_encoding(|encoding| choices_file::of_list(&sheet, encoding, None))?;
             choices(desk, session, lottery, &read, required()?, false).await?
         }
         DraftStep::Choice => {

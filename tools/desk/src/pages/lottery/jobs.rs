@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, connect, parse_hash};
 use cairn_client::system;
@@ -328,7 +329,7 @@ impl<'a> Context<'a> {
     async fn compare(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
         let files = self.files.compared();
-        let list = List::read(&files).unwrap_or_default();
+        let mut list = List::read(&files).unwrap_or_default();
         let with = Registrations {
             applicants: list.applicants(&files),
             receipts: files.path(OPEN_RECEIPTS),
@@ -338,7 +339,13 @@ impl<'a> Context<'a> {
         let chain = &self.session.chain;
         let record = Record::of(chain, fetch(&self.session, &self.id, self.job).await?)?;
         History::of(chain, &record)?;
-        let audited = audit(chain, &record, &with, self.job)?;
+        let audited = audit(chain, &record, &with, self.job);
+        // The notary decides again, and so sees what the registrar has confirmed.
+        if let Some(Cause::Doubtful(lines)) = audited.as_ref().err().and_then(Failure::cause) {
+            list.doubtful.clone_from(lines);
+            list.write(&files)?;
+        }
+        let audited = audited?;
         let Both { zh, en } = counted(lottery, audited.people as u64)?;
         let differences = audited.findings.count as u64;
         self.files

@@ -363,6 +363,12 @@ fn compare(view: &View<'_>, tag: &Key) -> Markup {
         @if let Some(list) = List::read(&files).filter(|_| is_current) {
             (form(&view.address("compare"), &html! {
                 (columns(view, &list))
+                @if !list.doubtful.is_empty() {
+                    label.box {
+                        input type="checkbox" name="confirm" value="yes";
+                        span { (msg.confirm_lines(join(&list.doubtful))) }
+                    }
+                }
                 (passphrase(msg, &[tag]))
                 button { (msg.compare_now()) }
             }))

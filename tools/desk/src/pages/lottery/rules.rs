@@ -355,7 +355,8 @@ impl Rules {
         let dice = before.with_dice && before.representatives == 0;
         let units = match form.list(ListField::Units) {
             Some(list) => {
-                let offer = in_its_encoding(|encoding| Offer::read(&list.as_decided(), encoding))?;
+                let offer =
+                    in_its_encoding(|encoding| Offer::of_list(&list.as_decided(), encoding))?;
                 offer.units().to_vec()
             }
             None if form.is_set("same-units") => before.units.clone(),

@@ -1,12 +1,13 @@
 //! The office's list of applicants: which columns matter, and what is wrong with its lines.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::text::count;
+use cairn_office::CsvWriter;
 use cairn_office::encoding::Encoding;
 use cairn_office::language::Both;
 use cairn_office::lottery::applicants::Applicants;
@@ -14,7 +15,7 @@ use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::register::differences;
 use cairn_office::lottery::state::Proven;
-use cairn_office::table::{Reading, Table, TableError};
+use cairn_office::table::{ListSource, Reading, Table, TableError};
 use cairn_office::totals::is_total;
 use cairn_platform::own_file;
 use cairn_proto::v1;
@@ -94,7 +95,7 @@ pub struct List {
     pub tickets: String,
     /// What the values in the tier column mean.
     pub tier_values: BTreeMap<String, String>,
-    /// Lines that name a person, although they do not look like it.
+    /// Lines that are right, although they do not look like it.
     pub confirmed: Vec<u64>,
     /// Whether the file is in GB18030, which somebody confirmed.
     pub is_gb18030: bool,
@@ -163,7 +164,7 @@ impl List {
     /// Takes a new list, with the columns of the one before where it has them.
     pub fn replace(files: &Files, upload: &Upload, tiers: usize) -> Result<(), Failure> {
         let before = List::read(files).unwrap_or_default();
-        let table = Table::read(&upload.as_decided(), None);
+        let table = Table::open(&upload.as_decided().unchecked(), None);
         let table = table.map_err(|error| error.failure(Path::new(&upload.name)))?;
         // Whoever chooses the columns reads their first values, and so confirms a guessed encoding.
         let is_guessed =
@@ -221,11 +222,15 @@ impl List {
     /// column with tiers mean.
     pub fn choose(&mut self, files: &Files, form: &Form, tiers: &[v1::Tier]) -> bool {
         if self.identity == form.text("identity") {
+            if form.is_set("confirm") {
+                self.confirmed.append(&mut self.doubtful);
+            }
             let offered = self.totals.iter().map(|(line, _)| *line);
             let ticked = offered.filter(|line| form.all("skip").contains(&line.to_string()));
             self.reading = self.reading.clone().skipping(ticked);
         } else {
             form.text("identity").clone_into(&mut self.identity);
+            self.people = 0;
             self.find_totals(files);
         }
         form.text("tickets").clone_into(&mut self.tickets);
@@ -323,10 +328,10 @@ impl List {
         (self.totals, self.reading) = (totals, self.reading.clone().skipping(skipped));
     }
 
-    /// The list below its header.
+    /// The list below its header, for the form. [`List::check`] names its doubtful lines.
     fn table(&self, files: &Files) -> Option<Table> {
         let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
-        let table = Table::read(&self.path(files), encoding).ok()?;
+        let table = Table::open(&self.source(files).unchecked(), encoding).ok()?;
         let wanted = [&self.identity, &self.tier].into_iter();
         let wanted: Vec<&str> = wanted
             .filter(|it| !it.is_empty())
@@ -335,9 +340,14 @@ impl List {
         Some(table.headed(&wanted))
     }
 
-    /// The path under which the office's steps read it.
-    fn path(&self, files: &Files) -> PathBuf {
-        self.reading.of(&files.path(LIST))
+    /// The file, and what was decided about it.
+    fn source(&self, files: &Files) -> ListSource {
+        let list = ListSource::new(files.path(LIST), self.reading.clone());
+        // What passed the check of an earlier release may be registered, and must stay readable.
+        match self.people {
+            0 => list,
+            _ => list.unchecked(),
+        }
     }
 
     fn distinct_values(&self, files: &Files) -> Vec<String> {
@@ -377,7 +387,7 @@ impl List {
             encoding: self.is_gb18030.then_some(Encoding::Gb18030),
             confirmed_lines: self.confirmed.clone(),
             in_first_tier: self.tier.is_empty(),
-            ..Applicants::new(self.path(files), &self.identity)
+            ..Applicants::of_list(&self.source(files), &self.identity)
         }
     }
 
@@ -389,6 +399,7 @@ impl List {
         lottery: &Proven,
     ) -> Result<Both, DeskError> {
         let tiers = lottery.rules()?.tiers.len();
+        self.people = 0;
         let checked = self.applicants(files).examine(lottery, MAX_PROBLEMS);
         let (cohort, mut problems) = match checked {
             Ok(checked) => checked,
@@ -432,8 +443,8 @@ impl List {
         files.remove(&[PROBLEMS]);
         if !self.problems.is_empty() {
             let path = files.path(PROBLEMS);
-            let written = self.write_problems(&path);
-            written.map_err(|error| file_error(&path, &error))?;
+            let lines = self.problems_as_csv();
+            folder::write(&path, &lines.map_err(|error| file_error(&path, &error))?)?;
         }
         self.write(files)?;
         let people = count(self.people);
@@ -447,22 +458,15 @@ impl List {
         })
     }
 
-    /// Writes the invalid lines as a table for spreadsheet programs.
-    fn write_problems(&self, path: &Path) -> Result<(), csv::Error> {
-        let mut lines = csv::Writer::from_path(path)?;
-        // The mark lets spreadsheet programs recognise UTF-8.
-        lines.write_record([
-            "\u{feff}行 Line",
-            "问题 Problem",
-            "怎么办 What to do",
-            "In English",
-        ])?;
+    /// The invalid lines as a table for spreadsheet programs.
+    fn problems_as_csv(&self) -> std::io::Result<Vec<u8>> {
+        let mut lines = CsvWriter::for_people(Vec::new())?;
+        lines.row(["行 Line", "问题 Problem", "怎么办 What to do", "In English"])?;
         for (line, zh, en) in &self.problems {
             let (what, remedy) = split_problem(zh);
-            lines.write_record([&line.to_string(), what, remedy, en])?;
+            lines.row([line.to_string().as_str(), what, remedy, en.as_str()])?;
         }
-        lines.flush()?;
-        Ok(())
+        lines.finish()
     }
 }
 

@@ -6,7 +6,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 
 use crate::files::encoding::{Encoding, NoText};
-use crate::files::reading::Reading;
+use crate::files::reading::ListSource;
 use crate::files::workbook::WorkbookError;
 use crate::text::language::Both;
 
@@ -19,7 +19,7 @@ pub enum TableError {
     /// The file is not text.
     #[error(transparent)]
     NoText(#[from] NoText),
-    /// The file is a workbook, and its list cannot be read.
+    /// The file is a workbook whose list cannot be read, or a person has to decide something.
     #[error(transparent)]
     Workbook(#[from] WorkbookError),
     /// The file is not UTF-8. GB18030 is possible, but many other files are also valid GB18030.
@@ -103,11 +103,14 @@ impl TableError {
 
     /// The failure for the list with this path, which it names.
     pub fn failure(&self, path: &Path) -> Failure {
-        let (file, _) = Reading::split(path);
+        let file = ListSource::named(path).path;
         let failure = self.told().into_failure(Failure::Failed);
         let failure = failure.during(&file.display().to_string());
         match self {
             TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
+            TableError::Workbook(WorkbookError::Doubtful(_, lines)) => {
+                failure.because(Cause::Doubtful(lines.clone()))
+            }
             _ => failure,
         }
     }

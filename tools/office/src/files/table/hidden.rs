@@ -12,11 +12,11 @@ const MAX_NAMED: usize = 20;
 /// How the question about the sheet ends.
 const WHICH_SHEET: &str = "say which sheet is the list";
 
-/// Something that a person has to decide before a workbook is read.
+/// Something that a person has to decide before a list is read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Question {
-    /// What the workbook has, with sheets, lines or cells.
+    /// What the list has, with sheets, lines or cells.
     pub text: Both,
     /// What can be answered, each with all decisions so far and this one.
     pub answers: Vec<(Both, Reading)>,
@@ -59,6 +59,7 @@ fn name_of(part: Part) -> Text {
         Part::UnknownFormats => ("无法按显示读取的格式", "formats that cannot be applied"),
         Part::NumberFormats => ("数字格式", "number formats"),
         Part::Corrections => ("对读取方式的更正", "corrections of the reader"),
+        Part::LineChecks => ("对各行的检查", "checks of the lines"),
     };
     Text { zh, en }
 }
@@ -144,7 +145,7 @@ fn find(workbook: &Workbook, part: Part) -> Option<Both> {
                 place.map_or_else(String::clone, Cell::name)
             }))
         }
-        Part::NumberFormats | Part::Corrections => None,
+        Part::NumberFormats | Part::Corrections | Part::LineChecks => None,
     }
 }
 

@@ -2,14 +2,16 @@
 //!
 //! Titles above the header are skipped, and so are empty rows. Rows are identified by the line number
 //! that an editor or a spreadsheet program shows. A workbook is read as its sheet shows it, and only after a
-//! person has decided about whatever it hides ([`Reading`]). What a valid value is depends on the column
-//! and is checked by the caller, with [`entered`](crate::entered).
+//! person has decided about whatever it hides ([`Reading`]). Lines in which somebody may be lost
+//! have to be corrected or confirmed. What a valid value is depends on the column, and is checked
+//! by the caller, with [`entered`](crate::entered).
 //!
 //! - Sources: `text`, and `sheet` with `hidden`, which asks the questions.
-//! - For both: `header`, `rows`, `error`.
+//! - For both: `header`, `rows`, `doubts`, `error`.
 //! - For comparisons with other programs: `cells`.
 
 mod cells;
+mod doubts;
 mod error;
 mod header;
 mod hidden;
@@ -20,17 +22,19 @@ mod sheet;
 mod tests;
 mod text;
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
+use cairn_client::cause::Cause;
 use cairn_client::progress::Progress;
 use csv::StringRecord;
 
+use self::doubts::{Doubt, Habits};
 use self::header::{First, Header};
 use self::rows::Origin;
 use self::sheet::Workbook;
 use self::text::{DELIMITERS, Text};
 use crate::files::encoding::Encoding;
+use crate::files::problems::{MAX_SHOWN, Problems};
 use crate::files::workbook::{self, Mode, Numbers, WorkbookError};
 use crate::text::language::Both;
 
@@ -39,6 +43,8 @@ pub use self::cells::cells_as_json;
 pub use self::error::TableError;
 pub use self::hidden::{Asked, Question};
 pub use self::rows::Rows;
+#[doc(hidden)]
+pub use crate::files::reading::ListSource;
 pub use crate::files::reading::{Part, Reading};
 
 /// Maximum number of rows below the header.
@@ -56,8 +62,13 @@ pub struct Table {
     /// Whether somebody was told the notes.
     is_noted: bool,
     max_rows: usize,
-    /// Lines that somebody decided to skip.
-    skipped: BTreeSet<u64>,
+    reading: Reading,
+    /// The columns that were wanted and found. The first one says who a row is about.
+    wanted: Vec<usize>,
+    /// Whether a row may end behind those columns.
+    has_short_rows: bool,
+    /// The line of a quotation mark that kept the header from being found.
+    unclosed: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -70,8 +81,13 @@ impl Table {
     /// Reads a file, or standard input (`-`), in the encoding `named`, or detects the encoding. The path
     /// may have decisions about a workbook ([`Reading::of`]).
     pub fn read(path: &Path, named: Option<Encoding>) -> Result<Table, TableError> {
-        let (file, reading) = Reading::split(path);
-        Table::new(text::read(&file)?, named, reading)
+        Table::open(&ListSource::named(path), named)
+    }
+
+    /// Like [`Table::read`].
+    #[doc(hidden)]
+    pub fn open(list: &ListSource, named: Option<Encoding>) -> Result<Table, TableError> {
+        Table::new(text::read(&list.path)?, named, list.reading.clone())
     }
 
     /// Decodes the content of a file, like [`Table::read`].
@@ -83,9 +99,8 @@ impl Table {
         if let Some(other) = workbook::by_beginning(&bytes) {
             return Err(other.into());
         }
-        let skipped = reading.skipped().clone();
         let source = match workbook::is_workbook(&bytes) {
-            true => Source::Sheet(Box::new(open(&bytes, reading)?)),
+            true => Source::Sheet(Box::new(open(&bytes, reading.clone())?)),
             false => Source::Text(Text::new(bytes, named)?),
         };
         let mut table = Table {
@@ -93,7 +108,10 @@ impl Table {
             header: Header::default(),
             is_noted: false,
             max_rows: MAX_ROWS,
-            skipped,
+            reading,
+            wanted: Vec::new(),
+            has_short_rows: false,
+            unclosed: None,
         };
         let first = table.first_rows()?;
         if first.is_empty() {
@@ -111,16 +129,28 @@ impl Table {
         self
     }
 
+    /// Allows rows that end behind the wanted columns, in a list that people type while they work.
+    pub(crate) fn with_short_rows(mut self) -> Table {
+        self.has_short_rows = true;
+        self
+    }
+
     /// Takes the first row that names all `wanted` columns as the header, because lists often have
     /// a title above it; in a workbook, on the first sheet that has one. If there is none, the header is the
-    /// first row that has several names.
+    /// first row that has several names. The first of the columns says who a row is about.
     pub fn headed(mut self, wanted: &[&str]) -> Table {
         let (before, others) = self.layouts();
+        self.wanted.clear();
         for layout in [before].into_iter().chain(others) {
             self.lay_out(layout);
             // With another delimiter, a quotation mark may seem to be open.
-            let rows = self.first_rows().unwrap_or_default();
-            if let Some(header) = Header::naming(&rows, wanted) {
+            let rows = self.first_rows();
+            if let Err(TableError::NotClosed(line)) = rows {
+                self.unclosed = Some(line);
+            }
+            if let Some(header) = Header::naming(&rows.unwrap_or_default(), wanted) {
+                self.wanted = wanted.iter().flat_map(|it| header.places(it)).collect();
+                self.unclosed = None;
                 self.header = header;
                 // A Chinese name confirms a guessed encoding: in any other one, its bytes would be other
                 // characters.
@@ -215,8 +245,9 @@ impl Table {
             Source::Text(_) => Vec::new(),
             Source::Sheet(workbook) => hidden::notes(workbook),
         };
-        if !self.skipped.is_empty() {
-            let lines: Vec<String> = self.skipped.iter().map(u64::to_string).collect();
+        let skipped = self.reading.skipped();
+        if !skipped.is_empty() {
+            let lines: Vec<String> = skipped.iter().map(u64::to_string).collect();
             notes.push(Both::of(
                 format!("已跳过第 {} 行。", lines.join("、")),
                 format!("skipped as decided: line {}", lines.join(", ")),
@@ -225,12 +256,11 @@ impl Table {
         notes
     }
 
-    /// Tells `progress` the notes about the list with this path, once the header is found. Then a sheet with
+    /// Tells `progress` the notes about the list in this file, once the header is found. Then a sheet with
     /// nothing but instructions needs no decision.
-    pub(crate) fn noted(mut self, path: &Path, progress: &dyn Progress) -> Table {
+    pub(crate) fn noted(mut self, file: &Path, progress: &dyn Progress) -> Table {
         self.is_noted = true;
         if self.questions().is_empty() {
-            let (file, _) = Reading::split(path);
             for note in self.notes() {
                 progress.note(&format!("{}: {}", file.display(), note.en));
             }
@@ -264,9 +294,11 @@ impl Table {
             // The reason may be a part that is hidden.
             _ => self.expect_decided()?,
         }
-        Err(match self.has(wanted) {
-            true => TableError::ColumnTwice(wanted.to_owned()),
-            false => TableError::ColumnMissing {
+        Err(match (self.has(wanted), self.unclosed) {
+            (true, _) => TableError::ColumnTwice(wanted.to_owned()),
+            // With its own delimiter, the header would have several names.
+            (false, Some(line)) if self.header.named() < 2 => TableError::NotClosed(line),
+            (false, _) => TableError::ColumnMissing {
                 wanted: wanted.to_owned(),
                 read_as: if self.is_guessed() {
                     ", read as GB18030,"
@@ -286,7 +318,7 @@ impl Table {
         if !self.is_guessed() {
             return Ok(place);
         }
-        let mut rows = self.body()?;
+        let mut rows = self.unchecked_body()?;
         let mut row = StringRecord::new();
         let mut first = Vec::new();
         while first.len() < SHOWN && rows.next_row(&mut row)?.is_some() {
@@ -305,8 +337,80 @@ impl Table {
     }
 
     /// The rows below the header. Fails while there is a [`question`](Table::question), and if there are
-    /// more than [`MAX_ROWS`].
+    /// more than [`MAX_ROWS`]. Also fails with the lines in which somebody may be lost or mistaken, unless they
+    /// are confirmed: swallowed rows, rows of another width, and several values in the first wanted column.
     pub fn body(&self) -> Result<Rows<'_>, TableError> {
+        let rows = self.unchecked_body()?;
+        let mut problems = Problems::default();
+        let lines = self.tell_doubts(self.wanted.first().copied(), &mut problems)?;
+        match lines.is_empty() {
+            true => Ok(rows),
+            false => Err(WorkbookError::Doubtful(problems.listed(), shown(&lines)).into()),
+        }
+    }
+
+    /// Like [`Table::body`] with this `main` column, but leaves those lines out and adds them to `problems`.
+    pub(crate) fn body_noting(
+        &self,
+        main: usize,
+        problems: &mut Problems,
+    ) -> Result<Rows<'_>, TableError> {
+        let rows = self.unchecked_body()?;
+        let lines = self.tell_doubts(Some(main), problems)?;
+        if !lines.is_empty() {
+            problems.because(Cause::Doubtful(shown(&lines)));
+        }
+        Ok(rows.skipping(lines))
+    }
+
+    /// Asks whether the first lines for which [`Table::body`] fails are right.
+    #[doc(hidden)]
+    pub fn confirmation(&self) -> Option<Question> {
+        let Err(TableError::Workbook(WorkbookError::Doubtful(text, lines))) = self.body() else {
+            return None;
+        };
+        let named: Vec<String> = lines.iter().map(u64::to_string).collect();
+        let button = Both::of(
+            format!("第 {} 行没有错，照原样读取", named.join("、")),
+            format!(
+                "Lines {} are right: read them as they are",
+                named.join(", ")
+            ),
+        );
+        let answers = vec![(button, self.reading.clone().confirming(lines))];
+        Some(Question { text, answers })
+    }
+
+    /// Adds the doubtful lines that nobody has confirmed to `problems`, and returns them in ascending order.
+    fn tell_doubts(
+        &self,
+        main: Option<usize>,
+        problems: &mut Problems,
+    ) -> Result<Vec<u64>, TableError> {
+        let mut lines = Vec::new();
+        if self.reading.leaves_out(Part::LineChecks) {
+            return Ok(lines);
+        }
+        let last = self.wanted.iter().max().filter(|_| self.has_short_rows);
+        let least = last.map(|last| last + 1);
+        let habits = Habits::of(self.rows_below_header()?, &self.header, main, least)?;
+        let (mut rows, mut row, mut count) = (self.rows(), StringRecord::new(), 0);
+        while let Some(line) = rows.next_row(&mut row)? {
+            count += 1;
+            // A header or a note can swallow people, too.
+            let doubt = match count <= self.header.rows || self.reading.skipped().contains(&line) {
+                true => habits.swallows(&row).then_some(Doubt::Swallowed),
+                false => habits.doubt(&rows, &row),
+            };
+            if let Some(doubt) = doubt.filter(|_| !self.reading.confirmed().contains(&line)) {
+                problems.tell(line, || doubt.told());
+                lines.push(line);
+            }
+        }
+        Ok(lines)
+    }
+
+    fn unchecked_body(&self) -> Result<Rows<'_>, TableError> {
         self.expect_decided()?;
         let most_rows = match &self.source {
             Source::Text(text) => text.most_rows(),
@@ -317,7 +421,12 @@ impl Table {
                 .next_row(&mut StringRecord::new())?
                 .map_or(Ok(()), |_| Err(TableError::too_large()))?;
         }
-        Ok(self.rows_after(self.header.rows)?.skipping(&self.skipped))
+        self.rows_below_header()
+    }
+
+    fn rows_below_header(&self) -> Result<Rows<'_>, TableError> {
+        let skipped = self.reading.skipped().iter().copied();
+        Ok(self.rows_after(self.header.rows)?.skipping(skipped))
     }
 
     fn rows_after(&self, skipped: usize) -> Result<Rows<'_>, TableError> {
@@ -337,6 +446,11 @@ impl Table {
         };
         Rows::new(origin, &self.header)
     }
+}
+
+/// The first lines. Nobody should confirm one that a message does not show.
+fn shown(lines: &[u64]) -> Vec<u64> {
+    lines.iter().take(MAX_SHOWN).copied().collect()
 }
 
 /// Opens a workbook at the sheet that is named, or else at the first one that is shown.

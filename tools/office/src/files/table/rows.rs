@@ -10,6 +10,7 @@ use super::header::Header;
 use super::sheet::SheetRows;
 use super::text::TextRows;
 use crate::files::entered::Cell;
+use crate::files::spreadsheet::unmarked_number;
 use crate::files::totals;
 use crate::files::workbook::Marks;
 
@@ -31,7 +32,8 @@ pub struct Rows<'a> {
     /// Those of the last row. Empty in a text file.
     pub(super) marks: Vec<Marks>,
     pub(super) empty: u64,
-    skipped: Option<&'a BTreeSet<u64>>,
+    /// Lines that are left out.
+    skipped: BTreeSet<u64>,
 }
 
 impl<'a> Rows<'a> {
@@ -43,13 +45,13 @@ impl<'a> Rows<'a> {
             has_several: header.named() > 1,
             marks: Vec::new(),
             empty: 0,
-            skipped: None,
+            skipped: BTreeSet::new(),
         }
     }
 
-    /// Leaves out these lines from here on.
-    pub(super) fn skipping(mut self, lines: &'a BTreeSet<u64>) -> Rows<'a> {
-        self.skipped = Some(lines);
+    /// Leaves out these lines, too, from here on.
+    pub(super) fn skipping(mut self, lines: impl IntoIterator<Item = u64>) -> Rows<'a> {
+        self.skipped.extend(lines);
         self
     }
 
@@ -60,10 +62,14 @@ impl<'a> Rows<'a> {
                 Origin::Text(rows) => rows.next_row(row, &mut self.empty)?,
                 Origin::Sheet(rows) => rows.next_row(row, &mut self.marks, &mut self.empty),
             };
-            let skipped = line.zip(self.skipped);
-            if !skipped.is_some_and(|(line, skipped)| skipped.contains(&line)) {
-                return Ok(line);
+            if line.is_some_and(|line| self.skipped.contains(&line)) {
+                continue;
             }
+            // Cairn marks such numbers in a list that people edit and hand in again.
+            if row.as_slice().contains('\'') {
+                *row = row.iter().map(unmarked_number).collect();
+            }
+            return Ok(line);
         }
     }
 

@@ -10,7 +10,7 @@ const PEOPLE: &str = "姓名 ,号\n甲一,1\n乙二,2\n";
 
 /// Line number and first field of each row below the header.
 fn rows(table: &Table) -> Vec<(u64, String)> {
-    let mut rows = table.body().unwrap();
+    let mut rows = table.unchecked_body().unwrap();
     let mut row = StringRecord::new();
     let next = || {
         rows.next_row(&mut row)
@@ -179,7 +179,7 @@ proptest! {
     #[test]
     fn no_bytes_make_it_panic(bytes: Vec<u8>) {
         if let Ok(table) = Table::from_bytes(&bytes, None) {
-            let _ = table.main_column("a");
+            let _ = (table.main_column("a"), table.body());
             rows(&table);
         }
     }

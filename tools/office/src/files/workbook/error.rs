@@ -42,6 +42,9 @@ pub enum WorkbookError {
     /// A person has to say how it is read.
     #[error("{}", .0.en)]
     Undecided(Both),
+    /// A person has to correct or confirm these lines, which may also be those of a text file.
+    #[error("{}", .0.en)]
+    Doubtful(Both, Vec<u64>),
 }
 
 impl WorkbookError {
@@ -64,7 +67,7 @@ impl WorkbookError {
             WorkbookError::TooLarge => {
                 "这个工作簿太大，超过了最大名单（400 万行）所需；请删掉不需要的工作表和列，或另存为“CSV UTF-8”"
             }
-            WorkbookError::Undecided(question) => &question.zh,
+            WorkbookError::Undecided(told) | WorkbookError::Doubtful(told, _) => &told.zh,
         };
         text.to_owned()
     }

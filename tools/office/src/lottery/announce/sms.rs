@@ -128,8 +128,9 @@ pub async fn write(
         Language::Chinese => ["手机号码", "短信内容", "链接", "编号"],
         Language::English => ["telephone", "text", "link", "number"],
     };
-    // Each field begins with a digit or with this program's words, so none is taken for a formula.
-    let written = own_list::write(out, &header, &lines, |record, line| record.extend(line));
+    let written = own_list::write(out, &header, &lines, |row, line| {
+        line.iter().for_each(|field| row.push(field));
+    });
     written.map_err(|error| {
         Failure::Failed(format!("{}: {error}", out.display()))
             .in_chinese("无法写入短信文件。请检查磁盘空间。")

@@ -10,7 +10,6 @@ use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
 use crate::files::entered::{self, Cell, Instead};
-use crate::files::problems::wrong_width;
 use crate::files::table::{Rows, Table, TableError};
 use crate::text::language::Both;
 
@@ -49,7 +48,6 @@ impl ColumnNames {
 
 /// Indexes of the columns.
 pub(super) struct Columns {
-    count: usize,
     pub identity: usize,
     tier: Option<usize>,
     weight: Option<usize>,
@@ -89,7 +87,6 @@ impl Columns {
     pub fn find(table: &Table, names: &ColumnNames) -> Result<Columns, TableError> {
         let place = |wanted: &String| table.column(wanted);
         Ok(Columns {
-            count: table.width(),
             tier: names.tier.as_ref().map(place).transpose()?,
             weight: names.weight.as_ref().map(place).transpose()?,
             holder_key: names.holder_key.as_ref().map(place).transpose()?,
@@ -120,20 +117,16 @@ impl Columns {
         record: &StringRecord,
         rules: &RowRules,
     ) -> Result<Row<'a>, RowError> {
-        // Spreadsheet programs add empty fields at the end.
-        let extra = record.iter().skip(self.count);
-        if record.len() < self.count || extra.into_iter().any(|field| !field.trim().is_empty()) {
-            return Err(wrong_width(record.len(), self.count).into());
-        }
+        let field = |at: usize| record.get(at).unwrap_or_default();
         let (identity, instead) = entered::spelled(cell, rules.identity)?;
-        let tier = self.tier.map(|at| self.tier_of(&record[at], &rules.tiers));
+        let tier = self.tier.map(|at| self.tier_of(field(at), &rules.tiers));
         let (tier, position) = match tier.transpose()? {
             None => (0, None),
             Some(Tier::Named(tier)) => (tier, None),
             Some(Tier::Numbered(tier)) => (tier, Some(tier)),
         };
-        let weight = self.weight.map_or(Ok(1), |at| weight_of(&record[at]))?;
-        let holder_key = self.holder_key.map(|at| holder_key_of(&record[at]));
+        let weight = self.weight.map_or(Ok(1), |at| weight_of(field(at)))?;
+        let holder_key = self.holder_key.map(|at| holder_key_of(field(at)));
         Ok(Row {
             identity,
             instead,

@@ -16,19 +16,20 @@ use cairn_proto::v1;
 use super::cohort::{Cohort, ColumnNames, RowRules};
 use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
-use crate::files::table::{Reading, Table, TableError};
+use crate::files::table::{ListSource, Table, TableError};
 use crate::lottery::state::Proven;
 
 /// A workbook or a CSV file with applicants. A line above them names the columns.
 #[derive(Debug, Clone)]
 pub struct Applicants {
-    /// The file; for a workbook, with what a person has decided about it ([`Reading::of`]).
+    /// The file; for a workbook, with what a person has decided about it
+    /// ([`Reading::of`](crate::table::Reading::of)).
     pub csv: PathBuf,
     /// The columns to read.
     pub columns: ColumnNames,
     /// Its character encoding. None: detected.
     pub encoding: Option<Encoding>,
-    /// Lines that name a person, although they look like a total or like another person's.
+    /// Lines that are right as they stand, although they look like a total, like another person's, or damaged.
     pub confirmed_lines: Vec<u64>,
     /// Whether everybody is in the first tier, although there are several and no column names them.
     pub in_first_tier: bool,
@@ -47,6 +48,23 @@ impl Applicants {
             confirmed_lines: Vec::new(),
             in_first_tier: false,
         }
+    }
+
+    /// Like [`Applicants::new`], with what a person has decided about the list.
+    #[doc(hidden)]
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "this released struct has no field for them"
+    )]
+    pub fn of_list(list: &ListSource, identity_column: &str) -> Applicants {
+        Applicants::new(list.reading.of(&list.path), identity_column)
+    }
+
+    /// The file, and all that a person has decided about it.
+    #[doc(hidden)]
+    pub fn source(&self) -> ListSource {
+        let ListSource { path, reading } = ListSource::named(&self.csv);
+        ListSource::new(path, reading.confirming(self.confirmed_lines.clone()))
     }
 
     /// Reads the file. Fails if a row is invalid, or if the rules allow fewer rows.
@@ -83,7 +101,7 @@ impl Applicants {
         let cohort =
             self.read_with_problems(table, lottery, registrar_tag_key, &mut problems, progress)?;
         if !problems.is_empty() {
-            return Err(problems.into_failure(&self.csv));
+            return Err(problems.into_failure(&self.source().path));
         }
         let (rows, most) = (cohort.len(), lottery.rules()?.max_rows);
         if rows == 0 {
@@ -139,8 +157,8 @@ impl Applicants {
         let cohort = Cohort::read(table, columns, &row_rules, registrar_tag_key, problems);
         let cohort = cohort.map_err(|error| self.read_error(&error))?;
         let settled = settled(&lottery.state, cohort.len());
-        let confirmed = &self.confirmed_lines;
-        cohort.note_doubts(row_rules.identity, settled, confirmed, problems);
+        let confirmed = Vec::from_iter(self.source().reading.confirmed().clone());
+        cohort.note_doubts(row_rules.identity, settled, &confirmed, problems);
         let path = self.name();
         if let Some((line, what)) = cohort.first_flawed(settled) {
             let what = what.en;
@@ -157,21 +175,22 @@ impl Applicants {
 
     /// The file, with its header. `progress` is told which parts of a workbook are not read.
     pub(crate) fn table(&self, progress: &dyn Progress) -> Result<Table, Failure> {
-        let table = Table::read(&self.csv, self.encoding);
+        let list = self.source();
+        let table = Table::open(&list, self.encoding);
         let table = table.map_err(|error| self.read_error(&error))?;
         Ok(table
             .headed(&self.columns.wanted())
-            .noted(&self.csv, progress))
+            .noted(&list.path, progress))
     }
 
     /// The failure for a file that cannot be read.
     pub(crate) fn read_error(&self, error: &TableError) -> Failure {
-        error.failure(&self.csv)
+        error.failure(&self.source().path)
     }
 
     /// The file, as messages name it.
     pub fn name(&self) -> String {
-        Reading::split(&self.csv).0.display().to_string()
+        self.source().path.display().to_string()
     }
 
     fn failed(&self, what: &dyn Display) -> Failure {

@@ -21,7 +21,7 @@ use crate::files::encoding::Encoding;
 use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::corruption;
-use crate::files::table::{Table, TableError};
+use crate::files::table::{ListSource, Table, TableError};
 use crate::text::language::{Both, Text};
 
 pub use super::offer::Offer;
@@ -109,9 +109,19 @@ pub fn read(
     encoding: Option<Encoding>,
     offer: Option<&Offer>,
 ) -> Result<Vec<Choice>, Failure> {
-    match examine(path, encoding, offer)? {
+    of_list(&ListSource::named(path), encoding, offer)
+}
+
+/// Like [`read`].
+#[doc(hidden)]
+pub fn of_list(
+    list: &ListSource,
+    encoding: Option<Encoding>,
+    offer: Option<&Offer>,
+) -> Result<Vec<Choice>, Failure> {
+    match with_problems(list, encoding, offer)? {
         (choices, problems) if problems.is_empty() => Ok(choices),
-        (_, problems) => Err(problems.into_failure(path)),
+        (_, problems) => Err(problems.into_failure(&list.path)),
     }
 }
 
@@ -121,10 +131,21 @@ pub fn examine(
     encoding: Option<Encoding>,
     offer: Option<&Offer>,
 ) -> Result<(Vec<Choice>, Problems), Failure> {
+    with_problems(&ListSource::named(path), encoding, offer)
+}
+
+fn with_problems(
+    list: &ListSource,
+    encoding: Option<Encoding>,
+    offer: Option<&Offer>,
+) -> Result<(Vec<Choice>, Problems), Failure> {
     let mut problems = Problems::default();
-    let table = Table::read(path, encoding);
+    let table = Table::open(list, encoding);
     let choices = table.and_then(|table| read_with_problems(table, offer, &mut problems));
-    Ok((choices.map_err(|error| error.failure(path))?, problems))
+    Ok((
+        choices.map_err(|error| error.failure(&list.path))?,
+        problems,
+    ))
 }
 
 /// Reads the valid lines, and adds the others to `problems`.
@@ -140,7 +161,7 @@ fn read_with_problems(
     let result = table.has(result).then(|| table.column(result));
     let result = result.transpose()?;
     let mut choices = Vec::new();
-    let mut rows = table.body()?;
+    let mut rows = table.body_noting(number, problems)?;
     let mut row = StringRecord::new();
     while let Some(line) = rows.next_row(&mut row)? {
         let field = |at: usize| row.get(at).unwrap_or_default().trim();
@@ -167,7 +188,9 @@ fn read_with_problems(
 }
 
 /// The table below the first row that names both columns, in whatever language.
-fn headed(mut table: Table) -> Table {
+#[doc(hidden)]
+pub fn headed(table: Table) -> Table {
+    let mut table = table.with_short_rows();
     for number in NUMBERS {
         for unit in UNITS {
             table = table.headed(&[number, unit]);

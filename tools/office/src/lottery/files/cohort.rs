@@ -92,7 +92,7 @@ impl Cohort {
         problems: &mut Problems,
     ) -> Result<Cohort, TableError> {
         let columns = Columns::find(table, names)?;
-        let mut rows = table.body()?;
+        let mut rows = table.body_noting(columns.identity, problems)?;
         let mut cohort = Cohort {
             holder_keys: columns.holder_key.map(|_| Vec::new()),
             ..Cohort::default()
@@ -575,7 +575,7 @@ mod tests {
         let lines: Vec<&str> = text.lines().collect();
         assert!(lines[0].starts_with("a.csv: 9 bad lines, nothing was submitted"));
         let expected = [
-            "  line 3: 2 fields, the header has 3",
+            "  line 3: 2 fields, the header has 3; look for a delimiter too many or too few, or confirm the line",
             "  line 4: the identity is empty",
             "  line 6: no tier \"west\"; the rules have: north, south",
             "  line 7: no tier \"2\"; the rules have: north, south; say what the number means",
@@ -583,7 +583,7 @@ mod tests {
             "  line 9: the weight \"65\" is not a number from 1 to 64",
             "  line 10: the weight \"+1\" is not a number from 1 to 64",
             "  line 11: the same person as in line 2",
-            "  line 12: 1 field, the header has 3",
+            "  line 12: 1 field, the header has 3; look for a delimiter too many or too few, or confirm the line",
         ];
         assert_eq!(lines[1..], expected);
     }

@@ -11,8 +11,7 @@ use csv::StringRecord;
 use crate::files::encoding::Encoding;
 use crate::files::entered::{self, made_a_date};
 use crate::files::problems::Problems;
-use crate::files::reading::Reading;
-use crate::files::table::{Table, TableError};
+use crate::files::table::{ListSource, Table, TableError};
 use crate::files::totals;
 use crate::text::language::{Both, Text};
 
@@ -49,18 +48,43 @@ impl Offer {
 
     /// Reads the units in a file. Fails with their lines if some are invalid or repeated, and if there are none.
     pub fn read(path: &Path, encoding: Option<Encoding>) -> Result<Offer, Failure> {
-        match Offer::examine(path, encoding)? {
+        Offer::of_list(&ListSource::named(path), encoding)
+    }
+
+    /// Like [`Offer::read`].
+    #[doc(hidden)]
+    pub fn of_list(list: &ListSource, encoding: Option<Encoding>) -> Result<Offer, Failure> {
+        match Offer::with_problems(list, encoding)? {
             (offer, problems) if problems.is_empty() => Ok(offer),
-            (_, problems) => Err(problems.into_failure(path)),
+            (_, problems) => Err(problems.into_failure(&list.path)),
         }
     }
 
     /// Like [`Offer::read`], but returns the invalid lines beside the valid units.
     pub fn examine(path: &Path, encoding: Option<Encoding>) -> Result<(Offer, Problems), Failure> {
+        Offer::with_problems(&ListSource::named(path), encoding)
+    }
+
+    /// The table below the first row that names the column, in whatever language.
+    #[doc(hidden)]
+    pub fn headed(mut table: Table) -> Table {
+        for name in UNITS {
+            table = table.headed(&[name]);
+            if table.has(name) {
+                break;
+            }
+        }
+        table.with_short_rows()
+    }
+
+    fn with_problems(
+        list: &ListSource,
+        encoding: Option<Encoding>,
+    ) -> Result<(Offer, Problems), Failure> {
         let mut problems = Problems::default();
-        let units = Table::read(path, encoding).and_then(|table| units_in(table, &mut problems));
-        let units = units.map_err(|error| error.failure(path))?;
-        let name = Reading::split(path).0.display().to_string();
+        let units = Table::open(list, encoding).and_then(|table| units_in(table, &mut problems));
+        let units = units.map_err(|error| error.failure(&list.path))?;
+        let name = list.path.display().to_string();
         if units.is_empty() && problems.is_empty() {
             let none = Both::of("文件中没有房源；请检查文件", "the file contains no units");
             return Err(none.into_failure(Failure::Failed).during(&name));
@@ -96,16 +120,11 @@ pub(super) fn name_in(table: &Table, names: &[&'static str]) -> &'static str {
     found.or(names.first().copied()).unwrap_or_default()
 }
 
-fn units_in(mut table: Table, problems: &mut Problems) -> Result<Vec<String>, TableError> {
-    for name in UNITS {
-        table = table.headed(&[name]);
-        if table.has(name) {
-            break;
-        }
-    }
+fn units_in(table: Table, problems: &mut Problems) -> Result<Vec<String>, TableError> {
+    let table = Offer::headed(table);
     let column = table.main_column(name_in(&table, &UNITS))?;
     let (mut units, mut lines) = (Vec::new(), BTreeMap::new());
-    let mut rows = table.body()?;
+    let mut rows = table.body_noting(column, problems)?;
     let mut row = StringRecord::new();
     while let Some(line) = rows.next_row(&mut row)? {
         match entered::unit(rows.cell(&row, column)) {

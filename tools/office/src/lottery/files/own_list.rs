@@ -5,7 +5,7 @@
 //! rest. All of this happens on the office's machine.
 
 use std::collections::HashMap;
-use std::io::Write as _;
+use std::io::Write;
 use std::path::Path;
 
 use cairn_client::failure::Failure;
@@ -13,10 +13,11 @@ use cairn_client::progress::Progress;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::rows::takes_part;
-use csv::{ByteRecord, StringRecord};
+use csv::StringRecord;
 
 use super::applicants::Applicants;
 use super::receipts::{Lines, ReceiptsError};
+use crate::files::csv_writer::CsvWriter;
 use crate::files::table::{Table, TableError};
 use crate::files::{beside, private_file};
 use crate::lottery::state::Proven;
@@ -140,19 +141,15 @@ pub(crate) fn write<L>(
     out: &Path,
     header: &[&str],
     lines: &[L],
-    fill: impl Fn(&mut ByteRecord, &L),
+    fill: impl Fn(&mut CsvWriter<&mut dyn Write>, &L),
 ) -> std::io::Result<()> {
     private_file::write(out, |file| {
-        // Spreadsheet programs read the file as UTF-8 only with this mark.
-        file.write_all("\u{feff}".as_bytes())?;
-        let mut writer = csv::WriterBuilder::new().flexible(true).from_writer(file);
-        writer.write_record(header)?;
-        let mut record = ByteRecord::new();
+        let mut writer = CsvWriter::<&mut dyn Write>::for_people(file)?;
+        writer.row(header)?;
         for line in lines {
-            record.clear();
-            fill(&mut record, line);
-            writer.write_byte_record(&record)?;
+            fill(&mut writer, line);
+            writer.end_row()?;
         }
-        writer.flush()
+        writer.finish().map(drop)
     })
 }

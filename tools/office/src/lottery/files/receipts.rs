@@ -18,8 +18,9 @@ use cairn_platform::own_file;
 use cairn_proto::v1;
 use csv::ByteRecord;
 
+use crate::files::csv_writer::CsvWriter;
 use crate::files::private_file;
-use crate::files::spreadsheet::{self, push_text, unmarked};
+use crate::files::spreadsheet::{self, unmarked};
 
 /// The header. The lottery's id follows the first name. The last column exists only if the
 /// registrar created keys. Files of newer versions also have the column [`CHECK`], and one without
@@ -245,14 +246,13 @@ pub fn without_secrets(lottery_id: &Hash, from: &Path, to: &Path) -> Result<u64,
 
 /// Writes a file of receipts.
 pub struct Writer<W: Write> {
-    lines: csv::Writer<W>,
+    lines: CsvWriter<W>,
     with_secrets: bool,
     /// Whether lines get check letters. Copies of older files have the format of these.
     with_check: bool,
     /// Number of columns without values behind them.
     facts: usize,
-    /// The last line and its serial as text, kept to reuse their memory.
-    record: ByteRecord,
+    /// The last serial as text, kept to reuse its memory.
     serial: String,
 }
 
@@ -264,9 +264,7 @@ impl<W: Write> Writer<W> {
         } else {
             OPEN_COLUMNS
         };
-        let mut lines = csv::WriterBuilder::new()
-            .buffer_capacity(BUFFER)
-            .from_writer(file);
+        let mut lines = CsvWriter::for_programs(file);
         let mut header = vec![format!("{}{}", HEADER[0], about.lottery_id)];
         header.extend(HEADER[1..columns].iter().copied().map(str::to_owned));
         let with_check = !about.title.is_empty();
@@ -281,13 +279,12 @@ impl<W: Write> Writer<W> {
             );
             header.extend(about.needs_state.then(|| NEEDS_STATE.to_owned()));
         }
-        lines.write_record(&header)?;
+        lines.row(&header)?;
         Ok(Writer {
             lines,
             with_secrets,
             with_check,
             facts: FACTS.len() + usize::from(about.needs_state),
-            record: ByteRecord::new(),
             serial: String::new(),
         })
     }
@@ -299,10 +296,9 @@ impl<W: Write> Writer<W> {
     ) -> std::io::Result<()> {
         self.serial.clear();
         write!(self.serial, "{}", receipt.serial).map_err(std::io::Error::other)?;
-        let record = &mut self.record;
-        record.clear();
-        record.push_field(self.serial.as_bytes());
-        push_text(record, receipt.identity.as_ref());
+        let record = &mut self.lines;
+        record.push(&self.serial);
+        record.push(receipt.identity.as_ref());
         push_hex(record, &receipt.salt)?;
         push_hex(record, receipt.holder_key.as_ref())?;
         if self.with_secrets {
@@ -310,16 +306,16 @@ impl<W: Write> Writer<W> {
             push_hex(record, secret.map_or(&[], |secret| &secret[..]))?;
         }
         if self.with_check {
-            let letters = check_letters(record.iter());
-            record.push_field(&letters);
-            (0..self.facts).for_each(|_| record.push_field(b""));
+            let letters = check_letters(record.fields());
+            record.push(&String::from_utf8_lossy(&letters));
+            (0..self.facts).for_each(|_| record.push(""));
         }
-        Ok(self.lines.write_byte_record(record)?)
+        record.end_row()
     }
 
     /// Flushes the buffers.
-    pub fn finish(mut self) -> std::io::Result<()> {
-        self.lines.flush()
+    pub fn finish(self) -> std::io::Result<()> {
+        self.lines.finish().map(drop)
     }
 }
 
@@ -335,11 +331,11 @@ fn check_letters<'a>(fields: impl Iterator<Item = &'a [u8]>) -> [u8; LETTERS] {
 }
 
 /// Writes bytes as hex. Empty bytes give an empty field.
-fn push_hex(record: &mut ByteRecord, bytes: &[u8]) -> std::io::Result<()> {
+fn push_hex(record: &mut CsvWriter<impl Write>, bytes: &[u8]) -> std::io::Result<()> {
     let mut digits = [0; 64];
     let digits = digits.get_mut(..2 * bytes.len()).unwrap_or_default();
     hex::encode_to_slice(bytes, digits).map_err(std::io::Error::other)?;
-    record.push_field(digits);
+    record.push(std::str::from_utf8(digits).unwrap_or_default());
     Ok(())
 }
 

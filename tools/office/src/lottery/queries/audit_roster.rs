@@ -17,7 +17,6 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::roster::TagKey;
 
 use super::compare_roster::{Findings, OnLedger, compare};
-use crate::files::reading::Reading;
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::receipts::{Lines, Receipt, ReceiptsError};
@@ -97,7 +96,7 @@ pub fn audit<'a>(
     let tags = match &with.inner {
         Inner::Key(_) => tag_files::blind(&notary_key, cohort.inner_tags()),
         Inner::File(path) => {
-            let inner = read_inner(path, &of, &cohort, &Reading::split(&list.csv).0)?;
+            let inner = read_inner(path, &of, &cohort, &list.source().path)?;
             tag_files::blind(&notary_key, &inner)
         }
     };

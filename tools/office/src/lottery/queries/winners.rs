@@ -15,7 +15,6 @@ use cairn_ledger::lottery::rows::RowName;
 
 use super::standings::{self, Reach, Standing};
 use crate::files::beside;
-use crate::files::spreadsheet::push_text;
 use crate::files::table::{Table, TableError};
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::own_list::{self, Joined, Line};
@@ -159,26 +158,26 @@ fn write(out: &Path, header: &[String], rows: &Rows, test_draw: bool) -> std::io
     let names = names.chain(header.iter().map(String::as_str));
     let names: Vec<&str> = names.chain(beside::COLUMNS).collect();
     own_list::write(out, &names, rows, |record, (winner, line)| {
-        push_text(record, &winner.tier);
-        record.push_field(winner.rank.to_string().as_bytes());
-        record.push_field(winner.serial.to_string().as_bytes());
+        record.push(&winner.tier);
+        record.push(&winner.rank.to_string());
+        record.push(&winner.serial.to_string());
         if numbered {
-            record.push_field(winner.name.value().to_string().as_bytes());
+            record.push(&winner.name.value().to_string());
         }
         if in_order {
             let position = winner.choice_position.map(|position| position.to_string());
-            record.push_field(position.unwrap_or_default().as_bytes());
+            record.push(&position.unwrap_or_default());
         }
         if test_draw {
-            push_text(record, TEST_MARK);
+            record.push(TEST_MARK);
         }
         // A line that is shorter or longer than the header must not move the added columns.
         let field = |column| line.fields.get(column).unwrap_or_default();
-        (0..header.len()).for_each(|column| push_text(record, field(column)));
-        record.push_field(line.number.to_string().as_bytes());
-        push_text(record, &line.masked);
+        (0..header.len()).for_each(|column| record.push(field(column)));
+        record.push(&line.number.to_string());
+        record.push(&line.masked);
         let beyond = line.fields.iter().skip(header.len());
-        beyond.for_each(|field| push_text(record, field));
+        beyond.for_each(|field| record.push(field));
     })
 }
 

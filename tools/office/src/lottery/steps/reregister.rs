@@ -174,7 +174,7 @@ impl Matched {
         let unchanged = matched.unchanged(list, earlier);
         match unchanged.is_empty() {
             true => Ok(matched),
-            false => Err(unchanged.into_failure(&list.applicants.csv)),
+            false => Err(unchanged.into_failure(&list.applicants.source().path)),
         }
     }
 

@@ -17,7 +17,7 @@ use crate::output::{self, count, line, timestamp};
 /// Prints what would be rejected.
 pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(), Failure> {
     let mut problems = Problems::default();
-    let listed = List::read_noting(&args.workbook.of(&args.from), &mut problems)?;
+    let listed = List::noting(&args.workbook.of(&args.from), &mut problems)?;
     if listed.codes.is_empty() {
         return Err(problems.into_failure(&args.from));
     }
@@ -45,12 +45,14 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     if report.would_be_accepted {
         return Ok(());
     }
-    Err(Failure::Failed(format!(
+    let failure = Failure::Failed(format!(
         "this order would be rejected; objections: {}, bad lines in {}: {}; nothing was submitted",
         report.objections.len(),
         args.from.display(),
         report.bad_lines
-    )))
+    ));
+    let causes = problems.causes().iter().cloned();
+    Err(causes.fold(failure, Failure::because))
 }
 
 /// The expected result of an order.

@@ -9,7 +9,6 @@ use cairn_office::key_file;
 use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::history::History;
-use cairn_office::table::Reading;
 use clap::Args;
 
 use super::recompute::Source;
@@ -63,7 +62,7 @@ pub async fn run(global: &Global, args: AuditRoster) -> Result<(), Failure> {
     let both = matches!(registrations.inner, Inner::Key(_));
     let view = AuditView::of(both, &record.lottery, audited);
     output::print(global, &view, AuditView::table);
-    let (list, _) = Reading::split(&registrations.applicants.csv);
+    let list = registrations.applicants.source().path;
     let is_csv = (list.extension()).is_some_and(|ending| ending.eq_ignore_ascii_case("csv"));
     if view.to_result().is_err() && !is_csv {
         output::note(

@@ -25,7 +25,6 @@ use csv::StringRecord;
 
 use super::compare_roster::{Findings, OnLedger, changed};
 use super::ledger_rows::LedgerRows;
-use crate::files::spreadsheet::push_text;
 use crate::files::table::Table;
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
@@ -211,7 +210,7 @@ impl PublicList {
         let header: Vec<&str> = header.iter().map(String::as_str).collect();
         let written = own_list::write(out, &header, &self.lines, |record, line| {
             for value in self.values(line) {
-                push_text(record, &value);
+                record.push(&value);
             }
         });
         written.map_err(|error| {

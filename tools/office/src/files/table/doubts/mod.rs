@@ -1,0 +1,246 @@
+//! Finds lines in which the borders of rows and cells may not be where their author meant them. Somebody
+//! would vanish there, or get another identity.
+//!
+//! These are guesses, so a person can confirm each line. It is then read as it stands.
+
+use std::collections::BTreeMap;
+
+use cairn_ledger::spelling::plain;
+use csv::StringRecord;
+
+use super::error::TableError;
+use super::header::Header;
+use super::rows::Rows;
+use super::text::DELIMITERS;
+use crate::files::entered::{Cell, Instead};
+use crate::files::problems::wrong_width;
+use crate::files::shape::{self, SEVERAL, Shape};
+use crate::files::{scanner, spreadsheet, totals};
+use crate::text::language::Both;
+
+/// Number of rows from which the habits of a list are learnt.
+const SAMPLE: usize = 1000;
+/// Fewer rows do not show that a program ends each line with a delimiter.
+const LEAST_PADDED: usize = 3;
+/// By how many columns a value may have moved.
+const MAX_SHIFT: usize = 2;
+/// What to do about a row of another width.
+const DELIMITER: &str = "look for a delimiter too many or too few";
+
+/// What may be wrong with a line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Doubt {
+    /// A cell contains further rows.
+    Swallowed,
+    /// The number of its fields, of the header's, and of those of other rows.
+    Width(usize, usize, usize),
+    /// The value of the main column stands in another one.
+    Shifted,
+    /// The main column has several values.
+    Several,
+    /// The main column has a quotation mark.
+    Quote,
+}
+
+impl Doubt {
+    /// What is wrong, and behind a semicolon what to do.
+    pub fn told(self) -> Both {
+        let Both { zh, en } = match self {
+            Doubt::Swallowed => Both::of(
+                "有一个单元格里像是包含了名单的其他行，这些人会被漏掉；请删掉多余的引号，让每人各占一行",
+                "a cell seems to contain further rows of the list, which would be lost; remove the stray \
+                 quotation mark, and give each its own row",
+            ),
+            Doubt::Width(fields, header, others) if fields == header => Both::of(
+                format!("这一行有 {fields} 列，其他行有 {others} 列；请检查是否多了或少了分隔符"),
+                format!("{fields} fields, other rows have {others}; {DELIMITER}"),
+            ),
+            Doubt::Width(fields, header, _) => {
+                let Both { zh, en } = wrong_width(fields, header);
+                let en = format!("{en}; {DELIMITER}");
+                Both::of(format!("{zh}，检查是否多了或少了分隔符"), en)
+            }
+            Doubt::Shifted => Both::of(
+                "这一行的内容像是错了列；请把各项移到对应的列",
+                "the values seem to have moved to other columns; put each below its name",
+            ),
+            Doubt::Several => SEVERAL.into(),
+            Doubt::Quote => Both::of(
+                "引号会被当作号码或姓名的一部分；请删掉引号",
+                "a quotation mark would become a part of the number or name; remove it",
+            ),
+        };
+        Both::of(
+            format!("{zh}。如果没有错，请确认这一行"),
+            format!("{en}, or confirm the line"),
+        )
+    }
+}
+
+/// What the rows of a list are usually like.
+#[derive(Debug)]
+pub(super) struct Habits {
+    /// Number of fields of the header, and the same up to its last name.
+    header: usize,
+    named: usize,
+    /// Number of fields of a row.
+    width: usize,
+    /// In a list whose rows may end early, how many fields they need.
+    least: Option<usize>,
+    /// The column that says who a row is about.
+    main: Option<usize>,
+    /// The shape of most of its values.
+    usual: Option<Shape>,
+    /// The columns beside it that have no such values in ordinary rows.
+    beside: Vec<usize>,
+}
+
+impl Habits {
+    /// Learns from the first `rows` below the header.
+    pub fn of(
+        mut rows: Rows<'_>,
+        header: &Header,
+        main: Option<usize>,
+        least: Option<usize>,
+    ) -> Result<Habits, TableError> {
+        let (mut sample, mut row) = (Vec::new(), StringRecord::new());
+        while sample.len() < SAMPLE && rows.next_row(&mut row)?.is_some() {
+            sample.push(row.clone());
+        }
+        let last = header.names.iter().rposition(|name| !name.is_empty());
+        let (header, named) = (header.names.len(), last.map_or(0, |at| at + 1));
+        let usual = main.and_then(|main| majority(sample.iter().map(|row| shape_at(row, main))));
+        let mut beside = Vec::new();
+        if let Some((main, usual)) = main.zip(usual).filter(|(_, usual)| usual.has_digits) {
+            let has = |row: &StringRecord, at: usize| shape_at(row, at) == usual;
+            beside.extend(main.saturating_sub(MAX_SHIFT)..=main + MAX_SHIFT);
+            beside.retain(|at| !sample.iter().any(|row| has(row, main) && has(row, *at)));
+        }
+        Ok(Habits {
+            header,
+            named,
+            width: usual_width(&sample, header, named),
+            least,
+            main,
+            usual,
+            beside,
+        })
+    }
+
+    /// What may be wrong with the `row` that `rows` returned last.
+    pub fn doubt(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
+        if self.swallows(row) {
+            return Some(Doubt::Swallowed);
+        }
+        let mut beyond = row.iter().skip(self.header);
+        if row.len() > self.width || beyond.any(|field| !field.trim().is_empty()) {
+            return Some(Doubt::Width(row.len(), self.header, self.width));
+        }
+        let main = self.main.unwrap_or(0);
+        let cell = rows.cell(row, main);
+        // Callers have better words for a total, a title, and what a spreadsheet program has done.
+        let names_nobody = || totals::is_total(row, main) || cell.is_title;
+        if self.is_narrow(row) && !names_nobody() {
+            return Some(Doubt::Width(row.len(), self.header, self.width));
+        }
+        let doubt = self.main.and_then(|_| self.about_value(row, cell))?;
+        let is_known = Instead::of(cell).is_some() || spreadsheet::corruption(cell.text).is_some();
+        (!is_known && !names_nobody()).then_some(doubt)
+    }
+
+    fn is_narrow(&self, row: &StringRecord) -> bool {
+        let Some(least) = self.least else {
+            return row.len() < self.width;
+        };
+        let is_number = || row.len() == 1 && row[0].trim().parse::<u64>().is_ok();
+        row.len() < least && !is_number()
+    }
+
+    fn about_value(&self, row: &StringRecord, cell: Cell<'_>) -> Option<Doubt> {
+        let has_usual = |at: &usize| Some(shape_at(row, *at)) == self.usual;
+        if cell.text.contains('"') {
+            Some(Doubt::Quote)
+        } else if shape::is_several(cell.text, self.usual) {
+            // A pass and a link have all kinds of separators.
+            let code = scanner::health_code(cell.text);
+            code.is_err().then_some(Doubt::Several)
+        } else {
+            let may_be = !self.beside.is_empty() && !self.main.iter().any(has_usual);
+            (may_be && self.beside.iter().any(has_usual)).then_some(Doubt::Shifted)
+        }
+    }
+
+    /// Whether a row is several that a stray quotation mark has joined. A spreadsheet program keeps them so in
+    /// a workbook, and in a file with another delimiter.
+    pub fn swallows(&self, row: &StringRecord) -> bool {
+        if !row.as_slice().contains('\n') {
+            return false;
+        }
+        let fields: Vec<&str> = row.iter().collect();
+        // This is left where a stray mark was closed by one that opens a quotation.
+        let has_odd_marks = |field: &&str| field.matches('"').count() % 2 == 1;
+        let has_rows = |delimiter: char| {
+            let text = fields.join(&delimiter.to_string());
+            let rows = text.lines().filter(|it| self.is_like_row(it, delimiter));
+            rows.count() > 1
+        };
+        fields.iter().any(has_odd_marks) || DELIMITERS.map(char::from).into_iter().any(has_rows)
+    }
+
+    /// Whether a line reads like a row of this list, and not like a sentence of a remark.
+    fn is_like_row(&self, line: &str, delimiter: char) -> bool {
+        let fields: Vec<&str> = line.split(delimiter).collect();
+        if fields.len() < 2 {
+            return false;
+        }
+        let is_complete = fields.len() >= self.named;
+        let Some((main, usual)) = self.main.zip(self.usual.filter(|it| it.has_digits)) else {
+            // In a sentence, a blank follows a comma.
+            return is_complete && !fields[1..].iter().any(|it| begins_with_blank(it));
+        };
+        let is_usual = |field: &&str| Shape::of(field) == usual;
+        let is_number = |field: &&str| {
+            let field = plain(field);
+            field.bytes().all(|byte| byte.is_ascii_alphanumeric()) && Shape::of(&field).has_digits
+        };
+        let own = fields.get(main);
+        own.is_some_and(is_usual)
+            || is_complete && (own.is_some_and(is_number) || fields.iter().any(is_usual))
+    }
+}
+
+fn shape_at(row: &StringRecord, column: usize) -> Shape {
+    Shape::of(row.get(column).unwrap_or_default())
+}
+
+fn begins_with_blank(field: &str) -> bool {
+    field.starts_with(' ') && !field.trim().is_empty()
+}
+
+/// The value that more than half of all have.
+fn majority<T: Ord>(all: impl ExactSizeIterator<Item = T>) -> Option<T> {
+    let (half, mut counts) = (all.len() / 2, BTreeMap::new());
+    for value in all {
+        *counts.entry(value).or_insert(0_usize) += 1;
+    }
+    let mut counts = counts.into_iter();
+    counts.find_map(|(value, count)| (count > half).then_some(value))
+}
+
+/// The number of fields that rows should have. Some programs end all rows with a delimiter but not the header,
+/// or the other way round. "Doe, Ann" in every row is no such habit.
+fn usual_width(sample: &[StringRecord], header: usize, named: usize) -> usize {
+    let is_padded = |width: usize| {
+        let fits = |row: &StringRecord| {
+            row.len() < named || row.len() >= width && !row.iter().any(begins_with_blank)
+        };
+        sample.len() >= LEAST_PADDED && sample.iter().all(fits)
+    };
+    let usual = majority(sample.iter().map(StringRecord::len));
+    let usual = usual.filter(|width| *width >= named && (*width <= header || is_padded(*width)));
+    usual.unwrap_or(header)
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests;

@@ -1,0 +1,224 @@
+//! Damages valid lists. Each is read with the same people, or refused with the line.
+
+use csv::StringRecord;
+use encoding_rs::GB18030;
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+
+use crate::files::encoding::Encoding;
+use crate::files::table::{Part, Reading, Table, TableError};
+use crate::files::workbook::WorkbookError;
+
+/// The values of the column `id`, or the lines that are refused.
+fn people(
+    bytes: &[u8],
+    named: Option<Encoding>,
+    reading: Reading,
+) -> Result<Vec<String>, Vec<u64>> {
+    let read = || -> Result<Vec<String>, TableError> {
+        let table = Table::new(bytes.to_vec(), named, reading)?.headed(&["id"]);
+        let column = table.column("id")?;
+        let (mut rows, mut row, mut all) = (table.body()?, StringRecord::new(), Vec::new());
+        while rows.next_row(&mut row)?.is_some() {
+            all.push(row.get(column).unwrap_or_default().to_owned());
+        }
+        Ok(all)
+    };
+    read().map_err(|error| match error {
+        TableError::NotClosed(line) => vec![line],
+        TableError::Workbook(WorkbookError::Doubtful(_, lines)) => lines,
+        error => panic!("{error}"),
+    })
+}
+
+fn read(text: &str) -> Result<Vec<String>, Vec<u64>> {
+    people(text.as_bytes(), None, Reading::default())
+}
+
+/// What a spreadsheet program saves after it has opened this text.
+fn as_workbook(text: &str, delimiter: char) -> Vec<u8> {
+    let mut reader = csv::ReaderBuilder::new();
+    let reader = reader.has_headers(false).flexible(true);
+    let mut reader = reader
+        .delimiter(delimiter as u8)
+        .from_reader(text.as_bytes());
+    let mut workbook = rust_xlsxwriter::Workbook::new();
+    let sheet = workbook.add_worksheet();
+    for (row, fields) in (0..).zip(reader.records()) {
+        for (column, field) in (0..).zip(&fields.unwrap()) {
+            sheet.write_string(row, column, field).unwrap();
+        }
+    }
+    workbook.save_to_buffer().unwrap()
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Damage {
+    None,
+    /// A mark that opens a field, and one in a later row: at the end of a field, or two within it.
+    Quotes {
+        within: bool,
+    },
+    /// One mark, at the beginning or the end of a field.
+    Quote {
+        opens: bool,
+    },
+    /// A delimiter within a field.
+    Split,
+    /// A field is missing.
+    Missing,
+    /// The end of the line is missing.
+    Glued,
+    /// A second identity behind this separator.
+    Second(&'static str),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Saved {
+    Utf8,
+    Utf16,
+    Gb18030,
+    Workbook,
+}
+
+const IDENTITIES: [fn(usize) -> String; 4] = [
+    |n| format!("6901011960010{n:04}X"),
+    |n| format!("A{n:03}"),
+    |n| format!("2026-{n:04}"),
+    |n| format!("测试{}", "甲乙丙丁戊己庚辛壬癸".chars().nth(n).unwrap()),
+];
+const REMARKS: [&str; 6] = [
+    "",
+    "",
+    "急需",
+    "\"已交收入证明\n缺户口簿，已通知\"",
+    "\"Called on 3 May, no answer\n2026-05-05, called again, will come\"",
+    "\"said \"\"yes\"\"\"",
+];
+
+fn damage() -> impl Strategy<Value = Damage> {
+    let separators = vec!["/", "、", " ", "；", "，", "|", " & "];
+    prop_oneof![
+        select(vec![
+            Damage::None,
+            Damage::Split,
+            Damage::Missing,
+            Damage::Glued
+        ]),
+        any::<bool>().prop_map(|within| Damage::Quotes { within }),
+        any::<bool>().prop_map(|opens| Damage::Quote { opens }),
+        select(separators).prop_map(Damage::Second),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(2000))]
+
+    #[test]
+    fn a_damaged_list_has_the_same_people_or_is_refused_with_the_line(
+        remarks in prop::collection::vec(select(&REMARKS[..]), 4..9),
+        (kind, id_column) in (0..IDENTITIES.len(), 0..3_usize),
+        (delimiter, has_title, is_padded) in (select(vec![',', ';', '\t']), any::<bool>(), any::<bool>()),
+        saved in select(vec![Saved::Utf8, Saved::Utf16, Saved::Gb18030, Saved::Workbook]),
+        damage in damage(),
+        (row, later, column, other) in (any::<Index>(), any::<Index>(), 0..3_usize, 0..3_usize),
+    ) {
+        // A workbook has no widths, so only the look of its identities shows that a row has moved.
+        let moves = matches!(damage, Damage::Split | Damage::Missing | Damage::Glued);
+        let saved = if saved == Saved::Workbook && moves && kind == 3 { Saved::Utf8 } else { saved };
+        let ids: Vec<String> = (0..remarks.len()).map(IDENTITIES[kind]).collect();
+        let fields = |id: &str, name: &str, remark: &str| {
+            let mut fields = vec![name.to_owned(), remark.to_owned()];
+            fields.insert(id_column, id.to_owned());
+            fields
+        };
+        let mut rows: Vec<Vec<String>> =
+            ids.iter().zip(&remarks).map(|(id, remark)| fields(id, "Ann Doe", remark)).collect();
+        let row = row.index(rows.len() - 1);
+        let later = row + 1 + later.index(rows.len() - row - 1);
+        match damage {
+            Damage::None => {}
+            Damage::Quotes { within } => {
+                rows[row][column].insert(0, '"');
+                rows[later][other].push_str(if within { "见\"附件\"" } else { "\"" });
+            }
+            Damage::Quote { opens: true } => rows[row][column].insert(0, '"'),
+            Damage::Quote { opens: false } => rows[row][column].push('"'),
+            Damage::Split => rows[row].insert(column, "Roe".to_owned()),
+            Damage::Missing => drop(rows[row].remove(if column == id_column { (column + 1) % 3 } else { column })),
+            Damage::Glued => {
+                let next = rows.remove(row + 1);
+                rows[row].extend(next);
+            }
+            Damage::Second(between) => rows[row][id_column] += &format!("{between}{}", IDENTITIES[kind](9)),
+        }
+        let separator = delimiter.to_string();
+        let mut text = if has_title { "名单\n" } else { "" }.to_owned();
+        text += &(fields("id", "name", "remark").join(&separator) + "\n");
+        let mut lines = Vec::new();
+        for fields in &rows {
+            lines.push(text.lines().count() as u64 + 1);
+            text += &(fields.join(&separator) + if is_padded { &separator } else { "" } + "\n");
+        }
+        let utf_16 = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        let (bytes, named) = match saved {
+            Saved::Utf8 => (text.clone().into_bytes(), None),
+            Saved::Utf16 => (utf_16.encode_utf16().flat_map(u16::to_le_bytes).collect(), None),
+            Saved::Gb18030 => (GB18030.encode(&text).0.into_owned(), Some(Encoding::Gb18030)),
+            Saved::Workbook => (as_workbook(&text, delimiter), None),
+        };
+        match people(&bytes, named, Reading::default()) {
+            Ok(found) => prop_assert_eq!(found, ids, "{}", text),
+            Err(refused) => {
+                prop_assert_ne!(damage, Damage::None, "{}", text);
+                let (first, next) = match saved {
+                    Saved::Workbook => (lines[0] + row as u64, lines[0] + row as u64 + 1),
+                    _ => (lines[row], lines.get(row + 1).copied().unwrap_or(u64::MAX)),
+                };
+                // A mark that is closed where it stands does no harm, but the later one may.
+                let has_two = matches!(damage, Damage::Quotes { .. });
+                let is_named = |line: &u64| *line >= first && (has_two || *line < next);
+                prop_assert!(refused.iter().any(is_named), "{:?}\n{}", refused, text);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_confirmed_line_is_read_as_it_stands() {
+    for (text, line, found) in [
+        ("id,x\nA1,\"a\nA2,b\"\nA3,c\n", 2, &["A1", "A3"][..]),
+        ("id,\"x\nA1,a\"\nA2,b\n", 1, &["A2"]),
+        ("x,id,y\na,A1,\nb,c,A2,\n", 3, &["A1", "c"]),
+        ("x,id,y,\na,A1,\nb,c,A2,\nd,A3,\n", 3, &["A1", "c", "A3"]),
+        ("x,id,y\na,A1,\nb,c,A2\nd,A3,\n", 3, &["A1", "c", "A3"]),
+        ("x,id,y\nA1,a\n", 2, &["a"]),
+        ("id\nA1\nA2;A3\nA4\n", 3, &["A1", "A2;A3", "A4"]),
+        ("id\n\"Ann\nBob\"\n", 2, &["Ann\nBob"]),
+        ("id\nA1\"\n", 2, &["A1\""]),
+    ] {
+        assert_eq!(read(text), Err(vec![line]), "{text}");
+        let with = |reading| people(text.as_bytes(), None, reading);
+        assert_eq!(with(Reading::default().confirming([9])), Err(vec![line]));
+        assert_eq!(with(Reading::default().confirming([line])).unwrap(), found);
+        assert_eq!(
+            with(Reading::default().leave_out(Part::LineChecks)).unwrap(),
+            found
+        );
+    }
+}
+
+#[test]
+fn a_comma_in_every_name_is_no_habit_of_a_program() {
+    let list = "name,id,x\nDoe, Ann,A1,\nRoe, Bob,A2,\nPoe, Cy,A3,\n";
+    assert_eq!(read(list), Err(vec![2, 3, 4]));
+}
+
+#[test]
+fn a_skipped_note_swallows_nobody() {
+    let list = b"id,x\nA1,a\nNote,\"b\nA2,c\nA3,d\"\nA4,e\nA5,f\n";
+    assert_eq!(
+        people(list, None, Reading::default().skipping([3])),
+        Err(vec![3])
+    );
+}
