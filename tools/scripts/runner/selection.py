@@ -21,6 +21,7 @@ NEEDS = {
     "cairn-office keys::token::tests::softhsm_": [SOFTHSM],
     TESTNET + "chaos::what_was_acknowledged_survives_cut_": [NAMESPACES],
     TESTNET + "chaos::a_node_whose_disk_is_full_": [MOUNTS],
+    TESTNET + "operators::platform::": [MOUNTS, NAMESPACES],
     TESTNET + "manual::tutorial::the_example_of_every_method_": [GRPCURL, CURL],
     TESTNET + "auditing::the_guide_": [SQLITE, PYTHON_GRPC, CURL],
     TESTNET + "auditing::the_examples_with_grpcurl_": [GRPCURL, CURL],

@@ -7,4 +7,5 @@ mod keys;
 mod members;
 mod outage;
 mod owners;
+mod platform;
 mod site;
