@@ -12,9 +12,9 @@ use cairn_ledger::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, REGION_RULE_NAMESPACE,
 };
 use cairn_ledger::facts::{CodeFacts, EffectiveStatus, ReleaseFacts, SetBy};
-use cairn_ledger::pass::Pass;
 use cairn_ledger::pass::gate::GatePolicy;
 use cairn_ledger::pass::link::HolderLink;
+use cairn_ledger::pass::{Pass, change};
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_ledger::{canonical, signers};
 use cairn_proto::schema::Described;
@@ -119,6 +119,21 @@ pub struct CodeRelease {
     /// The status after the release.
     #[wasm_bindgen(readonly)]
     pub to: String,
+}
+
+/// A change of members, for a gate that asks for it.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct MembersChange {
+    /// The epoch that it begins, which is its number for people.
+    #[wasm_bindgen(readonly)]
+    pub epoch: f64,
+    /// When it was made.
+    #[wasm_bindgen(readonly, js_name = atMs)]
+    pub at_ms: f64,
+    /// The texts of its QR codes, one per line.
+    #[wasm_bindgen(readonly)]
+    pub parts: String,
 }
 
 /// How old a pass may be at a gate with the default policy.
@@ -239,6 +254,19 @@ impl HeldCode {
         let mut pass = Pass::of_receipt(&self.chain, &proof.receipt)?;
         pass.salt = self.link.salt.filter(|_| with_salt);
         Ok(pass.to_text())
+    }
+
+    /// The changes of members that lead to the pass, as far as gates can scan them. Its proof has them.
+    pub fn changes(&self) -> Vec<MembersChange> {
+        let proof = self.proof(&self.code());
+        let changes = proof.map_or(&[][..], |proof| &proof.receipt.epoch_changes[..]);
+        let shown = change::shown(&self.chain.id, changes).into_iter();
+        let shown = shown.map(|change| MembersChange {
+            epoch: change.epoch as f64,
+            at_ms: change.at_ms as f64,
+            parts: change.parts.join("\n"),
+        });
+        shown.collect()
     }
 
     /// What the code shows at this time; none if it was never issued, or nothing is known yet.

@@ -30,6 +30,9 @@ pub struct Global {
         default_value = DEFAULT_NODE
     )]
     pub nodes: Vec<String>,
+    /// Whether the user has named a node or a replica, also if it is the default one.
+    #[arg(skip)]
+    pub has_nodes: bool,
     /// Address of a read replica. It is asked before the nodes, and gets no bodies of entries and no requests of the
     /// inbox. Repeat the flag, or separate with commas
     #[arg(

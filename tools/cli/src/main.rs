@@ -48,6 +48,7 @@ use std::sync::{Mutex, PoisonError};
 use cairn_client::nodes;
 use cairn_office::key_file;
 use clap::FromArgMatches as _;
+use clap::parser::ValueSource;
 
 use cli::{Cli, Subject};
 use exit::Failure;
@@ -72,11 +73,15 @@ fn main() -> ExitCode {
     } = cli.unwrap_or_else(|error| error.exit());
     global.split_nodes();
     global.defaults = defaults;
+    global.has_nodes = !global.replicas.is_empty()
+        || matches.value_source("nodes") != Some(ValueSource::DefaultValue);
     // With JSON, the notes wait for success: scripts parse the stderr of a failure.
     if global.output == Format::Table {
         global.defaults.take_notes().for_each(output::note);
     }
-    if !global.quiet && global.output == Format::Table {
+    // A gate may be without a network for weeks, and says so once a day.
+    let is_gate = matches!(subject, Subject::Pass(commands::pass::Command::Verify(_)));
+    if !global.quiet && global.output == Format::Table && !is_gate {
         nodes::show_waiting(|text| output::note(format_args!("note: {text}")));
     }
     if global.output == Format::Table {

@@ -44,6 +44,24 @@ impl Losses {
     }
 }
 
+/// What gates will need after an entry, as it is printed.
+#[derive(Debug, Default, Serialize)]
+pub struct Gates {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gates: Option<String>,
+}
+
+impl Gates {
+    pub fn of(needs: Option<Both>) -> Gates {
+        let gates = needs.map(|needs| needs.en);
+        Gates { gates }
+    }
+
+    pub fn line(&self) -> Option<(String, String)> {
+        self.gates.as_ref().map(|needs| line("gates", needs))
+    }
+}
+
 /// A review, as it is printed.
 #[derive(Debug, Clone, Serialize)]
 pub struct ReviewView {

@@ -19,7 +19,7 @@
 //! | steps | `lottery` | lotteries, from the rules to the report |
 //! | | `code` | health codes: issuing, orders, check-ins, appeals |
 //! | | `intake` | journals for places without a network |
-//! | | `gate` | trust files and policies, with which gates verify passes |
+//! | | `gate` | trust files and policies, with which gates verify passes; a running gate |
 //! | | `evidence` | hashes of documents |
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
 //! | | `inbox` | drafts and tags that travel through the nodes |
@@ -55,6 +55,8 @@ pub use admin::{genesis, members, rules};
 #[doc(hidden)]
 pub use files::csv_writer::CsvWriter;
 pub use files::{encoding, entered, holders, private_file, problems, scanner, table, totals};
+#[doc(hidden)]
+pub use gate::{gate_needs, running_gate};
 pub use gate::{gate_policy, trust};
 pub use keys::{card, key_file, public_part, token};
 #[doc(hidden)]

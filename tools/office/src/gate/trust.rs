@@ -85,18 +85,8 @@ pub async fn export_with(
         )
     });
     let (rejections, recognitions) = (rejections.collect(), recognitions.collect());
-    // A proof counts only if it is no older than the file's checkpoint.
-    let mut newest = session.checkpoint().await?;
-    let namespace = code::ORDER_REJECTION_NAMESPACE;
-    let rejections = proofs(session, namespace, rejections, &mut newest).await?;
-    let namespace = code::RECOGNITION_NAMESPACE;
-    let recognitions = proofs(session, namespace, recognitions, &mut newest).await?;
-    let epochs = usize::try_from(newest.header().epoch).unwrap_or(usize::MAX);
-    let own = v1::TrustedLedger {
-        genesis: session.chain.bytes.clone(),
-        epoch_changes: session.epoch_changes().into_iter().take(epochs).collect(),
-        checkpoint: Some(newest.to_proto()),
-    };
+    let lifetime_ms = what.days * DAY_MS;
+    let mut file = fetch(session, rejections, recognitions, lifetime_ms).await?;
     let mut others = Vec::new();
     for path in &what.with {
         // The other file proves its own chain, and the gate's policy names it.
@@ -104,14 +94,8 @@ pub async fn export_with(
         others.push((trust.own().chain().id, trust.file().ledgers[0].clone()));
     }
     others.sort_by_key(|(id, _)| *id);
-    let file = v1::TrustFile {
-        ledgers: std::iter::once(own)
-            .chain(others.into_iter().map(|(_, ledger)| ledger))
-            .collect(),
-        not_after_ms: newest.latest_as_of_ms().saturating_add(what.days * DAY_MS),
-        rejections,
-        recognitions,
-    };
+    file.ledgers
+        .extend(others.into_iter().map(|(_, ledger)| ledger));
     let trust = Trust::of(file).map_err(|error| Failure::Failed(error.to_string()))?;
     let locked = file::lock(out)?;
     // Any other file is replaced.
@@ -124,18 +108,65 @@ pub async fn export_with(
     Ok(trust)
 }
 
+/// The present trust file of the session's ledger alone. The keys are those of [`proofs`].
+async fn fetch(
+    session: &Session,
+    rejections: BTreeMap<Vec<u8>, String>,
+    recognitions: BTreeMap<Vec<u8>, String>,
+    lifetime_ms: u64,
+) -> Result<v1::TrustFile, Failure> {
+    // A proof counts only if it is no older than the file's checkpoint.
+    let mut newest = session.checkpoint().await?;
+    let namespace = code::ORDER_REJECTION_NAMESPACE;
+    let rejections = proofs(session, namespace, rejections, &mut newest).await?;
+    let namespace = code::RECOGNITION_NAMESPACE;
+    let recognitions = proofs(session, namespace, recognitions, &mut newest).await?;
+    let epochs = usize::try_from(newest.header().epoch).unwrap_or(usize::MAX);
+    Ok(v1::TrustFile {
+        ledgers: vec![v1::TrustedLedger {
+            genesis: session.chain.bytes.clone(),
+            epoch_changes: session.epoch_changes().into_iter().take(epochs).collect(),
+            checkpoint: Some(newest.to_proto()),
+        }],
+        not_after_ms: newest.latest_as_of_ms().saturating_add(lifetime_ms),
+        rejections,
+        recognitions,
+    })
+}
+
+/// Renews the trust file `path` from the session's nodes, as [`update`] would with a file that was exported now,
+/// with the same lifetime, rejections and recognitions. The members of other ledgers stay as they are.
+#[doc(hidden)]
+pub async fn renew(session: &Session, path: &Path) -> Result<Trust, Failure> {
+    let pinned = Some(&session.chain.id);
+    let own = read(path, pinned)?;
+    let again = |receipts: &[v1::MapReceipt]| {
+        let absence = "a rejection or recognition of the trust file is not on the ledger";
+        let keys = receipts.iter().map(|receipt| receipt.key.to_vec());
+        keys.map(|key| (key, absence.to_owned())).collect()
+    };
+    let (rejections, recognitions) = (&own.file().rejections, &own.file().recognitions);
+    let (rejections, recognitions) = (again(rejections), again(recognitions));
+    let file = fetch(session, rejections, recognitions, own.lifetime_ms()).await?;
+    let newer = Trust::of(file).map_err(|error| Failure::Failed(error.to_string()))?;
+    merge(path, &newer, pinned)
+}
+
 /// Replaces the trust file `path` by `newer`, if that is a newer one of the same ledger. A file that
 /// is up to date stays, so this can run every day.
 pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
+    merge(path, &read(newer, pinned)?, pinned)
+}
+
+fn merge(path: &Path, newer: &Trust, pinned: Option<&Hash>) -> Result<Trust, Failure> {
     // Otherwise, of two overlapping updates, the older file could be written last.
     let locked = file::lock(path)?;
     let own = read(path, pinned)?;
-    let newer = read(newer, pinned)?;
-    check_no_rollback(path, &own, &newer)?;
-    let trust = match own.updated(&newer) {
+    check_no_rollback(path, &own, newer)?;
+    let trust = match own.updated(newer) {
         Ok(trust) => trust,
         Err(UpdateError::NothingNew) => own,
-        Err(error) => return Err(restarted(&own, &newer).unwrap_or_else(|| rejected(&error))),
+        Err(error) => return Err(restarted(&own, newer).unwrap_or_else(|| rejected(&error))),
     };
     write(&locked, &trust)?;
     Ok(trust)

@@ -15,8 +15,9 @@ use super::Pass;
 use crate::crypto::hash::{self, Hash};
 use crate::data::chain;
 use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
+use crate::data::header::HeaderError;
 use crate::encoding::canonical;
-use crate::verifier::health_codes::trust::{Position, TrustedLedger};
+use crate::verifier::health_codes::trust::{EpochEnd, Position, TrustedLedger};
 use crate::verifier::rollback;
 
 /// The most cached certificates per ledger. Gates mostly see those of the last minutes.
@@ -37,9 +38,7 @@ pub enum UncertifiedError {
     #[error("the pass is not certified: {0}")]
     QuorumNotMet(CertifyError),
     /// The pass was edited or signed by others.
-    #[error(
-        "the pass is false, or was edited: {0}. If all new passes fail like this, ask whether the ledger was restarted"
-    )]
+    #[error("{}", forged(.0))]
     Forged(CertifyError),
     /// Rejected because otherwise two passes could show the same header.
     #[error(
@@ -80,6 +79,26 @@ fn unknown_members(epoch: u64, known: u64) -> String {
         .to_owned()
 }
 
+fn forged(error: &CertifyError) -> String {
+    match later_edition(error) {
+        Some(edition) => format!(
+            "the pass is of edition {edition} of the rules, which this program does not know: upgrade this program"
+        ),
+        None => format!(
+            "the pass is false, or was edited: {error}. If all new passes fail like this, ask whether the ledger was \
+             restarted"
+        ),
+    }
+}
+
+/// The edition of a block that is too new for this program, which cannot tell whether it is false.
+pub(super) fn later_edition(error: &CertifyError) -> Option<u32> {
+    match error {
+        CertifyError::Header(HeaderError::RulesVersion { found, .. }) if *found > 0 => Some(*found),
+        _ => None,
+    }
+}
+
 /// The verified certificate of a pass.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Certified {
@@ -112,46 +131,89 @@ impl Certified {
 }
 
 /// Certificates of one ledger that were verified before.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub(super) struct MapCache {
     /// With their keys, the oldest first.
     recent: VecDeque<(Hash, CertifiedCheckpoint)>,
     /// The highest one, which no number of other passes displaces.
-    highest: Option<CertifiedCheckpoint>,
+    highest: Option<(Hash, CertifiedCheckpoint)>,
+    past_ms: u64,
 }
 
 impl MapCache {
-    /// The certificate of `pass`, whose proof leads to `map_root`.
+    pub(super) fn new(ledger: &TrustedLedger) -> MapCache {
+        MapCache {
+            recent: VecDeque::new(),
+            highest: None,
+            past_ms: ledger.newest().latest_as_of_ms(),
+        }
+    }
+
+    /// A time that has certainly passed, according to the members' clocks.
+    pub(super) fn past_ms(&self) -> u64 {
+        self.past_ms
+    }
+
+    /// The certificate of `pass`, whose proof leads to `map_root`. With `scanned`, changes that the
+    /// gate has scanned end the ledger's newest epoch.
     pub(super) fn certify(
         &mut self,
         ledger: &TrustedLedger,
+        scanned: &[EpochEnd],
         pass: &Pass,
         map_root: &Hash,
         tolerance_ms: u64,
     ) -> Result<Certified, UncertifiedError> {
         let key = pass.certificate_key(map_root);
-        if let Some((_, cached)) = self.recent.iter().rfind(|(known, _)| *known == key) {
-            return Ok(Certified::of(cached));
+        // Its epoch may have ended since it was cached.
+        let checked = |it: &CertifiedCheckpoint| check_epoch(ledger, scanned, it, tolerance_ms);
+        if let Some(cached) = self.get(&key) {
+            return checked(cached);
         }
         let certificate = certificate(ledger, pass, map_root)?;
-        let certified = Certified::of(&certificate);
-        check_epoch(ledger, &certified, tolerance_ms)?;
+        let certified = checked(&certificate)?;
         if let Some(known) = self.contradicted(ledger, &certificate) {
             let height = certified.height();
             return Err(UncertifiedError::Forked { height, known });
         }
+        self.insert(key, certificate);
+        Ok(certified)
+    }
+
+    /// Takes the certificates of `older` that also count under `ledger`, so that a new trust file does
+    /// not hide a rollback.
+    pub(super) fn inherit(&mut self, older: MapCache, ledger: &TrustedLedger, tolerance_ms: u64) {
+        for (key, certificate) in older.highest.into_iter().chain(older.recent) {
+            let header = certificate.header();
+            let members = ledger.epochs().set(header.epoch).map(chain::members_hash);
+            if members.is_some_and(|members| header.members_hash == members.0[..])
+                && self.get(&key).is_none()
+                && check_epoch(ledger, &[], &certificate, tolerance_ms).is_ok()
+                && self.contradicted(ledger, &certificate).is_none()
+            {
+                self.insert(key, certificate);
+            }
+        }
+    }
+
+    fn get(&self, key: &Hash) -> Option<&CertifiedCheckpoint> {
+        let found = self.recent.iter().rfind(|(known, _)| known == key);
+        found.map(|(_, cached)| cached)
+    }
+
+    fn insert(&mut self, key: Hash, certificate: CertifiedCheckpoint) {
         // These are verified again if they are shown again, and then rejected.
         self.recent
             .retain(|(_, cached)| !is_rolled_back(cached, &certificate));
         if self.recent.len() == MAX_WARM {
             self.recent.pop_front();
         }
-        let highest = self.highest.as_ref();
-        if highest.is_none_or(|highest| highest.header().height < certified.height()) {
-            self.highest = Some(certificate.clone());
+        let (highest, height) = (self.highest.as_ref(), certificate.header().height);
+        if highest.is_none_or(|(_, highest)| highest.header().height < height) {
+            self.highest = Some((key, certificate.clone()));
         }
+        self.past_ms = self.past_ms.max(certificate.latest_as_of_ms());
         self.recent.push_back((key, certificate));
-        Ok(certified)
     }
 
     /// The height of a known block because of which `certificate` does not count.
@@ -166,7 +228,8 @@ impl MapCache {
         if let Some(known) = positions.find(|known| known.contradicts(&position)) {
             return Some(known.height);
         }
-        let mut known = recent.chain(&self.highest).chain([ledger.newest()]);
+        let highest = self.highest.iter().map(|(_, highest)| highest);
+        let mut known = recent.chain(highest).chain([ledger.newest()]);
         let higher = known.find(|known| is_rolled_back(certificate, known))?;
         Some(higher.header().height)
     }
@@ -265,21 +328,26 @@ fn claims_restart(ledger: &TrustedLedger, pass: &Pass) -> bool {
 
 /// Checks a certificate of an epoch that has ended: it must not certify later blocks, and its time
 /// counts only up to the end of the epoch. The keys of former members may have leaked since.
+/// Of several `scanned` ends, any may be the true one.
 fn check_epoch(
     ledger: &TrustedLedger,
-    certified: &Certified,
+    scanned: &[EpochEnd],
+    certificate: &CertifiedCheckpoint,
     tolerance_ms: u64,
-) -> Result<(), UncertifiedError> {
+) -> Result<Certified, UncertifiedError> {
+    let certified = Certified::of(certificate);
     let (position, latest) = (&certified.position, certified.latest_as_of_ms);
-    let Some(end) = ledger.end_of(position.epoch) else {
-        return Ok(());
+    let ends = ledger.end_of(position.epoch);
+    let ends = ends.map_or(scanned, std::slice::from_ref);
+    let is_behind = |end: &EpochEnd| {
+        position.height > end.position.height
+            || latest > end.latest_as_of_ms.saturating_add(tolerance_ms)
     };
-    let behind = position.height > end.position.height;
-    if behind || latest > end.latest_as_of_ms.saturating_add(tolerance_ms) {
-        return Err(UncertifiedError::RemovedMembers {
+    match ends.first() {
+        Some(end) if ends.iter().all(is_behind) => Err(UncertifiedError::RemovedMembers {
             epoch: position.epoch,
             end: end.position.height,
-        });
+        }),
+        _ => Ok(certified),
     }
-    Ok(())
 }

@@ -1,9 +1,11 @@
 //! Reasons why a pass is rejected: a sentence for people, and a stable name for programs.
 
+use std::ops::RangeInclusive;
+
 use cairn_proto::v1::CodeStatus;
 
 use super::DecodeError;
-use super::certify::UncertifiedError;
+use super::certify::{UncertifiedError, later_edition};
 use crate::crypto::hash::Hash;
 use crate::data::chain::ChainTag;
 use crate::encoding::duration;
@@ -115,6 +117,19 @@ pub enum IdCardError {
 }
 
 impl Rejection {
+    /// The changes of members for which a gate asks, by the epochs that they begin.
+    #[doc(hidden)]
+    pub fn changes_needed(&self) -> Option<RangeInclusive<u64>> {
+        match self {
+            Rejection::Uncertified(UncertifiedError::UnknownEpoch { epoch, known })
+                if epoch > known =>
+            {
+                Some(known + 1..=*epoch)
+            }
+            _ => None,
+        }
+    }
+
     /// A name that programs may compare.
     pub fn reason(&self) -> &'static str {
         match self {
@@ -127,6 +142,11 @@ impl Rejection {
             Rejection::RecognitionEnded { .. } => "RECOGNITION_ENDED",
             Rejection::Uncertified(UncertifiedError::UnknownEpoch { .. }) => "UNKNOWN_EPOCH",
             Rejection::Uncertified(UncertifiedError::QuorumNotMet(_)) => "QUORUM_NOT_MET",
+            Rejection::Uncertified(UncertifiedError::Forged(error))
+                if later_edition(error).is_some() =>
+            {
+                "UNKNOWN_VERSION"
+            }
             Rejection::Uncertified(UncertifiedError::Forged(_) | UncertifiedError::NoChange) => {
                 "FORGED"
             }

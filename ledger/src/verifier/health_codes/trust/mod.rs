@@ -7,6 +7,7 @@
 //! policy says which ledgers are accepted ([`crate::pass::gate`]). The first trust file of a gate
 //! is trusted as it is: compare its chain id.
 
+mod life;
 mod rejections;
 mod update;
 
@@ -149,6 +150,21 @@ pub(crate) struct EpochEnd {
     pub(crate) latest_as_of_ms: u64,
 }
 
+impl EpochEnd {
+    fn of(epochs: &Epochs, epoch: u64, change: &v1::EpochChange) -> Result<EpochEnd, CertifyError> {
+        let certified = epochs.certify(&change.checkpoint.clone().unwrap_or_default())?;
+        Ok(EpochEnd {
+            // Where others went on by a restart, the header says nothing of it.
+            position: Position {
+                epoch,
+                changes_members: true,
+                ..Position::of(&certified)
+            },
+            latest_as_of_ms: certified.latest_as_of_ms(),
+        })
+    }
+}
+
 /// One ledger's members, and its newest known checkpoint.
 #[derive(Debug, Clone)]
 pub struct TrustedLedger {
@@ -190,6 +206,20 @@ impl TrustedLedger {
         ends.chain([Position::of(&self.newest)])
     }
 
+    /// The ledger after a change of its newest members, and the end of their epoch. Its newest checkpoint stays.
+    pub(crate) fn continued(
+        &self,
+        change: &v1::EpochChange,
+    ) -> Result<(TrustedLedger, EpochEnd), EpochError> {
+        let mut ledger = self.clone();
+        ledger.epochs.extend(change)?;
+        let next = ledger.epochs.newest().epoch;
+        let end = EpochEnd::of(&ledger.epochs, next - 1, change);
+        let end = end.map_err(|error| EpochError::Certificate { next, error })?;
+        ledger.ends.push(end);
+        Ok((ledger, end))
+    }
+
     fn read(at: usize, file: &v1::TrustedLedger) -> Result<TrustedLedger, TrustError> {
         let chain = Chain::from_bytes(&file.genesis);
         let chain = chain.map_err(|error| TrustError::Genesis { at, error })?;
@@ -199,17 +229,7 @@ impl TrustedLedger {
         let epochs = Epochs::follow(&chain, &file.epoch_changes).map_err(members)?;
         let mut ends = Vec::with_capacity(file.epoch_changes.len());
         for (epoch, change) in (0..).zip(&file.epoch_changes) {
-            let checkpoint = change.checkpoint.clone().unwrap_or_default();
-            let certified = epochs.certify(&checkpoint).map_err(certificate)?;
-            ends.push(EpochEnd {
-                // Where others went on by a restart, the header says nothing of it.
-                position: Position {
-                    epoch,
-                    changes_members: true,
-                    ..Position::of(&certified)
-                },
-                latest_as_of_ms: certified.latest_as_of_ms(),
-            });
+            ends.push(EpochEnd::of(&epochs, epoch, change).map_err(certificate)?);
         }
         let checkpoint = file.checkpoint.as_ref();
         let checkpoint = checkpoint.ok_or_else(|| members(EpochError::Missing("checkpoint")))?;

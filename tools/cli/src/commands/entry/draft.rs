@@ -14,8 +14,8 @@ use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer as _;
 use cairn_ledger::kinds::{self, Kind};
 use cairn_office::entries::{self, Approvals};
-use cairn_office::key_file;
 use cairn_office::members::{losses, restart_review};
+use cairn_office::{gate_needs, key_file};
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
@@ -27,7 +27,7 @@ use crate::exit::Failure;
 use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
 use crate::restart::{MonitorCopy, RestartView, Review};
-use crate::review::{Losses, OldKeys, ReviewView};
+use crate::review::{Gates, Losses, OldKeys, ReviewView};
 
 /// `cairn entry new`
 #[derive(Debug, Args)]
@@ -115,6 +115,8 @@ struct DraftView {
     old_keys: OldKeys,
     #[serde(flatten)]
     losses: Losses,
+    #[serde(flatten)]
+    gates: Gates,
     #[serde(skip_serializing_if = "Option::is_none")]
     restart: Option<RestartView>,
     /// Whether this command has made the draft.
@@ -183,6 +185,7 @@ impl DraftView {
             review: context.review.clone(),
             old_keys: context.old_keys.clone(),
             losses: Losses::of(losses::of_draft(entry)),
+            gates: Gates::of(gate_needs::of_draft(entry)),
             restart: context.restart.as_ref().map(|it| it.view(entry)),
             is_new: false,
         })
@@ -216,6 +219,7 @@ impl DraftView {
         lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(self.old_keys.table());
         lines.extend(self.losses.line());
+        lines.extend(self.gates.line());
         lines.extend(self.restart.iter().flat_map(RestartView::table));
         lines.extend(
             self.awaits

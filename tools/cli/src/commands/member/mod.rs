@@ -13,8 +13,8 @@ use std::path::PathBuf;
 
 use cairn_client::drafts;
 use cairn_client::session::{self, Session};
-use cairn_office::key_file;
 use cairn_office::members::{self, Change, Edits, old_keys, prepared};
+use cairn_office::{gate_needs, key_file};
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args, Subcommand};
 
@@ -24,6 +24,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
 use crate::restart::{MonitorCopy, Review};
+use crate::review::Gates;
 use recover::Recover;
 use view::{print_change, print_ended, print_members, print_restart};
 
@@ -158,13 +159,14 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Activate { key } => {
             let key = key_file::author(&key)?;
             let ended = prepared::activate(&session().await?, &key).await?;
-            print_ended(global, &ended, "made");
+            let gates = Gates::of(Some(gate_needs::of_members()));
+            print_ended(global, &ended, "made", gates);
             Ok(())
         }
         Command::Withdraw { key } => {
             let key = key_file::author(&key)?;
             let ended = prepared::withdraw(&session().await?, &key).await?;
-            print_ended(global, &ended, "withdrawn");
+            print_ended(global, &ended, "withdrawn", Gates::default());
             Ok(())
         }
         Command::Diff { draft: path, copy } => {

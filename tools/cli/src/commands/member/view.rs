@@ -7,6 +7,7 @@ use cairn_client::peer_id;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
+use cairn_office::gate_needs;
 use cairn_office::language::Both;
 use cairn_office::members::prepared::Ended;
 use cairn_office::members::{self, losses, old_keys, review};
@@ -18,7 +19,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
 use crate::restart::{RestartView, Review};
-use crate::review::{Losses, OldKeys, ReviewView};
+use crate::review::{Gates, Losses, OldKeys, ReviewView};
 
 /// A membership change, as it is printed.
 #[derive(Debug, Serialize)]
@@ -30,6 +31,8 @@ struct ChangeView {
     old_keys: OldKeys,
     #[serde(flatten)]
     losses: Losses,
+    #[serde(flatten)]
+    gates: Gates,
     next: MembersView,
 }
 
@@ -43,6 +46,7 @@ pub(super) async fn print_change(
         entry_id: entry_id(entry).to_string(),
         next: MembersView::of(&members::proposed(entry, in_force)?),
         losses: Losses::of(losses::of_draft(entry)),
+        gates: Gates::of(gate_needs::of_draft(entry)),
         review: ReviewView::of(&review::review(session, entry).await?),
         old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
     };
@@ -50,6 +54,7 @@ pub(super) async fn print_change(
         let mut lines = view.review.table();
         lines.extend(view.old_keys.table());
         lines.extend(view.losses.line());
+        lines.extend(view.gates.line());
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines
@@ -114,9 +119,11 @@ struct EndedView {
     changes: Vec<String>,
     #[serde(flatten)]
     old_keys: OldKeys,
+    #[serde(flatten)]
+    gates: Gates,
 }
 
-pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) {
+pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str, gates: Gates) {
     let view = EndedView {
         entry_id: hex::encode(&ended.status.entry_id),
         height: ended.status.height,
@@ -127,6 +134,7 @@ pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) 
             .map(|change| change.en.clone())
             .collect(),
         old_keys: OldKeys::of(ended.old_keys.clone()),
+        gates,
     };
     output::print(global, &view, |view| {
         let mut lines = vec![
@@ -135,6 +143,7 @@ pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) 
             line("entry", &view.entry_id),
         ];
         lines.extend(view.old_keys.table());
+        lines.extend(view.gates.line());
         lines
     });
 }
@@ -148,6 +157,8 @@ struct RestartDiff {
     signed_by: usize,
     #[serde(flatten)]
     losses: Losses,
+    #[serde(flatten)]
+    gates: Gates,
     next: MembersView,
 }
 
@@ -158,11 +169,13 @@ pub(super) fn print_restart(global: &Global, entry: &v1::SignedEntry, review: Re
         review: review.view(entry),
         signed_by: keys.filter(|key| review.check_key(key).is_ok()).count(),
         losses: Losses::of(losses::of_draft(entry)),
+        gates: Gates::of(gate_needs::of_draft(entry)),
         next: MembersView::of(&review.restart.next_members.unwrap_or_default()),
     };
     output::print(global, &view, |view| {
         let mut lines = view.review.table();
         lines.extend(view.losses.line());
+        lines.extend(view.gates.line());
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines

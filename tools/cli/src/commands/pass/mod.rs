@@ -5,8 +5,10 @@
 //! default is not suitable, a policy. The format and the rules of passes are in
 //! `cairn_ledger::pass`.
 
+mod answer;
 mod page;
 mod show;
+mod upkeep;
 mod verify;
 
 use clap::Subcommand;
@@ -33,9 +35,16 @@ Examples:
   cairn pass verify CAIRN1:… --trust gate.trust
   cairn pass verify --from scanned.txt --trust gate.trust --policy gate.toml -o json
   scanner | cairn pass verify --trust gate.trust --policy gate.toml
+  scanner | cairn pass verify --trust gate.trust --node notary.example:7401
 
 Write one pass per line. If an ID card is matched, its number follows after a tab or on the next line, or
 in --id-card for a single pass. Exit code 0 if all passes are accepted, 4 if one is rejected.
+
+After a change of members, the gate asks for that change: scan its QR codes like passes, from the holder's
+phone or from cairn trust changes. They let nobody through, so without a pass the exit code is 4.
+
+A running gate uses a changed trust file or policy at once, and warns a week before the trust file ends.
+With --node or --replica, it renews that file by itself; no pass waits for the network.
 
 A policy with all possible keys (all are optional, the values are examples):
   max_age_s = 3600                  # maximum age of the pass (default: an hour)
@@ -58,6 +67,6 @@ A policy with all possible keys (all are optional, the values are examples):
 pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::Show(args) => show::run(global, args).await,
-        Command::Verify(args) => verify::run(global, &args),
+        Command::Verify(args) => verify::run(global, &args).await,
     }
 }

@@ -4,22 +4,23 @@
 //! scanner as well as with a file of a million passes. The rules are in `cairn_ledger::pass::gate`.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use cairn_client::json::pass::{Judged, check_id_card, scanned};
+use cairn_client::json::pass::{check_id_card, scanned};
 use cairn_client::system;
-use cairn_ledger::duration;
-use cairn_ledger::pass::PREFIX;
-use cairn_ledger::pass::gate::{Gate, GatePolicy, Verdict};
+use cairn_ledger::pass::gate::Verdict;
 use cairn_ledger::pass::rejection::{IdCardError, Rejection};
-use cairn_office::gate_policy;
+use cairn_ledger::pass::{PREFIX, change};
+use cairn_office::running_gate::RunningGate;
 use cairn_office::scanner::{self, Scans, pass_in};
 use clap::Args;
 
-use crate::commands::trust;
+use super::answer::{Answer, Outcome};
+use super::upkeep::{self, Shared};
 use crate::exit::Failure;
-use crate::global::Global;
-use crate::output::{self, Lines, count, line, timestamp};
+use crate::global::{Format, Global, pinned_chain_id_if_any};
+use crate::output::{self, Lines, count};
 
 /// Separates a pass from the number of an ID card. It occurs in neither.
 const FIELD_SEPARATOR: char = '\t';
@@ -33,7 +34,7 @@ pub struct Verify {
     /// File with passes, one per line
     #[arg(long, value_name = "FILE", conflicts_with = "pass")]
     from: Option<PathBuf>,
-    /// The gate's trust file, written by cairn trust export
+    /// The gate's trust file, written by cairn trust export; scanned changes of members are kept in FILE.scanned
     #[arg(long, value_name = "FILE", env = "CAIRN_TRUST")]
     trust: PathBuf,
     /// The gate's policy (default: green passes of this ledger that are at most an hour old)
@@ -48,151 +49,152 @@ pub struct Verify {
 }
 
 /// Verifies one pass, or all from the input.
-pub fn run(global: &Global, args: &Verify) -> Result<(), Failure> {
-    let trust = trust::read(global, &args.trust)?;
-    let policy = match &args.policy {
-        Some(path) => gate_policy::read(path).map_err(|failure| {
+pub async fn run(global: &Global, args: &Verify) -> Result<(), Failure> {
+    let mut gate = RunningGate::open(&args.trust, pinned_chain_id_if_any(global)?)?;
+    if let Some(path) = &args.policy {
+        gate.use_policy(path).map_err(|failure| {
             let help = "for an example see: cairn pass verify --help";
             failure.map(|message| format!("{message}\n{help}"))
-        })?,
-        None => GatePolicy::default(),
-    };
-    let mut gate = Gate::new(trust, policy);
-    let now_ms = || args.now_ms.unwrap_or_else(system::now_ms);
+        })?;
+    }
+    let fixed_ms = args.now_ms;
+    let now_ms = move || fixed_ms.unwrap_or_else(system::now_ms);
     if let Some(text) = args.pass.as_ref().filter(|text| *text != "-") {
         return verify_one(global, &mut gate, text, now_ms(), args.id_card.as_deref());
     }
-    let totals = match &args.from {
-        None => verify_all(global, &mut gate, io::stdin().lock(), now_ms),
-        Some(path) => {
-            let name = path.display();
-            let file = scanner::open(path)
-                .map_err(|error| Failure::Failed(format!("cannot read {name}: {error}")))?;
-            verify_all(global, &mut gate, file, now_ms)
-        }
+    let shared = Arc::new(Shared::new(gate));
+    let scanning = {
+        let (global, shared, from) = (global.clone(), shared.clone(), args.from.clone());
+        tokio::task::spawn_blocking(move || verify_input(&global, &shared, from.as_deref(), now_ms))
     };
-    let (all, rejected) =
-        totals.map_err(|error| Failure::Failed(format!("cannot read the passes: {error}")))?;
-    if let Some(path) = args.from.as_ref().filter(|_| all == 0) {
-        output::note(format_args!("note: {} contains no passes", path.display()));
-    }
-    match rejected {
-        0 => Ok(()),
-        _ => Err(Failure::Rejected(format!(
-            "{} of {} passes were rejected",
-            count(rejected),
-            count(all)
-        ))),
-    }
+    // A file of passes is verified as it is, and has no gate that could be kept up.
+    let is_gate = !args.from.as_deref().is_some_and(Path::is_file);
+    let ended = tokio::select! {
+        ended = scanning => ended,
+        never = upkeep::watch(&shared, now_ms), if is_gate => match never {},
+        never = upkeep::renew(global, &shared, &args.trust), if is_gate => match never {},
+    };
+    ended.map_err(|error| Failure::Failed(format!("cannot verify the passes: {error}")))?
 }
 
 fn verify_one(
     global: &Global,
-    gate: &mut Gate,
+    gate: &mut RunningGate,
     text: &str,
     now_ms: u64,
     id_card: Option<&str>,
 ) -> Result<(), Failure> {
     check_id_card(id_card).map_err(|error| Failure::Usage(error.to_string()))?;
-    let verdict = gate.judge(&scanned(text), now_ms, id_card);
-    output::print(global, &Judged::of(&verdict, now_ms), table);
-    match verdict {
-        Verdict::Accepted(_) => Ok(()),
-        Verdict::Rejected { why, .. } => Err(Failure::Rejected(why.to_string())),
+    let outcome = Outcome::of(gate, &scanned(text), now_ms, id_card);
+    let warnings = gate.warnings(now_ms);
+    // With JSON, they are in the answer alone: scripts parse the stderr of a failure.
+    if global.output == Format::Table {
+        warnings.iter().for_each(upkeep::print);
+    }
+    output::print(
+        global,
+        &Answer::of(&outcome, now_ms, warnings),
+        Answer::table,
+    );
+    match outcome {
+        Outcome::Pass(Verdict::Accepted(_)) => Ok(()),
+        Outcome::Pass(Verdict::Rejected { why, .. }) => Err(Failure::Rejected(why.to_string())),
+        Outcome::Change(_) => Err(no_pass()),
     }
 }
 
-/// Verifies all passes. Returns how many there were, and how many were rejected.
+/// Exit code 0 may open a door, so a change of members alone never ends with it.
+fn no_pass() -> Failure {
+    Failure::Rejected("no pass was shown, only a change of members".to_owned())
+}
+
+/// What the input had.
+#[derive(Debug, Default)]
+struct Totals {
+    passes: u64,
+    rejected: u64,
+    has_change: bool,
+}
+
+/// Verifies the passes in the file `from`, or else in standard input.
+fn verify_input(
+    global: &Global,
+    shared: &Shared,
+    from: Option<&Path>,
+    now_ms: impl Fn() -> u64,
+) -> Result<(), Failure> {
+    let path = from.unwrap_or(Path::new("-"));
+    let input = scanner::open(path)
+        .map_err(|error| Failure::Failed(format!("cannot read {}: {error}", path.display())))?;
+    let totals = verify_all(global, shared, input, now_ms)
+        .map_err(|error| Failure::Failed(format!("cannot read the passes: {error}")))?;
+    if totals.passes == 0 && totals.has_change {
+        return Err(no_pass());
+    }
+    if totals.passes == 0 && from.is_some() {
+        output::note(format_args!("note: {} contains no passes", path.display()));
+    }
+    match totals.rejected {
+        0 => Ok(()),
+        rejected => Err(Failure::Rejected(format!(
+            "{} of {} passes were rejected",
+            count(rejected),
+            count(totals.passes)
+        ))),
+    }
+}
+
 fn verify_all(
     global: &Global,
-    gate: &mut Gate,
+    shared: &Shared,
     passes: impl io::Read,
     now_ms: impl Fn() -> u64,
-) -> io::Result<(u64, u64)> {
+) -> io::Result<Totals> {
     let mut scans = Scans::new(passes);
     let mut lines = Lines::new(global);
-    let (mut all, mut rejected) = (0, 0);
+    let mut totals = Totals::default();
     // The last pass, if it needs an ID card: the next line may be its number.
     let mut needs_card: Option<String> = None;
+    let mut has_waited = true;
     while let Some(typed) = scans.next_text()? {
         let mut fields = typed.split(FIELD_SEPARATOR);
         let typed = fields.next().unwrap_or_default();
-        let pass = pass_in(typed);
+        let text = pass_in(typed);
         let id_card = fields.find(|number| !number.trim().is_empty());
-        let (pass, id_card) = match needs_card.take() {
-            Some(needs_card) if !pass.starts_with(PREFIX) => {
-                all -= 1;
-                rejected -= 1;
+        let is_code = text.starts_with(PREFIX) || text.starts_with(change::PREFIX);
+        let (text, id_card) = match needs_card.take() {
+            Some(needs_card) if !is_code => {
+                totals.passes -= 1;
+                totals.rejected -= 1;
                 (needs_card, Some(typed))
             }
-            _ => (pass, id_card),
+            _ => (text, id_card),
         };
-        let now_ms = now_ms();
-        let verdict = gate.judge(&pass, now_ms, id_card);
-        all += 1;
-        rejected += u64::from(matches!(verdict, Verdict::Rejected { .. }));
-        if let Verdict::Rejected {
-            why: Rejection::IdCard(IdCardError::NotGiven | IdCardError::Other),
-            ..
-        } = verdict
-        {
-            needs_card = Some(pass);
+        let (now_ms, mut state) = (now_ms(), shared.lock());
+        if has_waited {
+            state.gate.refresh();
         }
-        lines.event(&Judged::of(&verdict, now_ms), one_line);
+        let outcome = Outcome::of(&mut state.gate, &text, now_ms, id_card);
+        state.lacks_members |= outcome.needed().is_some();
+        let warnings = state.warn(now_ms);
+        drop(state);
+        match &outcome {
+            Outcome::Change(_) => totals.has_change = true,
+            Outcome::Pass(Verdict::Accepted(_)) => totals.passes += 1,
+            Outcome::Pass(Verdict::Rejected { why, .. }) => {
+                totals.passes += 1;
+                totals.rejected += 1;
+                let asks = [IdCardError::NotGiven, IdCardError::Other].map(Rejection::IdCard);
+                needs_card = asks.contains(why).then_some(text);
+            }
+        }
+        lines.event(&Answer::of(&outcome, now_ms, warnings), Answer::one_line);
         // Show the result now, because somebody may be waiting.
-        if scans.is_awaited() {
+        has_waited = scans.is_awaited();
+        if has_waited {
             lines.flush();
         }
     }
     lines.flush();
-    Ok((all, rejected))
-}
-
-fn table(judged: &Judged<'_>) -> Vec<(String, String)> {
-    let mut lines = vec![line("verdict", judged.verdict)];
-    lines.extend(judged.message.iter().map(|message| line("why", message)));
-    let Some(facts) = &judged.proven else {
-        return lines;
-    };
-    let as_of = timestamp(facts.latest_as_of_ms);
-    let height = count(facts.height);
-    lines.extend([
-        line("shows", facts.effective_status),
-        line("region", facts.region),
-        line("how old", duration::label(facts.age_ms)),
-        line("latest as of", as_of),
-        line("valid until", timestamp(facts.valid_until_ms)),
-        line("shown on", if facts.paper { "paper" } else { "a screen" }),
-        line("code", &facts.code),
-        line(
-            "proven",
-            format!("under the certified map of block {height}"),
-        ),
-        line("ledger", &facts.chain_id),
-    ]);
-    lines.extend(facts.rejected_by.iter().map(|region| {
-        line(
-            "not recognised",
-            format!("the order behind it, by the region {region}"),
-        )
-    }));
-    if facts.detect_only {
-        let risk = "this ledger's policy only detects forks, or an earlier one did: a single \
-                    institution could have had another history certified";
-        lines.push(line("detect only", risk));
-    }
-    lines
-}
-
-fn one_line(judged: &Judged<'_>) -> String {
-    match (&judged.proven, judged.reason, &judged.message) {
-        (Some(facts), None, _) => {
-            let (status, age) = (facts.status, duration::label(facts.age_ms));
-            format!("accepted  {status}, {age} old, code {}", facts.code)
-        }
-        (_, reason, message) => {
-            let message = message.as_deref().unwrap_or_default();
-            format!("rejected   {}: {message}", reason.unwrap_or_default())
-        }
-    }
+    Ok(totals)
 }

@@ -3,14 +3,14 @@
 //! With --chain-id or --genesis, a file must belong to that ledger. Files are read and written in
 //! `cairn_office::trust`.
 
+mod changes;
 mod export;
 mod update;
 mod view;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use cairn_ledger::trust::Trust;
-use cairn_office::trust;
+use cairn_office::running_gate::RunningGate;
 use clap::Subcommand;
 
 use crate::exit::Failure;
@@ -46,8 +46,18 @@ Example:
   cairn trust update handed-over.trust --trust gate.trust
 
 The newer file can come from anybody: a file of another ledger, an older file, a fork and a rollback are
-rejected, and no ledger is removed from the gate's file.")]
+rejected, and no ledger is removed from the gate's file. A running gate uses it at once, in place of the
+changes of members that it has scanned.")]
     Update(update::Update),
+    /// Show the changes of members as QR codes, which a gate without a network scans
+    #[command(after_help = "\
+Examples:
+  cairn trust changes --from-epoch 3 --genesis genesis.bin
+  cairn trust changes --png change.png --genesis genesis.bin
+
+A gate scans the codes like passes, in any order. They are public, and anybody may bring them: the gate
+verifies that members whom it knows have certified each change. They do not extend its trust file.")]
+    Changes(changes::Changes),
 }
 
 /// Runs a command.
@@ -55,15 +65,11 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::Export(args) => export::run(global, args).await,
         Command::Show { file } => {
-            let trust = read(global, &file)?;
-            output::print(global, &TrustView::of(&file, &trust), TrustView::table);
+            let gate = RunningGate::open(&file, pinned_chain_id_if_any(global)?)?;
+            output::print(global, &TrustView::of_gate(&file, &gate), TrustView::table);
             Ok(())
         }
+        Command::Changes(args) => changes::run(global, args).await,
         Command::Update(args) => update::run(global, &args),
     }
-}
-
-/// Reads and verifies a trust file, which must belong to the pinned ledger, if there is one.
-pub fn read(global: &Global, path: &Path) -> Result<Trust, Failure> {
-    trust::read(path, pinned_chain_id_if_any(global)?.as_ref())
 }

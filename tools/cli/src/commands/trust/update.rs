@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use cairn_office::running_gate::RunningGate;
 use cairn_office::trust;
 use clap::Args;
 
@@ -24,11 +25,11 @@ pub struct Update {
 /// Replaces a trust file if the other one is newer.
 pub fn run(global: &Global, args: &Update) -> Result<(), Failure> {
     let pinned = pinned_chain_id_if_any(global)?;
-    let trust = trust::update(&args.trust, &args.newer, pinned.as_ref())?;
-    output::print(
-        global,
-        &TrustView::of(&args.trust, &trust),
-        TrustView::table,
-    );
+    // As a running gate sees it, which compares the new file with what it has scanned.
+    let mut gate = RunningGate::open(&args.trust, pinned)?;
+    trust::update(&args.trust, &args.newer, pinned.as_ref())?;
+    gate.refresh();
+    let view = TrustView::of_gate(&args.trust, &gate);
+    output::print(global, &view, TrustView::table);
     Ok(())
 }

@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::trust::{ProvenRecognition, Trust, TrustedLedger};
+use cairn_office::running_gate::{RunningGate, Warning};
 use serde::Serialize;
 
 use crate::output::{count, line, timestamp};
@@ -17,6 +19,8 @@ pub(super) struct TrustView {
     /// The ledgers. The gate's own ledger is the first.
     ledgers: Vec<Ledger>,
     rejections: Vec<RejectionView>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<Warning>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     recognitions: Vec<RecognitionView>,
 }
@@ -64,6 +68,9 @@ struct Ledger {
     members: Vec<String>,
     height: u64,
     latest_as_of_ms: u64,
+    /// The newest epoch that gates with this file have learnt by scanning.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scanned_epoch: Option<u64>,
 }
 
 impl RejectionView {
@@ -87,14 +94,18 @@ impl Ledger {
             members: members.map(|member| member.institution.clone()).collect(),
             height: newest.header().height,
             latest_as_of_ms: newest.latest_as_of_ms(),
+            scanned_epoch: None,
         }
     }
 
     fn table(&self) -> String {
         let members = self.members.join(", ");
         let (height, as_of) = (count(self.height), timestamp(self.latest_as_of_ms));
+        let scanned = self.scanned_epoch.map_or(String::new(), |epoch| {
+            format!("\nscanned: the changes of members up to epoch {epoch}")
+        });
         format!(
-            "{} ({})\nepoch {}: {members}\nblock {height}, latest as of {as_of}",
+            "{} ({})\nepoch {}: {members}\nblock {height}, latest as of {as_of}{scanned}",
             self.chain_id, self.name, self.epoch
         )
     }
@@ -104,6 +115,7 @@ impl TrustView {
     pub(super) fn of(path: &Path, trust: &Trust) -> TrustView {
         TrustView {
             file: path.display().to_string(),
+            warnings: Vec::new(),
             not_after_ms: trust.not_after_ms(),
             ledgers: trust.ledgers().iter().map(Ledger::of).collect(),
             rejections: trust.rejections().iter().map(RejectionView::of).collect(),
@@ -113,6 +125,16 @@ impl TrustView {
                 .map(RecognitionView::of)
                 .collect(),
         }
+    }
+
+    /// With what was scanned beside the file, and what its gates warn of.
+    pub(super) fn of_gate(path: &Path, gate: &RunningGate) -> TrustView {
+        let mut view = TrustView::of(path, gate.gate().trust());
+        for (ledger, epoch) in view.ledgers.iter_mut().zip(gate.gate().scanned_epochs()) {
+            ledger.scanned_epoch = epoch;
+        }
+        view.warnings = gate.warnings(system::now_ms());
+        view
     }
 
     pub(super) fn table(&self) -> Vec<(String, String)> {
@@ -129,6 +151,8 @@ impl TrustView {
         }));
         let recognitions = self.recognitions.iter();
         lines.extend(recognitions.map(|it| line("recognition", it.table())));
+        let warnings = self.warnings.iter();
+        lines.extend(warnings.map(|it| line(it.level(), &it.message)));
         lines
     }
 }

@@ -240,6 +240,7 @@ pub const RUNS: &[Run] = &[
         "rejection",
         "--out rejections.trust --days 7 --rejection nanjing/{order}",
     ),
+    run("trust changes", "", ""),
     run("trust show", "", "gate.trust"),
     run("trust show", "rejection", "rejections.trust"),
     run("pass show", "green", "{green} --paper pass.html"),

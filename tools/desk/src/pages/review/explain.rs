@@ -11,6 +11,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::{canonical, kinds};
+use cairn_office::gate_needs;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::members::old_keys;
 use cairn_office::{evidence, terms};
@@ -118,6 +119,9 @@ pub async fn explain(
     if explanation.consequences.is_empty() {
         explanation.consequences.push(effects::effect(msg, kind));
     }
+    let gates = gate_needs::of_draft(entry).filter(|_| leaf.is_none());
+    let gates = gates.map(|needs| needs.told(msg.0).to_owned());
+    explanation.consequences.extend(gates);
     if explanation.undo.is_empty() {
         explanation.undo = effects::undo(msg, kind);
     }

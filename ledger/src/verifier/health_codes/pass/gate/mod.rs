@@ -1,16 +1,19 @@
 //! The gate: decides whether a pass is accepted at a given time, and names one reason if it is not.
 //!
-//! The verdict depends only on the pass, the trust file, the gate's policy, the time, and the
-//! certificates seen since the start. The proof is checked first, then the policy. A gate cannot
-//! know whether the person is the holder, unless an ID card is checked, or what changed after the
-//! time of the pass.
+//! The verdict depends only on the pass, the trust file, the gate's policy, the time, the
+//! scanned changes of members (`scanned`), and the certificates seen since the start. The proof is
+//! checked first, then the policy. A gate cannot know whether the person is the holder, unless an ID
+//! card is checked, or what changed after the time of the pass.
+
+mod scanned;
+mod upkeep;
 
 use std::collections::BTreeSet;
 
 use cairn_proto::v1::{self, CodeStatus};
 
 use super::Pass;
-use super::certify::{Certified, MapCache};
+use super::certify::Certified;
 use super::rejection::{IdCardError, Rejection};
 use crate::apps::health_codes::code;
 use crate::crypto::hash::Hash;
@@ -18,6 +21,9 @@ use crate::data::chain::{ChainTag, chain_tag};
 use crate::data::map;
 use crate::encoding::canonical;
 use crate::verifier::health_codes::trust::{Trust, TrustedLedger};
+use scanned::Seen;
+#[doc(hidden)]
+pub use scanned::{Conflict, Scan};
 
 /// The policy of a gate.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -120,26 +126,15 @@ pub enum Verdict {
 pub struct Gate {
     trust: Trust,
     policy: GatePolicy,
-    /// Verified certificates, in the order of the trust file's ledgers.
-    cached: Vec<LedgerCache>,
-}
-
-#[derive(Debug, Clone, Default)]
-struct LedgerCache {
-    cache: MapCache,
-    /// A time that has certainly passed, according to the members' clocks.
-    past_ms: u64,
+    /// In the order of the trust file's ledgers.
+    seen: Vec<Seen>,
 }
 
 impl Gate {
     /// Creates a gate with an empty cache.
     pub fn new(trust: Trust, policy: GatePolicy) -> Gate {
-        let cached = trust.ledgers().iter().map(|ledger| LedgerCache {
-            cache: MapCache::default(),
-            past_ms: ledger.newest().latest_as_of_ms(),
-        });
         Gate {
-            cached: cached.collect(),
+            seen: trust.ledgers().iter().map(Seen::new).collect(),
             trust,
             policy,
         }
@@ -179,13 +174,12 @@ impl Gate {
         let implied = map::implied_root(&key, &pass.proof);
         let (map_root, _) = implied.map_err(|error| Rejection::NotAState(error.to_string()))?;
         let tolerance_ms = self.policy.clock_tolerance_ms;
-        let cached = &mut self.cached[at];
-        let certified = cached
-            .cache
-            .certify(ledger, pass, &map_root, tolerance_ms)?;
-        cached.past_ms = cached.past_ms.max(certified.latest_as_of_ms);
-        // The own ledger's time counts for all passes, that of other ledgers only for their own.
-        let past_ms = cached.past_ms.max(self.cached[0].past_ms);
+        let (certified, past_ms) = self.seen[at].certify(ledger, pass, &map_root, tolerance_ms)?;
+        // The own ledger's time also counts for the passes of other ledgers.
+        let past_ms = match at {
+            0 => past_ms,
+            _ => past_ms.max(self.seen[0].past_ms()),
+        };
         if past_ms > now_ms.saturating_add(tolerance_ms) {
             let behind_ms = past_ms - now_ms;
             return Err(Rejection::ClockBehind { behind_ms });

@@ -3,6 +3,7 @@
 
 mod certificates;
 mod rollback;
+mod scanned;
 
 use super::super::certify::UncertifiedError;
 use super::super::testing::{City, DAY, HOUR, ID_CARD, NOW, SALT, code_of, file, green};

@@ -1,0 +1,22 @@
+//! How long a trust file lasts, and when a gate warns of its end.
+
+use super::Trust;
+use crate::apps::health_codes::code::DAY_MS;
+
+/// A week has a working day on which somebody can bring a new file.
+const WARNING_MS: u64 = 7 * DAY_MS;
+
+impl Trust {
+    /// For how long after its newest checkpoint the file lasts. A renewal keeps this.
+    #[doc(hidden)]
+    pub fn lifetime_ms(&self) -> u64 {
+        let as_of_ms = self.own().newest().latest_as_of_ms();
+        self.not_after_ms().saturating_sub(as_of_ms)
+    }
+
+    /// Whether the file has ended, or is in its last week. A short one warns in the last half of its life.
+    #[doc(hidden)]
+    pub fn ends_soon(&self, now_ms: u64) -> bool {
+        self.not_after_ms().saturating_sub(now_ms) <= WARNING_MS.min(self.lifetime_ms() / 2)
+    }
+}

@@ -1,0 +1,53 @@
+//! What gates will need after an entry, for those who propose or sign it. No node has to be asked.
+
+use cairn_client::drafts;
+use cairn_proto::v1::{self, EntryKind};
+
+use crate::text::language::Both;
+
+/// What gates need once this entry is recorded. None if they go on as before.
+pub fn of_draft(entry: &v1::SignedEntry) -> Option<Both> {
+    let kind = drafts::envelope(entry).ok()?.kind();
+    match kind {
+        EntryKind::MembershipChange => Some(of_members()),
+        EntryKind::MembershipPreparation => {
+            let body: v1::MembershipPreparation = drafts::body_of(entry, kind).ok()?;
+            (!body.withdraw).then(of_members)
+        }
+        EntryKind::MembershipRestart => Some(Both::of(
+            "重启之后，查验点会拒绝所有新的通行码，直到得到新的信任文件。重启不能通过扫码得知。",
+            "after the restart, gates reject all new passes until they have a new trust file\n\
+             (cairn trust export); no gate learns a restart by scanning",
+        )),
+        EntryKind::RulesChange => {
+            let body: v1::RulesChange = drafts::body_of(entry, kind).ok()?;
+            let (edition, height) = (body.rules_version, body.from_height);
+            Some(Both::of(
+                format!(
+                    "每个查验点都要在第 {height} 个区块之前安装支持第 {edition} 版规则的程序；\
+                     用页面查验的设备要联网重新打开一次页面。此后，旧程序会拒绝所有新的通行码，\
+                     扫码或更换信任文件都无济于事。"
+                ),
+                format!(
+                    "before block {height}, every gate needs a program that knows edition {edition}: install the new\n\
+                     cairn, or open the page again with a network. From then on, older programs reject all new\n\
+                     passes, and neither scanning nor a new trust file helps"
+                ),
+            ))
+        }
+        _ => None,
+    }
+}
+
+/// What gates need after any change of members.
+pub fn of_members() -> Both {
+    Both::of(
+        "变更生效后（即使只改地址），查验点要先得知这次变更，才会接受新的通行码。联网的查验点会自动得知；\
+         不联网的查验点从持码人的手机上扫描一次即可。0.1.1 及更早版本的程序和自行开发的查验程序不能扫描变更，\
+         需要在变更后立即换用新的信任文件。",
+        "once the change is made, even of an address alone, gates reject new passes until they learn it.\n\
+         Gates with nodes do so by themselves; others scan it once, from a holder's phone or from\n\
+         cairn trust changes. Gates with Cairn 0.1.1 or older, or with a client package, cannot scan\n\
+         it: give them a new trust file right after the change (cairn trust export)",
+    )
+}
