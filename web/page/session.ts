@@ -16,7 +16,7 @@ import { LedgerTime, OLD_MS } from "./time.js";
 const PATIENCE_MS = 8_000;
 /** The genesis is asked from the next node, too, if the one before has not answered after this time. */
 const HEAD_START_MS = 1_000;
-/** Calls at once: a node takes no more on one connection. */
+/** Calls at once: a busy node takes no more on one connection. */
 const AT_ONCE = 4;
 /** The timeout of the others where one has answered, and may be behind. */
 const COMPARED_MS = 3_000;

@@ -100,6 +100,16 @@ impl Dispatcher {
         }
     }
 
+    /// The answer to a request that a limit rejects before its method is known.
+    pub fn rejection<B>(&self, request: &Request<B>, status: Status) -> Response<Body> {
+        self.metrics
+            .call("(rejected)", status.code(), Duration::ZERO);
+        match is_grpc(request.headers()) && BrowserRequest::of(request).is_none() {
+            true => status.into_http(),
+            false => json::error_response(&status).map(|body| Body::new(Full::new(body))),
+        }
+    }
+
     /// Answers one request.
     pub async fn handle<B>(
         self: Arc<Self>,
@@ -113,14 +123,7 @@ impl Dispatcher {
         connection.mark_used();
         let connection = match connection.for_request(request.headers()) {
             Ok(connection) => connection,
-            Err(status) => {
-                self.metrics
-                    .call("(rejected)", status.code(), Duration::ZERO);
-                return match is_grpc(request.headers()) && BrowserRequest::of(&request).is_none() {
-                    true => status.into_http(),
-                    false => json::error_response(&status).map(|body| Body::new(Full::new(body))),
-                };
-            }
+            Err(status) => return self.rejection(&request, status),
         };
         if self.http_api.is_some() && json::is_call(&request) {
             let is_head = request.method() == tonic::codegen::http::Method::HEAD;
@@ -285,9 +288,8 @@ impl Dispatcher {
         let request = request.map(|_| Body::empty());
         let dispatcher = self.clone();
         let response = Box::pin(async move {
-            let exports = &connection.limits().exports;
             let _permit = match work {
-                Work::Export => exports.acquire().await.ok(),
+                Work::Export => connection.long_read().await,
                 _ => None,
             };
             let (head, body) = serve_page(dispatcher.pages.clone(), request)
@@ -340,12 +342,11 @@ impl Dispatcher {
         let mut routes = self.routes.clone();
         let mut request = request.map(bounded);
         let response = async {
-            let exports = &connection.limits().exports;
             // A request is buffered completely, within its budget and timeout, before it waits for a permit.
             let _permit = match method.work {
                 Work::Export => {
                     request = buffered(request).await?;
-                    exports.acquire().await.ok()
+                    connection.long_read().await
                 }
                 _ => None,
             };

@@ -23,7 +23,7 @@ use hyper::rt::Executor;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream, UnixListener, UnixStream};
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_rustls::TlsAcceptor;
@@ -33,6 +33,9 @@ use tokio_util::task::TaskTracker;
 
 use super::dispatch::Dispatcher;
 use super::http::https;
+use super::limits::KNOWN_CALLS;
+use super::limits::announcer::Announcer;
+use super::limits::calls::{ConnectionCalls, ListenerCalls, MOST_CALLS};
 use super::limits::connections::{Connection, ConnectionSlot, ConnectionSlots};
 use crate::tls::ClientCertificates;
 
@@ -48,10 +51,10 @@ const CONNECTION_WINDOW: u32 = 512 << 10;
 const CALLS_PER_TURN: usize = 4;
 /// The maximum size of request headers. Our clients send a few hundred bytes.
 const MAX_HEADERS: u32 = 16 << 10;
-/// Limit of calls that a client cancels before they begin, as a multiple of the calls that it may
-/// have at once. The connection is closed above it. Ordinary timeouts never reach it, but a reset
-/// attack does.
-const MAX_PENDING_RESETS: u32 = 16;
+/// Limits of calls that a client cancels before they begin. The connection is closed above them.
+/// Ordinary timeouts never reach them, but a reset attack does.
+const PUBLIC_RESETS: u32 = 2 * MOST_CALLS;
+const KNOWN_RESETS: u32 = 16 * KNOWN_CALLS;
 /// How soon the connections of a client end after the operator has removed its certificate.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// A connection that does not answer a ping is closed.
@@ -124,8 +127,8 @@ pub struct Listener {
     pub tls: Option<TlsAcceptor>,
     /// The accepted client certificates, if the listener requires one.
     pub clients: Option<Arc<ClientCertificates>>,
-    /// The most calls at once on one connection. Further ones wait at the client.
-    pub max_concurrent_calls: u32,
+    /// The limit of calls under way, if strangers may connect.
+    pub public: Option<Arc<ListenerCalls>>,
     /// Handles the requests.
     pub dispatcher: Arc<Dispatcher>,
 }
@@ -222,13 +225,33 @@ impl Listener {
     ) where
         I: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let answer = service_fn(|request| {
-            let (dispatcher, connection) = (self.dispatcher.clone(), connection.clone());
-            async move { Ok::<_, Infallible>(dispatcher.handle(request, connection).await) }
+        let limit = self.public.clone().map(|listener| {
+            let address = connection.limits().calls.clone();
+            Arc::new(ConnectionCalls::new(address, listener))
         });
-        let calls = PendingCalls::new(self.max_concurrent_calls);
-        let http = self.http(calls.clone());
-        let mut serving = pin!(http.serve_connection(TokioIo::new(Unvectored(io)), answer));
+        let io = TokioIo::new(Announcer::new(io, limit.clone()));
+        // This runs when a call arrives, so calls count while they wait for their turn.
+        let answer = service_fn(|request| {
+            let admitted = match limit.as_ref().map(|limit| limit.admit()) {
+                None => Ok((request, connection.clone())),
+                Some(Ok(place)) => Ok((request, connection.with_place(place))),
+                Some(Err(status)) => Err(self.dispatcher.rejection(&request, status)),
+            };
+            let dispatcher = self.dispatcher.clone();
+            async move {
+                Ok::<_, Infallible>(match admitted {
+                    Ok((request, call)) => dispatcher.handle(request, call).await,
+                    Err(rejection) => rejection,
+                })
+            }
+        });
+        let (max_calls, resets) = match self.public {
+            Some(_) => (MOST_CALLS, PUBLIC_RESETS),
+            None => (KNOWN_CALLS, KNOWN_RESETS),
+        };
+        let calls = PendingCalls::new(max_calls);
+        let http = Self::http(calls.clone(), max_calls, resets);
+        let mut serving = pin!(http.serve_connection(io, answer));
         let mut first_call_deadline = pin!(sleep_until(due));
         let (mut waiting, mut stopping) = (true, false);
         loop {
@@ -253,14 +276,13 @@ impl Listener {
         }
     }
 
-    fn http(&self, calls: PendingCalls) -> auto::Builder<PendingCalls> {
-        let resets = MAX_PENDING_RESETS * self.max_concurrent_calls;
+    fn http(calls: PendingCalls, max_calls: u32, resets: u32) -> auto::Builder<PendingCalls> {
         let mut http = auto::Builder::new(calls);
         http.http2()
             .timer(TokioTimer::new())
             .initial_stream_window_size(CALL_WINDOW)
             .initial_connection_window_size(CONNECTION_WINDOW)
-            .max_concurrent_streams(self.max_concurrent_calls)
+            .max_concurrent_streams(max_calls)
             .max_header_list_size(MAX_HEADERS)
             .max_pending_accept_reset_streams(resets as usize)
             .keep_alive_interval(KEEPALIVE);
@@ -335,42 +357,91 @@ impl PendingCalls {
     }
 }
 
-/// A connection that does not support vectored writes. HTTP/2 then copies answers of up to a
-/// kilobyte into one buffer and writes them together.
-struct Unvectored<I>(I);
-
-impl<I: AsyncRead + Unpin> AsyncRead for Unvectored<I> {
-    fn poll_read(
-        mut self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        buf: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_read(cx, buf)
-    }
-}
-
-impl<I: AsyncWrite + Unpin> AsyncWrite for Unvectored<I> {
-    fn poll_write(
-        mut self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        buf: &[u8],
-    ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.0).poll_write(cx, buf)
-    }
-
-    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_flush(cx)
-    }
-
-    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_shutdown(cx)
-    }
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use axum::routing::get;
+    use futures::future::join_all;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
+    use tokio::sync::Barrier;
+    use tonic::codegen::http::Request;
+    use tonic::service::Routes;
+    use tonic::transport::Endpoint;
+    use tower::ServiceExt as _;
+
     use super::*;
+    use crate::api::Callers;
+    use crate::api::limits::calls::Supply;
+
+    fn public(pages: axum::Router) -> Arc<Listener> {
+        let dispatcher = Dispatcher::new(Callers::Public, Routes::default(), pages, Arc::default());
+        let (supply, delay) = (Supply::of_listener(), Default::default());
+        Arc::new(Listener {
+            slots: Arc::default(),
+            tls: None,
+            clients: None,
+            public: Some(Arc::new(ListenerCalls { supply, delay })),
+            dispatcher: Arc::new(dispatcher),
+        })
+    }
+
+    #[tokio::test]
+    async fn one_connection_has_a_hundred_calls_under_way() {
+        let all_there = Arc::new(Barrier::new(100));
+        let page = get(move || async move { all_there.wait().await.is_leader().to_string() });
+        let socket = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", socket.local_addr().unwrap());
+        let listener = public(axum::Router::new().route("/", page));
+        tokio::spawn(serve(socket, listener, CancellationToken::new()));
+        let channel = Endpoint::from_shared(url).unwrap().connect().await.unwrap();
+        let call = |_| {
+            let request = Request::get("/").body(tonic::body::Body::empty());
+            channel.clone().oneshot(request.unwrap())
+        };
+        let answers = tokio::time::timeout(Duration::from_secs(60), join_all((0..100).map(call)));
+        for answer in answers.await.unwrap() {
+            assert_eq!(answer.unwrap().status(), 200);
+        }
+    }
+
+    /// Reads up to the next number of calls that the node allows, and acknowledges it.
+    async fn announced(client: &mut DuplexStream) -> u32 {
+        loop {
+            let mut head = [0; 9];
+            client.read_exact(&mut head).await.unwrap();
+            let mut payload = vec![0; usize::from(head[2])];
+            client.read_exact(&mut payload).await.unwrap();
+            assert_ne!(head[3], 7, "the node has ended the connection");
+            let mut settings = payload.chunks(6).filter(|_| head[3] == 4);
+            if let Some(calls) = settings.find_map(|it| it.strip_prefix(&[0, 3])) {
+                let ack = [0, 0, 0, 4, 1, 0, 0, 0, 0];
+                client.write_all(&ack).await.unwrap();
+                return u32::from_be_bytes(calls.try_into().unwrap());
+            }
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_client_is_told_when_its_calls_are_limited_and_when_that_ends() {
+        let listener = public(axum::Router::new());
+        let slot = listener.slots.enter(Ipv4Addr::LOCALHOST.into());
+        let slot = slot.await.unwrap();
+        slot.connection.mark_used();
+        let address = slot.connection.limits().calls.clone();
+        let neighbour = ConnectionCalls::new(address, listener.public.clone().unwrap());
+        let held: Vec<_> = std::iter::from_fn(|| neighbour.admit().ok()).collect();
+
+        let (mut client, stream) = tokio::io::duplex(1 << 10);
+        tokio::spawn(listener.connect(stream, slot, CancellationToken::new()));
+        let preface = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
+        client.write_all(preface).await.unwrap();
+        assert_eq!(announced(&mut client).await, 128);
+        assert_eq!(announced(&mut client).await, 4);
+        drop(held);
+        for expected in [8, 16, 32, 64, 128] {
+            assert_eq!(announced(&mut client).await, expected);
+        }
+    }
 
     #[tokio::test]
     async fn a_single_call_comes_before_the_many_of_another_connection() {

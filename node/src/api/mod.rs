@@ -54,11 +54,12 @@ use self::dispatch::Dispatcher;
 use self::http::json::HttpApi;
 pub use self::http::site::Site;
 use self::http::{probes, site, tiles};
+use self::limits::MAX_REQUEST;
 pub use self::limits::address::Proxies;
+use self::limits::calls::{ListenerCalls, Supply};
 use self::limits::connections::ConnectionSlots;
 use self::limits::pools::SchedulingDelay;
 pub use self::limits::pools::{self, WorkerPools};
-use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
 use self::listener::{Acceptor, Listener};
 pub use self::read_threads::{BACKLOG, ReadSockets};
 use self::readiness::{follow_health, health_service};
@@ -148,15 +149,16 @@ impl ApiServer {
         if let Ok(member) = self.config.member() {
             dispatcher = dispatcher.of_member(member.raft_id);
         }
-        let (dispatcher, max_concurrent_calls) = match callers {
+        let (dispatcher, public) = match callers {
             Callers::Public => {
                 let api = HttpApi::new(self.backend.clone(), self.chain.clone());
                 let dispatcher = dispatcher
                     .with_pools(self.pools.clone(), delay.clone())
                     .with_http(api);
-                (dispatcher, PUBLIC_CALLS)
+                let (supply, delay) = (Supply::of_listener(), delay.clone());
+                (dispatcher, Some(Arc::new(ListenerCalls { supply, delay })))
             }
-            _ => (dispatcher, KNOWN_CALLS),
+            _ => (dispatcher, None),
         };
         let own = admitted.as_ref().and_then(|admitted| admitted.tls.as_ref());
         let clients = admitted.as_ref().map(|admitted| admitted.clients.clone());
@@ -172,7 +174,7 @@ impl ApiServer {
             slots: Arc::new(ConnectionSlots::new(self.proxies.clone(), connections)),
             tls,
             clients,
-            max_concurrent_calls,
+            public,
             dispatcher: Arc::new(dispatcher),
         };
         read_threads::serve(acceptor, Arc::new(listener), delay, self.stop.clone()).await?;

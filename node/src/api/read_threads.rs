@@ -175,7 +175,7 @@ mod tests {
             slots: Arc::default(),
             tls: None,
             clients: None,
-            max_concurrent_calls: 1,
+            public: None,
             dispatcher: Arc::new(dispatcher),
         });
         let (sockets, stop) = (sockets(3), CancellationToken::new());

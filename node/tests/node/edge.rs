@@ -140,7 +140,7 @@ async fn time_outs_of_honest_clients_end_no_connection_and_rapid_resets_do() {
     for _ in 0..40 {
         // Opens the maximum number of concurrent calls, each of which waits and is then cancelled.
         let mut given_up = Vec::new();
-        for _ in 0..4 {
+        for _ in 0..128 {
             let (stream, call) = honest.call("GetGenesis");
             honest.socket.write_all(&call).await.unwrap();
             given_up.extend(frame(RESET, 0, stream, &8_u32.to_be_bytes()));

@@ -333,7 +333,7 @@ async fn erasure_under_load() {
     cluster.stop(away).await;
     let running = (1..=4).filter(|id| *id != away);
 
-    // The public listener takes only four calls on a connection.
+    // The public listener takes fewer calls on a connection.
     let ledger = LedgerServiceClient::new(cluster.operators_channel(leader).await);
     let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
     let ticks = tokio::time::interval(Duration::from_millis(10));

@@ -299,7 +299,7 @@ impl http_body::Body for HeldOpen {
     }
 }
 
-/// A stranger begins 120 large requests, as many as are allowed on each connection, and ends none.
+/// A stranger begins 120 large requests, four on each connection, and ends none.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn bodies_that_are_held_open_cost_little_and_end_soon() {
     tokio::join!(held_open("SubmitEntry"), held_open("GetBlock"));

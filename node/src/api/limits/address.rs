@@ -6,6 +6,8 @@ use std::sync::{Arc, PoisonError, RwLock};
 use ipnet::IpNet;
 use tokio::sync::Semaphore;
 
+use super::calls::Supply;
+
 /// The most bytes of incomplete requests, and of unread answers, for one address: three of the
 /// largest entries each. That is a quarter of a listener's budget.
 pub const ADDRESS_BYTES: usize = 16 << 20;
@@ -28,6 +30,8 @@ pub struct AddressLimits {
     pub answers: Arc<Semaphore>,
     /// Limit of long reads that run at once; further ones wait.
     pub exports: Arc<Semaphore>,
+    /// Places for calls beyond those of each connection.
+    pub calls: Arc<Supply>,
     /// Streams of blocks.
     pub replays: Arc<Semaphore>,
     /// Streams of certificates.
@@ -41,6 +45,7 @@ impl Default for AddressLimits {
             requests: bytes(),
             answers: bytes(),
             exports: Arc::new(Semaphore::new(ADDRESS_EXPORTS)),
+            calls: Arc::new(Supply::of_address()),
             replays: Arc::new(Semaphore::new(ADDRESS_REPLAYS)),
             watches: Arc::new(Semaphore::new(ADDRESS_WATCHES)),
         }

@@ -11,12 +11,13 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use prometheus_client::metrics::gauge::Gauge;
-use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 use tokio_util::sync::CancellationToken;
 use tonic::codegen::http::HeaderMap;
 use tonic::{Request, Status};
 
 use super::address::{AddressLimits, Proxies, is_listed, subscriber};
+use super::calls::Place;
 use super::forwarded::{ForwardedCall, ForwardedClients};
 use crate::api::errors::overloaded;
 
@@ -66,9 +67,10 @@ impl Open {
     }
 }
 
-/// A call's handle to its connection. It includes the call's client if a proxy named one.
+/// A call's handle to its connection. It includes the call's client if a proxy named one, and on the
+/// public listener its place.
 #[derive(Debug, Clone)]
-pub struct Connection(Arc<State>, Option<Arc<ForwardedCall>>);
+pub struct Connection(Arc<State>, Option<Arc<ForwardedCall>>, Option<Arc<Place>>);
 
 #[derive(Debug)]
 struct State {
@@ -114,7 +116,12 @@ impl Connection {
             end: CancellationToken::new(),
             caller: OnceLock::new(),
         };
-        Self(Arc::new(state), None)
+        Self(Arc::new(state), None, None)
+    }
+
+    /// The handle of a call that has this place.
+    pub fn with_place(&self, place: Place) -> Connection {
+        Self(self.0.clone(), None, Some(Arc::new(place)))
     }
 
     /// The connection for a request with these headers. If it is a listed proxy's, the limits are those of the
@@ -124,7 +131,7 @@ impl Connection {
             return Ok(self);
         };
         let call = clients.admit(headers)?;
-        Ok(Self(self.0, call.map(Arc::new)))
+        Ok(Self(self.0, call.map(Arc::new), self.2))
     }
 
     /// The connection that a request came on.
@@ -147,6 +154,15 @@ impl Connection {
     /// The limits shared by all calls from the client's address.
     pub fn limits(&self) -> &AddressLimits {
         self.1.as_ref().map_or(&self.0.limits, |call| call.limits())
+    }
+
+    /// Waits until the call may begin a long read. The permit is held while the answer is computed.
+    pub async fn long_read(&self) -> Option<SemaphorePermit<'_>> {
+        // On a proxy's connection, a client that reads slowly would hold up the others.
+        if let Some(place) = self.2.as_ref().filter(|_| self.0.forwarded.is_none()) {
+            place.begin_long_read().await;
+        }
+        self.limits().exports.acquire().await.ok()
     }
 
     /// A slot for a long-lived stream.

@@ -2,7 +2,7 @@
 //!
 //! The bytes of a large answer count from its creation until they are sent, against the share of
 //! the client's address and the listener's budget. Clients that do not read are disconnected. Small
-//! answers are not counted: connections and streams limit their number, so large answers of one
+//! answers only keep the place of their call, which limits their number. So large answers of one
 //! client never block small ones of others.
 
 use std::future::poll_fn;
@@ -81,7 +81,7 @@ impl Budget {
     pub fn count_complete(&self, data: Bytes, connection: &Connection) -> Result<Body, Status> {
         let is_small = data.len() <= SMALL;
         let rest = if is_small {
-            data
+            unsent(data, connection)
         } else {
             self.hold(data, connection)?
         };
@@ -135,6 +135,21 @@ impl AsRef<[u8]> for Held {
     }
 }
 
+/// Keeps the call's place until `data` is dropped. HTTP/2 buffers a small answer after its call has ended.
+fn unsent(data: Bytes, connection: &Connection) -> Bytes {
+    struct Unsent {
+        data: Bytes,
+        _call: Connection,
+    }
+    impl AsRef<[u8]> for Unsent {
+        fn as_ref(&self) -> &[u8] {
+            &self.data
+        }
+    }
+    let _call = connection.clone();
+    Bytes::from_owner(Unsent { data, _call })
+}
+
 /// An answer's body, counted.
 struct CountedBody {
     body: Body,
@@ -183,7 +198,7 @@ impl HttpBody for CountedBody {
         answer.connection.mark_used();
         let frame = match frame.into_data() {
             Ok(data) if data.len() <= SMALL => {
-                answer.rest = data;
+                answer.rest = unsent(data, &answer.connection);
                 Frame::data(answer.next_chunk())
             }
             Ok(data) => match answer.budget.hold(data, &answer.connection) {
@@ -209,6 +224,7 @@ impl HttpBody for CountedBody {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use super::super::calls::{ConnectionCalls, ListenerCalls, Supply};
     use super::*;
 
     /// A body that returns all its bytes in one frame.
@@ -272,6 +288,22 @@ mod tests {
             ADDRESS_BYTES
         );
         assert_eq!(budget.0.available_permits(), LISTENER_BYTES);
+    }
+
+    #[tokio::test]
+    async fn a_small_answer_keeps_the_place_of_its_call_until_it_is_sent() {
+        let listener = Arc::new(ListenerCalls {
+            supply: Supply::of_listener(),
+            delay: Default::default(),
+        });
+        let calls = ConnectionCalls::new(Arc::new(Supply::of_address()), listener);
+        let call = client().with_place(calls.admit().unwrap());
+        let _others: Vec<_> = std::iter::from_fn(|| calls.admit().ok()).collect();
+        let unsent = answer(&Budget::default(), &call, 100).await.unwrap();
+        drop(call);
+        assert!(calls.admit().is_err());
+        drop(unsent);
+        assert!(calls.admit().is_ok());
     }
 
     #[tokio::test]

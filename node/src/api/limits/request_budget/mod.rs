@@ -23,8 +23,8 @@ use crate::api::errors::{Failure, overloaded, reason};
 /// Budget of a listener for incomplete requests: enough for 15 of the largest entries, or some ten
 /// thousand small ones, at the same time.
 const LISTENER_BYTES: usize = 64 << 20;
-/// The part of a request that is not counted. Most requests have a hundred bytes, and connections
-/// and streams limit their number.
+/// The part of a request that is not counted. Most requests have a hundred bytes, and `calls`
+/// limits their number.
 const SMALL: usize = 1 << 10;
 /// A message must arrive completely within this time, which needs 3.5 MBit/s for the largest one.
 const MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);

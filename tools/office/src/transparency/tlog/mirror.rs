@@ -25,7 +25,7 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use super::checkpoint::published;
 
-/// Number of parallel downloads: the number of calls that a node answers at once on one connection.
+/// Number of parallel downloads: the number of long reads that a node answers at once on one connection.
 const PARALLEL_DOWNLOADS: usize = 4;
 /// File name of the newest checkpoint.
 const CHECKPOINT: &str = "checkpoint";
