@@ -48,6 +48,8 @@ export class Nodes {
   readonly #replicas: Set<string>;
   /** The nodes that have answered as members, and have not failed since. */
   readonly #members = new Set<string>();
+  /** The addresses at which a replica has answered. A load balancer may lead to a member next time, and then back. */
+  readonly #shownReplicas = new Set<string>();
   /** When each node last ran into a timeout. */
   readonly #silentAt = new Map<string, number>();
   /** The nodes that a warning has named. */
@@ -190,6 +192,9 @@ export class Nodes {
     if (this.#replicas.has(node)) {
       throw new Unknown("this node is named as a replica, and gets no entries; name a member's node, too", "MEMBERS_ONLY");
     }
+    if (this.#shownReplicas.has(node)) {
+      throw new Unknown("a read replica has answered at this address, so it gets no entries; name a member's node, too", "MEMBERS_ONLY");
+    }
     if (this.#members.has(node)) return;
     try {
       await this.#once(node, FOR_MEMBERS, until);
@@ -226,7 +231,9 @@ export class Nodes {
       clearTimeout(timer);
     }
     if (answer.ok) return text;
-    throw failure(answer.status, text);
+    const error = failure(answer.status, text);
+    if (error.reason === "MEMBERS_ONLY") this.#shownReplicas.add(node);
+    throw error;
   }
 }
 

@@ -95,7 +95,9 @@ pub async fn send(
         let mut client = InboxServiceClient::new(nodes.member_channel(link).await?.channel);
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
         let call = client.send_message(request.clone());
-        call.await.map(Response::into_inner).map_err(has_no_inbox)
+        let answer = call.await;
+        let answer = answer.inspect_err(|status| nodes.note_error(link, status));
+        answer.map(Response::into_inner).map_err(has_no_inbox)
     };
     let sent = session.opinions(what, send, |_, _| true).await;
     let sent = sent.map_err(|failure| explained(what, failure))?.all;
@@ -252,7 +254,7 @@ where
         let query = query.map_err(|error| Status::failed_precondition(error.to_string()))?;
         let answer = call(InboxServiceClient::new(node.channel.clone()), Some(query)).await;
         attempt += 1;
-        match answer {
+        match answer.inspect_err(|status| nodes.note_error(link, status)) {
             // A load balancer has passed the call to another member, this once or from now on.
             Err(status)
                 if is_invalid(&status) && node.member.is_some() && attempt < QUERY_ATTEMPTS =>

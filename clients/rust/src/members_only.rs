@@ -2,8 +2,11 @@
 //!
 //! A replica refuses such a call only after it has received it. So these calls get their channel here, and
 //! `clippy.toml` forbids them elsewhere. An address that the settings name as a replica gets none. Any other
-//! node is first asked something harmless that only members answer, also those of earlier releases.
+//! node is first asked something harmless that only members answer, also those of earlier releases. A load
+//! balancer may pass that question to a member and the body to a replica, so an address at which a replica has
+//! answered once gets none from then on.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -30,6 +33,7 @@ pub(crate) struct MemberChannel {
 #[derive(Debug)]
 pub(crate) struct Role {
     is_named_as_replica: bool,
+    has_shown_replica: AtomicBool,
     confirmed: Mutex<Option<MemberChannel>>,
 }
 
@@ -37,6 +41,7 @@ impl Role {
     pub fn new(is_named_as_replica: bool) -> Role {
         Role {
             is_named_as_replica,
+            has_shown_replica: AtomicBool::new(false),
             confirmed: Mutex::default(),
         }
     }
@@ -52,20 +57,23 @@ impl Role {
         *self.confirmed() = None;
     }
 
-    /// `channel`, if its node is no replica. The error of a replica lets the caller go on to the next node.
+    /// Notes that a replica has answered at this connection's address.
+    pub fn note_replica(&self) {
+        self.has_shown_replica.store(true, Ordering::Relaxed);
+    }
+
+    /// `channel`, if its node is no replica.
     pub async fn confirm(
         &self,
         channel: Channel,
         timeout: Duration,
     ) -> Result<MemberChannel, Status> {
         if self.is_named_as_replica {
-            let message = "this node is named as a replica, and gets no entries and no requests of the inbox; \
-                           name a member's node, too";
-            let details = ErrorDetails::with_error_info(MEMBERS_ONLY, "cairn", []);
-            return Err(Status::with_error_details(
-                Code::Unavailable,
-                message,
-                details,
+            return Err(refusal("this node is named as a replica, and"));
+        }
+        if self.has_shown_replica.load(Ordering::Relaxed) {
+            return Err(refusal(
+                "a read replica has answered at this address, so it",
             ));
         }
         if let Some(known) = self.confirmed().clone() {
@@ -89,6 +97,14 @@ impl Role {
             .insert(MemberChannel { channel, member })
             .clone())
     }
+}
+
+/// The error for an address that gets no bodies. It is that of a replica, so the caller goes on to the next node.
+fn refusal(why: &str) -> Status {
+    let message =
+        format!("{why} gets no entries and no requests of the inbox; name a member's node, too");
+    let details = ErrorDetails::with_error_info(MEMBERS_ONLY, "cairn", []);
+    Status::with_error_details(Code::Unavailable, message, details)
 }
 
 /// Whether this is the answer of a replica to a call that only members answer.

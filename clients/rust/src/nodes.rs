@@ -19,7 +19,7 @@ use tonic_types::StatusExt as _;
 use crate::attempts::AttemptLog;
 use crate::failure::Failure;
 use crate::hosts::{self, Host};
-use crate::members_only::{MemberChannel, Role};
+use crate::members_only::{MemberChannel, Role, is_from_replica};
 use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
 use crate::{endpoints, failed_nodes, faults, path_prefix, system};
@@ -266,7 +266,17 @@ impl Nodes {
     pub(crate) async fn member_channel(&self, link: Link) -> Result<MemberChannel, Status> {
         let timeout = self.answer_timeout(&Patience::new(self.timeout));
         let confirmed = self.role(link).confirm(self.channel(link), timeout);
-        confirmed.await
+        let confirmed = confirmed.await;
+        confirmed.inspect_err(|status| self.note_error(link, status))
+    }
+
+    /// Keeps bodies from all connections to the address of `link`, if this is the error of a replica.
+    pub(crate) fn note_error(&self, link: Link, status: &Status) {
+        if is_from_replica(status) {
+            let links = (0..self.links()).map(Link);
+            let same = links.filter(|other| self.number(*other) == self.number(link));
+            same.for_each(|other| self.role(other).note_replica());
+        }
     }
 
     pub(crate) fn role(&self, link: Link) -> &Role {
@@ -413,6 +423,7 @@ impl Nodes {
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
         self.role(link).forget();
+        self.note_error(link, status);
         let (node, attempts) = (&self.labels[self.number(link)], &mut backoff.attempts);
         match faults::diagnose(self.url(link), status).await {
             Some(faults::Diagnosis::Permanent(fault)) => attempts.note(node, status, Some(fault)),

@@ -147,7 +147,8 @@ impl Session {
             let mut client = ledger_client(nodes.member_channel(link).await?.channel);
             #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
             let call = client.check_entry(request.clone());
-            match call.await {
+            let answer = call.await;
+            match answer.inspect_err(|status| nodes.note_error(link, status)) {
                 Err(status) if is_retryable(&status) => Err(status),
                 answer => Ok(answer.map(Response::into_inner)),
             }
