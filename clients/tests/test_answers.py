@@ -47,9 +47,9 @@ def at(value: Any, path: str) -> Any:
     return at(value.get(name, MISSING) if isinstance(value, dict) else MISSING, rest)
 
 
-def caveats(answer: Facts) -> set[str]:
-    """What an answer does not show. Whose row it is depends on whether the asker has the applicant's receipt."""
-    return set(at(answer, "not_shown.*.key")) - {"row-owner"}
+def caveats(answer: Facts) -> list[str]:
+    """What an answer does not show, in its order. Whose row it is depends on whether the asker has the applicant's receipt."""
+    return [key for key in at(answer, "not_shown.*.key") if key != "row-owner"]
 
 
 def prove(ledger: cairn.Ledger, row: Situation) -> cairn.Proof:
@@ -98,7 +98,7 @@ class Answers(Situations):
                 if at(answer, path) != value:
                     wrong.append(f"{row.name}: {path} is {at(answer, path)!r}, not {value!r}")
             if "not_shown" in answer and caveats(answer) != caveats(reference):
-                wrong.append(f"{row.name}: the caveats differ in {caveats(answer) ^ caveats(reference)}")
+                wrong.append(f"{row.name}: the caveats are {caveats(answer)}, not {caveats(reference)}")
         if wrong:
             self.fail("\n".join(["", *wrong]))
 
@@ -212,7 +212,7 @@ class Answers(Situations):
             facts = marked(desk.get(f"/lottery/{row.about[0]}"))
             self.assertNotIn("old_since_ms", facts)
             applicant = next(other for other in self.rows("applicant") if other.about[0] == row.about[0])
-            self.assertLessEqual(set(facts["caveat"]), caveats(self.reference[applicant.name]))
+            self.assertLessEqual(set(facts["caveat"]), set(caveats(self.reference[applicant.name])))
             # The desk shows one list, in which the uncertified draw comes first.
             uncertified, *concurrent = [{"lottery_id": other} for other in facts.get("other_lottery", [])] or [None]
             return {

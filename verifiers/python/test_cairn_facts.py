@@ -212,5 +212,6 @@ class VectorsTest(unittest.TestCase):
             **{name: [party["name"] for party in facts[name]] for name in ("could_know", "could_choose")},
             "voided": facts["voided_attempts"],
             "other_draws": [{"id": other.pop("lottery_id"), **other} for other in others],
+            "not_shown": [one["key"] for one in facts["not_shown"]],
             "caveats": [one["key"] for one in facts["not_shown"] if one["key"] not in cairn_facts.NEVER_SHOWN],
         }

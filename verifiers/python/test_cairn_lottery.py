@@ -328,6 +328,10 @@ The unit that was recorded last for it is "3-1201".
 The notary certified the result at 2027-01-19 08:13:20.000 UTC. The deed has the BLAKE3 hash {SALT.hex()}.
 This was the latest state at 2027-01-20 08:13:20.000 UTC, certified by: Notary, Institute.
 This proof does not show:
+- that what was recorded is true;
+- that the times are right: they are those of the ledger's blocks, which can be behind;
+- that no submitted entry was left out;
+- what happened after the time of this state;
 - that the list names the right people, and nobody under two identities, or that removed rows were wrong;
 - that all other ranks are right: cairn lottery recompute repeats the whole draw;
 - that the office published the names on the list during the notice period;
@@ -335,11 +339,7 @@ This proof does not show:
 - that the unit was handed over;
 - that no unit of this row was replaced: before edition 5, a proof has only the last one;
 - that the organiser has no other real draw without the notary's certificate;
-- that the organiser ran no other lottery at the same time: older proofs omit these;
-- that what was recorded is true;
-- that no submitted entry was left out;
-- that the times are right: they are those of the ledger's blocks, which can be behind;
-- what happened after the time of this state.
+- that the organiser ran no other lottery at the same time: older proofs omit these.
 """
         self.assertEqual(housing.tell(9, is_opened=True), expected.strip().split("\n"))
 

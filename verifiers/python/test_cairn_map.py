@@ -246,6 +246,12 @@ class WordsTest(unittest.TestCase):
         self.assertIn("This was the latest state", told[1])
         self.assertIn('"a[U+000A]b"', ledger().tell("a\nb", b"")[0])
 
+    def test_erased_kinds_are_told(self) -> None:
+        kinds = [build("ErasedKind", kind=kind, through_height=9, tree_size=40, leaf_index=41) for kind in (32, 36)]
+        told = Ledger({("erased kinds", b""): build("ErasedKinds", kinds=kinds)}).tell("erased kinds", b"")
+        self.assertIn("STATUS_CHUNK up to block 9, which ends before leaf 40, except those of orders", told[1])
+        self.assertIn("Leaf 41 erased the restricted bodies of the kind CHECK_IN up to block 9", told[2])
+
     def test_a_policy_that_one_institution_can_break_is_told(self) -> None:
         pairs = {("rules", b""): b"\x08\x04"}
         for detect_only in (False, True):

@@ -5,11 +5,13 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use cairn_ledger::hash;
 use cairn_ledger::inbox::{Content, Credential};
+use cairn_proto::v1::audit_service_client::AuditServiceClient;
 use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::{self, EntryKind, Visibility};
@@ -25,13 +27,21 @@ pub struct Secret {
 
 impl Secret {
     pub fn new(cluster: &Cluster, number: u8) -> Secret {
+        Secret::with_hash(cluster, number, hash::plain(&[number]))
+    }
+
+    /// Further documents with the text of the secret `number`.
+    fn copies(cluster: &Cluster, number: u8, copies: Range<u32>) -> Vec<v1::SignedEntry> {
+        let hashes = copies.map(|copy| hash::plain(&copy.to_be_bytes()));
+        let copies = hashes.map(|hash| Secret::with_hash(cluster, number, hash).entry);
+        copies.collect()
+    }
+
+    fn with_hash(cluster: &Cluster, number: u8, hash: hash::Hash) -> Secret {
         let letters = hash::plain(&[number, 1])
             .0
             .map(|byte| char::from(b'a' + byte % 26));
-        let (hash, marker) = (
-            hash::plain(&[number]).to_bytes(),
-            String::from_iter(letters),
-        );
+        let (hash, marker) = (hash.to_bytes(), String::from_iter(letters));
         let body = v1::Evidence {
             hash: hash.clone(),
             media_type: "application/pdf".to_owned(),
@@ -54,14 +64,7 @@ impl Secret {
             legal_basis: "article 47".to_owned(),
             ..Default::default()
         };
-        let granters = [office(1), office(3)];
-        cluster.compose(
-            EntryKind::BodyErasure,
-            Visibility::Public,
-            &[],
-            &erasure,
-            &granters,
-        )
+        by_granters(cluster, &erasure)
     }
 
     /// The files below `folder` that have the body.
@@ -86,6 +89,33 @@ impl Secret {
     pub fn assert_in(&self, folder: &Path) {
         assert!(!self.files_in(folder).is_empty(), "{}", folder.display());
     }
+}
+
+fn by_granters(cluster: &Cluster, erasure: &v1::BodyErasure) -> v1::SignedEntry {
+    let (kind, granters) = (EntryKind::BodyErasure, [office(1), office(3)]);
+    cluster.compose(kind, Visibility::Public, &[], erasure, &granters)
+}
+
+fn erasure_of_documents(cluster: &Cluster, through_height: u64) -> v1::SignedEntry {
+    let erasure = v1::BodyErasure {
+        legal_basis: "article 47".to_owned(),
+        kind: EntryKind::Evidence.into(),
+        through_height,
+        before_ms: u64::MAX,
+        ..Default::default()
+    };
+    by_granters(cluster, &erasure)
+}
+
+/// The values of the state that an auditor receives.
+async fn streamed_state(cluster: &Cluster, id: u8) -> Vec<bytes::Bytes> {
+    let mut audit = AuditServiceClient::new(cluster.operators_channel(id).await);
+    let parts = audit.stream_state(v1::StreamStateRequest {}).await;
+    let (mut parts, mut values) = (parts.unwrap().into_inner(), Vec::new());
+    while let Some(part) = parts.message().await.unwrap() {
+        values.extend(part.records.into_iter().map(|record| record.value));
+    }
+    values
 }
 
 async fn backup(cluster: &Cluster, id: u8) -> tempfile::TempDir {
@@ -224,21 +254,7 @@ async fn no_new_backup_and_no_joining_node_gets_the_body_of_a_pending_erasure() 
     kept.assert_in(&cluster.data(5));
 
     // The state that an auditor receives contains no erased bodies, and everything else.
-    let operator = tonic::transport::Endpoint::from_shared(format!(
-        "unix:{}",
-        cluster.data(leader).join("admin.sock").display()
-    ));
-    let mut audit =
-        v1::audit_service_client::AuditServiceClient::new(operator.unwrap().connect_lazy());
-    let mut parts = audit
-        .stream_state(v1::StreamStateRequest {})
-        .await
-        .unwrap()
-        .into_inner();
-    let mut values = Vec::new();
-    while let Some(part) = parts.message().await.unwrap() {
-        values.extend(part.records.into_iter().map(|record| record.value));
-    }
+    let values = streamed_state(&cluster, leader).await;
     assert!(values.contains(&kept.entry.body) && !values.contains(&secret.entry.body));
 
     // A prepared node is not a member, but still finishes its erasures.
@@ -299,6 +315,54 @@ async fn a_node_that_may_have_missed_an_erasure_does_not_report_that_the_body_is
     secret.assert_gone_from(&cluster.data(4));
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn an_erased_kind_is_served_by_nobody_and_leaves_disks_and_backups_of_an_idle_ledger() {
+    let mut cluster = Cluster::in_edition(7);
+    (1..=4).for_each(|id| cluster.set(id, "[snapshots]\nevery_blocks = 2"));
+    cluster.form().await;
+    let [secret, kept] = [1, 2].map(|number| Secret::new(&cluster, number));
+    // More than a sweep reads at a time.
+    let (copies, _) = cluster
+        .stream(1, Secret::copies(&cluster, 1, 0..1_500))
+        .await;
+    assert_eq!(copies.len(), 1_500);
+    let last = cluster.certified(1, secret.entry.clone()).await;
+    cluster.certified(1, kept.entry.clone()).await;
+    cluster
+        .certified(1, erasure_of_documents(&cluster, last.height))
+        .await;
+
+    // Nothing is removed yet.
+    wait_until_pending(&cluster, 1, 1).await;
+    let key = Some(v1::get_entry_request::Key::LeafIndex(last.leaf_index));
+    let mut operator = LedgerServiceClient::new(cluster.operators_channel(1).await);
+    let found = operator.get_entry(v1::GetEntryRequest { key }).await;
+    let found = found.unwrap().into_inner().entry.unwrap().entry.unwrap();
+    assert!(found.body.is_empty() && found.envelope == secret.entry.envelope);
+    let values = streamed_state(&cluster, 1).await;
+    assert!(values.contains(&kept.entry.body) && !values.contains(&secret.entry.body));
+    cluster.stop(4).await;
+    cluster.run_ok("fsck", 4, &[]).await;
+    (1..=4).for_each(|id| secret.assert_in(&cluster.data(id).join("ledger")));
+
+    for id in [3, 4] {
+        let place = backup(&cluster, id).await;
+        secret.assert_gone_from(place.path());
+        kept.assert_in(place.path());
+    }
+    cluster.start(4).await;
+    cluster.kill(2);
+    cluster.start(2).await;
+    for id in 1..=4 {
+        cluster.run_ok("purge-erased", id, &[]).await;
+        secret.assert_gone_from(&cluster.data(id));
+        kept.assert_in(&cluster.data(id));
+    }
+    cluster.stop(1).await;
+    cluster.run_ok("fsck", 1, &[]).await;
+    cluster.certified(2, cluster.evidence(1)).await;
+}
+
 /// The sizes of the tables in use.
 fn tables(data: &Path) -> BTreeMap<PathBuf, u64> {
     let files = ["raft", "ledger/0"].map(|name| fs::read_dir(data.join(name)).unwrap());
@@ -312,24 +376,37 @@ fn tables(data: &Path) -> BTreeMap<PathBuf, u64> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "a measurement that takes minutes: see docs/testing.md"]
 async fn erasure_under_load() {
-    const ENTRIES: u32 = 300_000;
     const BATCH: u32 = 10_000;
-    let mut cluster = Cluster::with("[snapshots]\nafter_erasure_seconds = 0");
+    // So many bodies are erased by their kind. Without it, one among 300,000 is erased by its id.
+    let bodies = std::env::var("CAIRN_ERASED_BODIES").ok();
+    let bodies: Option<u32> = bodies.map(|bodies| bodies.parse().unwrap());
+    let all = bodies.unwrap_or(300_000);
+    let mut cluster = Cluster::in_edition(7);
+    (1..=4).for_each(|id| cluster.set(id, "[snapshots]\nafter_erasure_seconds = 0"));
     cluster.form().await;
     let secret = Secret::new(&cluster, 1);
     cluster.certified(1, secret.entry.clone()).await;
-    for first in (1..=ENTRIES).step_by(BATCH as usize) {
-        let entries = (first..first + BATCH).map(|number| cluster.evidence(number));
-        let (statuses, _) = cluster
-            .stream(cluster.leader().await, entries.collect())
-            .await;
-        assert_eq!(statuses.len(), BATCH as usize);
+    let (began, mut height) = (Instant::now(), 0);
+    for first in (0..all).step_by(BATCH as usize) {
+        let numbers = first..all.min(first + BATCH);
+        let entries = match bodies {
+            Some(_) => Secret::copies(&cluster, 1, numbers.clone()),
+            None => numbers.clone().map(|it| cluster.evidence(it)).collect(),
+        };
+        let (statuses, _) = cluster.stream(cluster.leader().await, entries).await;
+        assert_eq!(statuses.len(), numbers.len());
+        height = statuses.iter().fold(height, |most, it| most.max(it.height));
     }
+    println!("{all} entries were recorded in {:.0?}", began.elapsed());
+    let erasure = match bodies {
+        Some(_) => erasure_of_documents(&cluster, height),
+        None => secret.erasure(&cluster),
+    };
     let leader = cluster.leader().await;
     let away = leader % 4 + 1;
-    cluster
-        .certified(away, Secret::new(&cluster, 2).entry)
-        .await;
+    let kept = Secret::new(&cluster, 2);
+    cluster.certified(away, kept.entry.clone()).await;
+    secret.assert_in(&cluster.data(away));
     cluster.stop(away).await;
     let running = (1..=4).filter(|id| *id != away);
 
@@ -338,9 +415,7 @@ async fn erasure_under_load() {
     let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
     let ticks = tokio::time::interval(Duration::from_millis(10));
     let ticks = futures::stream::unfold(ticks, async |mut ticks| Some((ticks.tick().await, ticks)));
-    let writes = ticks
-        .take_until(stopped)
-        .zip(futures::stream::iter(ENTRIES + 1..));
+    let writes = ticks.take_until(stopped).zip(futures::stream::iter(all..));
     let writes = writes.map(|(_, number)| {
         let (entry, mut ledger) = (
             cairn_ledger::canonical::encode(&cluster.evidence(number)),
@@ -357,9 +432,9 @@ async fn erasure_under_load() {
     });
     let erase = async {
         let (before, began) = (tables(&cluster.data(leader)), Instant::now());
-        cluster.certified(leader, secret.erasure(&cluster)).await;
+        cluster.certified(leader, erasure).await;
         for id in running.clone() {
-            cluster.wait_for_log(id, "erased bodies are gone").await;
+            finished(&cluster, id).await;
         }
         let (after, took) = (tables(&cluster.data(leader)), began.elapsed());
         let new = after.iter().filter(|(path, _)| !before.contains_key(*path));
@@ -378,10 +453,20 @@ async fn erasure_under_load() {
     );
     let began = Instant::now();
     cluster.start(away).await;
-    cluster.wait_for_log(away, "erased bodies are gone").await;
+    finished(&cluster, away).await;
     println!(
         "the stopped node caught up and finished in {:.1?}",
         began.elapsed()
     );
-    (1..=4).for_each(|id| secret.assert_gone_from(&cluster.data(id)));
+    for id in 1..=4 {
+        secret.assert_gone_from(&cluster.data(id));
+        kept.assert_in(&cluster.data(id));
+    }
+}
+
+/// Waits for the end of an erasure of any size.
+async fn finished(cluster: &Cluster, id: u8) {
+    while !cluster.log(id).contains("erased bodies are gone") {
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
 }

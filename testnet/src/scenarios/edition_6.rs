@@ -141,7 +141,11 @@ async fn draft(scene: &Scene, name: &str, form: &str) -> anyhow::Result<PathBuf>
     Ok(draft)
 }
 
-async fn refused(scene: &Scene, command: Vec<OsString>, why: &str) -> anyhow::Result<()> {
+pub(super) async fn refused(
+    scene: &Scene,
+    command: Vec<OsString>,
+    why: &str,
+) -> anyhow::Result<()> {
     let answer = scene.cairn.attempt(command).await?;
     let is_refused = answer
         .as_ref()
@@ -151,7 +155,7 @@ async fn refused(scene: &Scene, command: Vec<OsString>, why: &str) -> anyhow::Re
 }
 
 /// Opens a closed lottery, which then waits for all its contributors.
-async fn frozen(scene: &mut Scene, title: &str) -> anyhow::Result<String> {
+pub(super) async fn frozen(scene: &mut Scene, title: &str) -> anyhow::Result<String> {
     let rules = scene.rules(title, APPLICANTS, 4).await?.without_beacon();
     let id = scene.open(&rules).await?;
     scene.invent(APPLICANTS, &[])?;
@@ -163,14 +167,18 @@ async fn frozen(scene: &mut Scene, title: &str) -> anyhow::Result<String> {
     Ok(id)
 }
 
-async fn finish(scene: &mut Scene, id: &str) -> anyhow::Result<()> {
+pub(super) async fn finish(scene: &mut Scene, id: &str) -> anyhow::Result<()> {
     scene.contribute(id, |_| true).await?;
     scene.publish(id).await?;
     scene.certify(id).await
 }
 
 /// Whether an applicant's proof, the record and the report of the lottery `id` name the `other` one.
-async fn named_by(scene: &mut Scene, id: &str, other: &str) -> anyhow::Result<[bool; 3]> {
+pub(super) async fn named_by(
+    scene: &mut Scene,
+    id: &str,
+    other: &str,
+) -> anyhow::Result<[bool; 3]> {
     let receipts = scene.commands.receipts();
     let check = args![
         "lottery",

@@ -11,6 +11,7 @@ pub mod demo;
 mod district;
 mod draw;
 mod edition_6;
+mod edition_7;
 mod field;
 mod gate;
 mod henan;

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 
-use super::edition_6;
+use super::{edition_6, edition_7};
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
@@ -56,7 +56,10 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     let operator = scene
         .offline
         .online(&[scene.layout.operators_url(1)], &scene.plan.chain_id);
-    operator.run(args!["audit", "replay"]).await?;
+    let bodies = edition_7::kept_bodies(scene);
+    operator
+        .run(args!["audit", "replay", "--bodies", bodies])
+        .await?;
     let what = "each block by its own rules";
     scene.steps.done_since("replayed", what, began);
     Ok(())
@@ -122,10 +125,17 @@ async fn upgrade(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
             true => Some(edition_6::before(scene).await?),
             false => None,
         };
+        let left = match version == edition_7::EDITION {
+            true => Some(edition_7::before(scene).await?),
+            false => None,
+        };
         agree_on_the_next(scene, &ids).await?;
         reach(scene, &mut document, version).await?;
         if let Some(under_way) = under_way {
             edition_6::after(scene, under_way).await?;
+        }
+        if let Some(left) = left {
+            edition_7::after(scene, cluster, left).await?;
         }
     }
     let what = format!("one version after the other, up to {newest}");

@@ -23,7 +23,7 @@
 //! | | `evidence` | hashes of documents |
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
 //! | | `inbox` | drafts and tags that travel through the nodes |
-//! | | `admin` | creating a ledger, changes of members, restarts, new rules |
+//! | | `admin` | creating a ledger, changes of members, restarts, new rules, erasures |
 //! | checks | `audit` | replaying the ledger, and the acts of authorities |
 //! | | `transparency` | the log for other tools, proofs of equivocation |
 //! | input and output | `keys` | key files, USB tokens, cards |
@@ -51,6 +51,8 @@ mod text;
 mod transparency;
 mod wait;
 
+#[doc(hidden)]
+pub use admin::erasure;
 pub use admin::{genesis, members, rules};
 #[doc(hidden)]
 pub use files::csv_writer::CsvWriter;

@@ -59,6 +59,8 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("code reject-order", "draft", Never),
     // `pass verify`.
     ("code status", "now-ms", Never),
+    // `entry list`, where it only selects what is shown.
+    ("entry erase", "kind", Never),
     // `lottery receipt`. Searches and exports list all entries anyway.
     ("entry list", "all", NextTo(&["as-object"])),
     // `audit authority` and others, where it is a time or a file.

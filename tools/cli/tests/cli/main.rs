@@ -15,6 +15,7 @@ mod corrections;
 mod desk;
 mod drafts;
 mod equivocations;
+mod erasures;
 mod facts;
 mod failover;
 mod fake;

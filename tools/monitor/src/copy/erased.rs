@@ -7,9 +7,16 @@
 
 use std::time::Duration;
 
-use rusqlite::Connection;
+use cairn_json::words::kind_word;
+use cairn_ledger::code::erasures::{Position, covers};
+use cairn_proto::v1;
+use prost::Message as _;
+use rusqlite::{Connection, params};
 
-use super::error::Result;
+use super::error::{CopyError, Result};
+
+/// How many rows an erasure of a kind reads at a time.
+const PAGE: u32 = 4_096;
 
 /// A copy of an earlier release lacks the table, and may have any body that was erased.
 pub(super) const SCHEMA: &str = "
@@ -31,6 +38,36 @@ pub(super) fn erase(db: &Connection, id: &str) -> Result<()> {
         db.prepare_cached(statement)?.execute([id])?;
     }
     Ok(())
+}
+
+/// Removes the bodies that an erasure of a kind covers from their rows. The tables must be as of that erasure.
+pub(super) fn erase_kind(db: &Connection, erased: &v1::ErasedKind) -> Result<()> {
+    let mut select = db.prepare_cached(
+        "SELECT number, id, height, signed, leaf NOT NULL AND NOT EXISTS
+            (SELECT 1 FROM orders o WHERE o.id = r.subject AND took_effect_at NOT NULL)
+        FROM records r
+        WHERE number > ?1 AND +height <= ?2 AND kind = ?3 AND visibility = 'restricted' AND body_status != 'erased'
+        ORDER BY number LIMIT ?4",
+    )?;
+    let (kind, mut after) = (kind_word(erased.kind()), 0);
+    loop {
+        let page = params![after, erased.through_height, kind, PAGE];
+        let rows = select.query_map(page, |row| row.try_into())?;
+        let rows: Vec<(u64, String, u64, Vec<u8>, bool)> = rows.collect::<rusqlite::Result<_>>()?;
+        let Some((last, ..)) = rows.last() else {
+            return Ok(());
+        };
+        after = *last;
+        for (_, id, height, signed, is_awaited) in rows {
+            let envelope = v1::SignedEntry::decode(&signed[..])
+                .and_then(|signed| v1::Envelope::decode(signed.envelope))
+                .map_err(|error| CopyError::damaged(&id, error))?;
+            let is_awaited = || Ok::<_, CopyError>(is_awaited);
+            if covers(erased, &envelope, Position::Height(height), is_awaited)? {
+                erase(db, &id)?;
+            }
+        }
+    }
 }
 
 /// Writes all pages anew if they may have fragments of bodies. Returns whether it did.

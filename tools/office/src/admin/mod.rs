@@ -2,8 +2,10 @@
 //!
 //! - [`genesis`]: creating it.
 //! - [`members`]: the status of its members, changes of members, and a restart after a lost quorum.
+//! - `erasure`: the erasure of the bodies of a kind.
 //! - [`rules`]: the change to the next version of its rules.
 
+pub mod erasure;
 pub mod genesis;
 pub mod members;
 pub mod rules;

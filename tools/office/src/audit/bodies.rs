@@ -10,6 +10,7 @@ use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::code::erasures::Position;
 use cairn_ledger::{canonical, hash};
 use cairn_proto::v1;
 
@@ -33,7 +34,7 @@ impl Bodies {
         let Some(proposal) = &mut block.proposal else {
             return Ok(());
         };
-        for entry in &mut proposal.entries {
+        for (at, entry) in proposal.entries.iter_mut().enumerate() {
             let envelope = canonical::decode::<v1::Envelope>(&entry.envelope)
                 .map_err(|error| Failure::InvalidProof(error.to_string()))?;
             if envelope.body_len == 0 || !entry.body.is_empty() {
@@ -43,7 +44,12 @@ impl Bodies {
             match self.saved(&id, &envelope)? {
                 Some(body) => entry.body = body,
                 None => {
-                    let missing = Missing::of(session, &id, &envelope).await?;
+                    let header = canonical::decode::<v1::Header>(&block.header).ok();
+                    let recorded = header.zip(block.outcomes.get(at));
+                    let recorded = recorded.map(|(header, outcome)| {
+                        (Position::Height(header.height), outcome.rejected == 0)
+                    });
+                    let missing = Missing::find(session, &id, &envelope, recorded).await?;
                     return Err(missing_body(&id, missing));
                 }
             }

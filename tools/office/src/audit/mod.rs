@@ -17,7 +17,7 @@ pub mod history;
 pub mod orders;
 pub mod replay;
 pub mod report;
-mod scan;
+pub(crate) mod scan;
 pub mod search;
 mod signers;
 pub mod spikes;

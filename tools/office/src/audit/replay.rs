@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use std::mem;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, uncertified};
@@ -20,6 +21,7 @@ use cairn_client::system;
 use cairn_ledger::apply::{self, Applied, ApplyError, Caches, Place, Proposal};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::code::erasures::{self, Sweep, Swept};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::RosterTagCache;
 use cairn_ledger::map::MapCache;
@@ -234,9 +236,35 @@ impl Replayer {
             error => Failure::InvalidProof(error.to_string()),
         })?;
         compare(&applied, block)?;
-        state.store(applied.writes).map_err(unreadable)?;
+        store_and_erase(state, applied.writes).map_err(unreadable)?;
         Ok((applied.header, applied.details))
     }
+}
+
+/// Stores the writes of a block, and empties the bodies of the kinds that it erases.
+fn store_and_erase<S: Store>(state: &mut S, writes: Writes) -> Result<(), StateError> {
+    if !writes
+        .iter()
+        .any(|(key, value)| erasures::erases(key, value))
+    {
+        return state.store(writes);
+    }
+    let before = erasures::kinds(&erasures::map_of(&*state))?;
+    state.store(writes)?;
+    let after = erasures::kinds(&erasures::map_of(&*state))?;
+    for erased in after {
+        let earlier = before.iter().find(|it| it.kind == erased.kind);
+        let swept = earlier.map(|it| Swept {
+            leaf_index: it.leaf_index,
+            below: it.through_height + 1,
+        });
+        let mut sweep = Sweep::new(erased, swept.unwrap_or_default());
+        while !sweep.is_done() {
+            let keys = sweep.next_keys(&*state)?;
+            state.store(keys.into_iter().map(|key| (key, Bytes::new())).collect())?;
+        }
+    }
+    Ok(())
 }
 
 fn last_height(target: &CertifiedCheckpoint, until: Option<u64>) -> Result<u64, Failure> {

@@ -51,6 +51,36 @@ struct Reader<'a> {
     cursor: Cursor,
     first_height: u64,
     signers: Signers<'a>,
+    /// The last header before the filter's period, of those that a block was read after.
+    last_early: Option<v1::Header>,
+}
+
+/// The header of the last block before `time_ms`, up to the `newest` checkpoint. The block after it proves that.
+pub(crate) async fn last_block_before(
+    session: &Session,
+    newest: CertifiedCheckpoint,
+    time_ms: u64,
+) -> Result<Option<v1::Header>, Failure> {
+    if newest.header().timestamp_ms < time_ms {
+        return Ok(Some(newest.header().clone()));
+    }
+    let plan = Plan {
+        session,
+        filter: Filter {
+            since_ms: time_ms,
+            to_ms: Some(time_ms),
+            ..Filter::default()
+        },
+        newest,
+        progress: &(),
+        target: None,
+    };
+    let work = || async {
+        let mut reader = plan.first_reader().await?;
+        reader.read(&plan).await?;
+        Ok(reader.last_early)
+    };
+    session.with_each_node(work).await
 }
 
 impl<'a> Scan<'a> {
@@ -193,6 +223,7 @@ impl<'a> Plan<'a> {
             cursor,
             first_height,
             signers: Signers::new(self.session),
+            last_early: None,
         }
     }
 
@@ -216,6 +247,7 @@ impl<'a> Plan<'a> {
             cursor: cursor.map_err(|why| self.unproven(height, why))?,
             first_height: height + 1,
             signers: Signers::new(self.session),
+            last_early: None,
         })
     }
 
@@ -285,6 +317,9 @@ impl<'a> Reader<'a> {
                 self.blocks = plan.blocks(height, height - self.first_height);
                 continue;
             };
+            if self.cursor.header().timestamp_ms < plan.filter.since_ms {
+                self.last_early = Some(self.cursor.header().clone());
+            }
             let mut leaves_before = self.cursor.header().tree_size;
             let entries = self.cursor.advance(&message.block.unwrap_or_default());
             for entry in entries.map_err(|why| plan.unproven(height, why))? {

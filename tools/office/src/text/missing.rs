@@ -1,11 +1,14 @@
 //! Explains why a node returned an entry without its body.
 
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
 use std::fmt;
 
+use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::code::ERASED_NAMESPACE;
+use cairn_ledger::code::erasures::{self, Erased, Position};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
@@ -16,7 +19,8 @@ pub enum Missing {
     Withheld,
     /// The body is public, and the node did not send it.
     NotSent,
-    /// The body was erased by the entry at this leaf, as the map proves.
+    /// The body was erased by the entry at this leaf, as the map proves. Of several erasures of its kind, that
+    /// is the newest.
     Erased(u64),
 }
 
@@ -27,13 +31,48 @@ impl Missing {
         id: &Hash,
         envelope: &v1::Envelope,
     ) -> Result<Missing, Failure> {
-        let erased = session.map_message(ERASED_NAMESPACE, id.as_bytes()).await?;
-        Ok(Missing::reason(erased.as_ref(), envelope.visibility()))
+        Missing::find(session, id, envelope, None).await
     }
 
-    fn reason(erased: Option<&v1::ErasedState>, visibility: v1::Visibility) -> Missing {
-        match (erased, visibility) {
-            (Some(erased), _) => Missing::Erased(erased.leaf_index),
+    /// Like [`Missing::of`]. `recorded` is where the entry is and whether it was accepted, if the caller knows that.
+    pub(crate) async fn find(
+        session: &Session,
+        id: &Hash,
+        envelope: &v1::Envelope,
+        mut recorded: Option<(Position, bool)>,
+    ) -> Result<Missing, Failure> {
+        // The ledger's function says which values it needs. Each round proves one more.
+        let mut proven = BTreeMap::new();
+        loop {
+            let (position, is_accepted) = recorded.unwrap_or((Position::Height(0), false));
+            let entry = erasures::Entry {
+                id,
+                envelope,
+                position,
+                is_accepted,
+            };
+            let (erased, lacking) = erased_by(entry, &proven)?;
+            if let Some(key) = lacking {
+                let value = session.map_value(&key.0, &key.1).await?.value;
+                proven.insert(key, value);
+            } else if recorded.is_none() && erased.is_some_and(|it| !it.is_named) {
+                // An erasure of its kind covers the first block, so the entry's place decides.
+                let status = session.entry_status(id).await?;
+                recorded = Some(match status.state() {
+                    v1::EntryState::Certified => (Position::Leaf(status.leaf_index), true),
+                    v1::EntryState::Rejected => (Position::Height(status.height), false),
+                    _ => (Position::Height(u64::MAX), false),
+                });
+            } else {
+                let leaf_index = erased.map(|it| it.leaf_index);
+                return Ok(Missing::reason(leaf_index, envelope.visibility()));
+            }
+        }
+    }
+
+    fn reason(erased_by: Option<u64>, visibility: v1::Visibility) -> Missing {
+        match (erased_by, visibility) {
+            (Some(leaf_index), _) => Missing::Erased(leaf_index),
             (None, v1::Visibility::Public) => Missing::NotSent,
             (None, _) => Missing::Withheld,
         }
@@ -46,6 +85,27 @@ impl Missing {
             Missing::Erased(leaf_index) => Some(leaf_index),
         }
     }
+}
+
+/// A namespace of the map, and a key in it.
+type Key = (String, Vec<u8>);
+
+/// Runs [`erasures::erased_by`] on the `proven` values. The result counts only if no value was lacking.
+fn erased_by(
+    entry: erasures::Entry<'_>,
+    proven: &BTreeMap<Key, Option<Bytes>>,
+) -> Result<(Option<Erased>, Option<Key>), Failure> {
+    let lacking = OnceCell::new();
+    let erased = erasures::erased_by(entry, &|namespace, raw| {
+        let key = (namespace.to_owned(), raw.to_vec());
+        let value = proven.get(&key).cloned();
+        if value.is_none() {
+            lacking.get_or_init(|| key);
+        }
+        Ok(value.flatten())
+    });
+    let erased = erased.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    Ok((erased, lacking.into_inner()))
 }
 
 impl fmt::Display for Missing {
@@ -84,12 +144,11 @@ mod tests {
     #[test]
     fn only_a_restricted_body_is_withheld() {
         use v1::Visibility::{Public, Restricted};
-        let erased = v1::ErasedState { leaf_index: 7 };
         for (erased, visibility, reason) in [
             (None, Public, Missing::NotSent),
             (None, Restricted, Missing::Withheld),
-            (Some(&erased), Public, Missing::Erased(7)),
-            (Some(&erased), Restricted, Missing::Erased(7)),
+            (Some(7), Public, Missing::Erased(7)),
+            (Some(7), Restricted, Missing::Erased(7)),
         ] {
             assert_eq!(Missing::reason(erased, visibility), reason);
         }

@@ -1,5 +1,5 @@
-//! What a draft does not say itself: the names behind its ids, warnings about a lottery's rules, and what it
-//! changes about the members.
+//! What a draft does not say itself: the names behind its ids, warnings about a lottery's rules, what it
+//! changes about the members, and what it erases.
 //!
 //! The genesis names only the first authors. A node proves the names of later ones, and is asked only if
 //! the user named one, because drafts are also read and signed without a network.
@@ -11,9 +11,10 @@ use cairn_client::authors::Names;
 use cairn_client::drafts;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
-use cairn_office::entries;
+use cairn_office::language::Both;
 use cairn_office::lottery::open;
 use cairn_office::members::{old_keys, review};
+use cairn_office::{entries, erasure};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;
@@ -34,6 +35,8 @@ pub struct Context {
     pub unnamed: &'static str,
     /// What to consider before signing.
     pub warnings: Vec<String>,
+    /// What it covers, if it erases a kind.
+    pub erases: Vec<Both>,
     /// What it changes, if it is about members.
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.
@@ -62,7 +65,12 @@ impl Context {
             },
             false => None,
         };
+        let erases = match erasure::of_draft(entry) {
+            Some(body) => erasure::covered(session, &body).await?,
+            None => Vec::new(),
+        };
         Ok(Context {
+            erases,
             review,
             restart: None,
             old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
@@ -90,7 +98,9 @@ impl Context {
     async fn available(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
         let chain = global.genesis.as_deref().map(read_genesis).transpose()?;
         let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
+        let erasure = erasure::of_draft(entry);
         let mut offline = Context {
+            erases: erasure.iter().flat_map(erasure::stated).collect(),
             names: names.unwrap_or_default(),
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
             warnings: Vec::new(),
@@ -105,6 +115,7 @@ impl Context {
         let mut all = signers.chain(mentioned.iter().map(|(_, id)| id));
         let is_lottery = opens_lottery(entry)?;
         let needs_node = is_lottery
+            || erasure.is_some()
             || offline.review.is_some()
             || drafts::envelope(entry)?.kind() == EntryKind::AuthorRekey
             || all.any(|id| offline.names.get(id).is_empty());
@@ -119,6 +130,11 @@ impl Context {
         if is_lottery {
             let warning = "no node was asked who could choose this lottery's result, and whether \
                            its organiser has other draws: cairn entry check shows both";
+            offline.warnings.push(warning.to_owned());
+        }
+        if erasure.is_some() {
+            let warning =
+                "no node was asked how many bodies this erases: cairn entry check shows that";
             offline.warnings.push(warning.to_owned());
         }
         Ok(offline)

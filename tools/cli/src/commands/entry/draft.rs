@@ -73,7 +73,7 @@ pub struct Sign {
 }
 
 #[derive(Debug, Args)]
-struct Confirmation {
+pub(super) struct Confirmation {
     /// Sign without a confirmation; required in scripts
     #[arg(long)]
     yes: bool,
@@ -94,6 +94,9 @@ struct DraftView {
     names: Vec<Named>,
     /// What to consider before signing.
     warnings: Vec<String>,
+    /// What it covers, if it erases a kind.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    erases: Vec<String>,
     /// How the rows in the form are numbered. None if it names no rows.
     #[serde(skip)]
     rows: Option<String>,
@@ -173,6 +176,7 @@ impl DraftView {
             entry_kind: form::kind_word(kind.kind),
             names: entries::mentioned(entry)?.into_iter().map(named).collect(),
             warnings: context.warnings.clone(),
+            erases: context.erases.iter().map(|it| it.en.clone()).collect(),
             form: form::filled(kind, &entry.body).map_err(unreadable)?,
             rows: first_serial(entry, kind.kind)?.map(rows_label),
             visibility: match envelope.visibility() {
@@ -217,6 +221,7 @@ impl DraftView {
         }
         // Last, next to the question whether to sign.
         lines.extend(self.review.iter().flat_map(ReviewView::table));
+        lines.extend(self.erases.iter().map(|note| line("erases", note)));
         lines.extend(self.old_keys.table());
         lines.extend(self.losses.line());
         lines.extend(self.gates.line());
@@ -328,9 +333,27 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let public = (draft.public || draft.restricted).then_some(draft.public);
     let visibility = kinds::chosen_visibility(kind.kind, public);
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
-    let context = Context::proven(&session, &entry).await?;
-    confirm(global, &context, &entry, &draft.confirmation)?;
-    write(global, &session, &context, &entry, &draft.draft.out).await
+    confirm_and_write(
+        global,
+        &session,
+        &entry,
+        &draft.confirmation,
+        &draft.draft.out,
+    )
+    .await
+}
+
+/// Shows a new draft, and writes it if its author confirms it.
+pub(super) async fn confirm_and_write(
+    global: &Global,
+    session: &Session,
+    entry: &v1::SignedEntry,
+    confirmation: &Confirmation,
+    out: &Path,
+) -> Result<(), Failure> {
+    let context = Context::proven(session, entry).await?;
+    confirm(global, &context, entry, confirmation)?;
+    write(global, session, &context, entry, out).await
 }
 
 /// Signs a prepared entry as its author, and writes the draft for the others who must sign.

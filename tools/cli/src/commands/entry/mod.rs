@@ -5,6 +5,7 @@
 
 mod context;
 mod draft;
+mod erase;
 mod list;
 mod show;
 
@@ -68,6 +69,8 @@ pub enum Command {
                       void.draft:\n  cairn entry status 7be1…04 --genesis genesis.bin"
     )]
     Draft(draft::Draft),
+    /// Draft the erasure of all restricted bodies of one kind up to a date, and sign it as a granter
+    Erase(erase::Erase),
     /// Show the content of a draft, and who has signed it; needs no node
     #[command(after_help = "Example:\n  cairn entry show void.draft")]
     Show {
@@ -126,6 +129,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::New(new) => draft::new(&new),
         Command::Draft(draft) => draft::draft(global, &draft).await,
+        Command::Erase(erase) => erase.run(global).await,
         Command::Show { draft } => draft::show(global, &draft).await,
         Command::Sign(sign) => {
             let then_submit = sign.submit;

@@ -8,6 +8,7 @@ use std::fmt::Display;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
+use cairn_ledger::lottery::others::OtherDraws;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{list, told};
 use cairn_proto::v1::LotteryStage;
@@ -64,6 +65,22 @@ pub(super) async fn warn_of_others(session: &Session, id: &Hash) -> Result<(), F
         output::note(format_args!("warning: {}", others.en));
     }
     Ok(())
+}
+
+/// Warns of the voided lotteries that the proofs of this one leave out. The proof is valid whatever nodes say here.
+pub(super) async fn warn_of_exposed(session: &Session, id: &Hash) {
+    let found = async { list::exposed_before(session, &Proven::read(session, id).await?).await };
+    match found.await {
+        Ok(found) => {
+            let states = found.iter().map(|other| (other.id, &other.state));
+            if let Some(others) = told::others(&OtherDraws::Unknown.and(states)) {
+                output::note(format_args!("warning: {}", others.en));
+            }
+        }
+        Err(failure) => output::note(format_args!(
+            "note: it is unknown whether this lottery repeats a voided one: {failure}"
+        )),
+    }
 }
 
 /// Like [`warn`], for a lottery that the command has not read.

@@ -13,6 +13,7 @@ use cairn_client::session::{self, Session, parse_hash, read_genesis};
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::facts::ApplicantFacts;
+use cairn_ledger::lottery::others::may_omit_exposed;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::lottery::check::{self, Asked};
 use cairn_office::lottery::receipt_file::ReceiptFile;
@@ -21,6 +22,7 @@ use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
+use super::assurance;
 use super::standing::Standing;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
@@ -67,7 +69,11 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
             };
             let proof = applicant.fetch(&session).await?;
             let node = session.node().to_owned();
-            verify(&applicant, &session.chain, &proof, Some(node))?
+            let verified = verify(&applicant, &session.chain, &proof, Some(node))?;
+            if may_omit_exposed(&verified.0.checked.lottery) {
+                assurance::warn_of_exposed(&session, &applicant.lottery_id).await;
+            }
+            verified
         }
     };
     let (took, now_ms) = (started.elapsed(), system::now_ms());

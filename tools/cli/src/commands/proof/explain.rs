@@ -208,7 +208,9 @@ fn absence(verified: &VerifiedValue) -> String {
         lottery::NAMESPACE => format!("there is no lottery {key}"),
         signers::NAMESPACE => format!("{key} is no author's id"),
         signers::KEY_NAMESPACE => format!("no author ever signed with {key}"),
-        code::ERASED_NAMESPACE => format!("the body of entry {key} was not erased"),
+        code::ERASED_NAMESPACE => format!(
+            "no erasure names entry {key}; cairn entry get also says whether one of its kind covers it"
+        ),
         namespace => format!("the map holds nothing under ({namespace}, {key})"),
     }
 }

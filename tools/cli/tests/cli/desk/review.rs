@@ -255,3 +255,22 @@ fn an_order_names_what_becomes_public_and_is_edited_after_a_refusal() {
             .contains("\"basis\":[\"Order 12\"]")
     );
 }
+
+#[test]
+fn an_erasure_of_a_kind_says_how_many_bodies_it_covers() {
+    let mut ledger = Ledger::current();
+    crate::monitor::stories::document(&mut ledger, "A letter", v1::Visibility::Restricted);
+    let live = Live::of(ledger);
+    let desk = Desk::of(&live, "en", &["notary"]);
+    let fields = [
+        ("body.kind", "20"),
+        ("body.through_height", "1"),
+        ("body.before_ms", "2999-01-01T00:00"),
+        ("body.legal_basis", "article 47"),
+    ];
+    let sent = desk.submit("/entry/body-erasure", &fields, &[]);
+    let page = desk.get(&sent.unwrap_or_else(|page| panic!("{}", text(&page))));
+    let effect = said(&page, "effect");
+    assert!(effect.contains("have 1 entry of this kind"), "{effect}");
+    assert!(!has_signed(&live));
+}

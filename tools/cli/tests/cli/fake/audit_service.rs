@@ -10,7 +10,10 @@ use super::node::{Answer, Backend, Stream, stream};
 impl Backend {
     pub fn state(&self) -> v1::StreamStateResponse {
         let records = self.ledger.state.scan(&[], &[], usize::MAX).unwrap();
-        let record = |(key, value)| v1::StateRecord { key, value };
+        let record = |(key, value): (bytes::Bytes, _)| v1::StateRecord {
+            value: cairn_ledger::code::erasures::served(&self.ledger.state, &key, value).unwrap(),
+            key,
+        };
         v1::StreamStateResponse {
             checkpoint: Some(self.ledger.checkpoint()),
             records: records.into_iter().map(record).collect(),

@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, CodeStatus};
 use super::auditor::{Auditor, wait_until};
 use super::stories::{altering, city, document, erase, join, order, order_outside_mandate};
 use crate::fake::{Ledger, Node};
+use crate::scene::codes::GRANTERS;
 use crate::scene::lottery::Lottery;
 
 fn busy() -> Ledger {
@@ -267,6 +268,51 @@ fn an_erased_body_leaves_the_files_after_the_query_that_was_open_meanwhile() {
         wait_until(|| auditor.query("SELECT count(*) FROM unpurged") == ["0"]);
         assert!(!is_stored());
         drop(running);
+    }
+}
+
+#[test]
+fn an_erased_kind_leaves_the_files_and_a_new_copy_goes_on_from_a_state_that_is_not_swept() {
+    let mut ledger = Ledger::in_edition(7);
+    document(&mut ledger, "<an old letter>", Restricted);
+    document(&mut ledger, "<old minutes>", Public);
+    let erasure = v1::BodyErasure {
+        legal_basis: "article 47".to_owned(),
+        kind: v1::EntryKind::Evidence.into(),
+        through_height: 2,
+        before_ms: ledger.header().timestamp_ms + 1,
+        ..Default::default()
+    };
+    document(&mut ledger, "<a new letter>", Restricted);
+    let [early, late] = [(); 2].map(|()| Auditor::of(&ledger));
+    let stored = |auditor: &Auditor| {
+        let files =
+            ["copy", "copy-wal"].map(|name| fs::read(auditor.path(name)).unwrap_or_default());
+        let files = String::from_utf8_lossy(&files.concat()).into_owned();
+        ["<an old letter>", "<old minutes>", "<a new letter>"].map(|it| files.contains(it))
+    };
+    early.once(&[&Node::for_auditors(&ledger).url], &[], 0);
+    assert_eq!(stored(&early), [true; 3]);
+
+    ledger.submit(v1::EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
+    document(&mut ledger, "Later", Public);
+    let node = Node::for_auditors(&ledger);
+    for (auditor, gaps) in [(&early, "0"), (&late, "1")] {
+        let run = auditor.once(&[&node.url], &[], 0);
+        let message = run.one("bodies-erased")["message"].to_string();
+        assert!(
+            message.contains("evidence were erased up to block 2"),
+            "{message}"
+        );
+        assert_eq!(stored(auditor), [false, true, true]);
+        let statuses =
+            auditor.query("SELECT body_status FROM entries WHERE leaf < 3 ORDER BY leaf");
+        assert_eq!(statuses, ["erased", "present", "present"]);
+        assert_eq!(
+            auditor.query("SELECT height, replayed_height FROM copy"),
+            ["5|5"]
+        );
+        assert_eq!(auditor.query("SELECT count(*) FROM replay_gaps"), [gaps]);
     }
 }
 

@@ -7,11 +7,14 @@ use serde_json::json;
 
 use super::auditor::{Auditor, Run};
 use super::stories::{order, signed_order};
+use crate::command::{cairn, stderr_of, stdout_of};
 use crate::fake::genesis::{AUTHORITY, REGION, mandate, public};
 use crate::fake::{Ledger, Node};
+use crate::scene::Scene;
 use crate::scene::codes::{GRANTERS, Order, codes, issue};
 use crate::scene::lottery::Lottery;
 use crate::scene::lottery::housing::{FIRST, REMOVED};
+use crate::scene::lottery::office::receipts;
 
 /// The events with a replay, which must be the same without one.
 fn events_of(ledger: &Ledger) -> Run {
@@ -91,4 +94,49 @@ fn a_second_lottery_is_reported_unless_the_first_is_certified_or_a_test() {
             .all("second-lottery")
             .is_empty()
     );
+}
+
+#[test]
+fn commands_the_report_and_the_monitor_name_a_voided_lottery_at_its_repetition_in_all_editions() {
+    for edition in [5, 6, NEWEST_RULES] {
+        let mut first = Lottery::opened(Ledger::in_edition(edition), |rules| {
+            rules.seed_profile = v1::SeedProfile::Closed.into();
+            rules.max_attempts = 1;
+        });
+        first.fill();
+        first.freeze();
+        first.void();
+        let mut second = Lottery::open(first.ledger);
+        second.fill();
+        second.freeze();
+        let (voided, id) = (first.id.to_string(), second.id.to_string());
+        let run = events_of(&second.ledger);
+        assert_eq!(
+            run.one("second-lottery")["details"]["others"],
+            json!([voided])
+        );
+
+        let scene = Scene::of(second.ledger);
+        let (node, report) = (scene.node(), scene.path("report.html"));
+        let receipts = receipts(&id, &second.people, &[]);
+        let receipts = scene.write("receipts.csv", receipts);
+        for command in [
+            &["lottery", "show", &id][..],
+            &[
+                "lottery",
+                "check",
+                &id,
+                "--receipts",
+                &receipts,
+                "--serial",
+                "0",
+            ],
+            &["lottery", "report", &id, "--out", &report],
+        ] {
+            let done = cairn(&node.args(command)).assert().success();
+            let said = stdout_of(&done) + &stderr_of(&done);
+            assert!(said.contains(&voided), "{edition} {command:?}: {said}");
+        }
+        assert!(std::fs::read_to_string(report).unwrap().contains(&voided));
+    }
 }

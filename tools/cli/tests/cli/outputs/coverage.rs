@@ -13,6 +13,7 @@ pub const WRITING: &[&str] = &[
     "key token",
     "genesis new",
     "entry draft",
+    "entry erase",
     "entry sign",
     "entry submit",
     "inbox send",

@@ -14,7 +14,7 @@ use cairn_ledger::{canonical, kinds};
 use cairn_office::gate_needs;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::members::old_keys;
-use cairn_office::{evidence, terms};
+use cairn_office::{erasure, evidence, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
@@ -111,6 +111,14 @@ pub async fn explain(
         }
         _ => explainer.other(entry, kind).await,
     }?;
+    if let Some(body) = erasure::of_draft(entry) {
+        let notes = match leaf {
+            None => erasure::covered(session, &body).await?,
+            Some(_) => erasure::stated(&body),
+        };
+        let notes = notes.iter().map(|note| note.told(msg.0).to_owned());
+        explanation.consequences.extend(notes);
+    }
     if leaf.is_none() {
         let notes = old_keys::of_draft(session, entry).await?;
         let notes = notes.iter().map(|note| note.told(msg.0).to_owned());

@@ -178,13 +178,27 @@ fn set_key(act: &Act<'_>, key: Option<String>) -> Result<()> {
     Ok(())
 }
 
-/// Removes the bodies from their rows. The rules remove them from the state of the replay.
+/// Removes the bodies from their rows. The replay removes them from its state.
 pub(super) fn erasure(act: &Act<'_>) -> Result<()> {
     let erasure = act.body::<v1::BodyErasure>().unwrap_or_default();
     for id in erasure.entry_ids.chunks(32) {
         crate::copy::erased::erase(act.db(), &hex::encode(id))?;
     }
+    if erasure.kind != 0 {
+        let erased = v1::ErasedKind {
+            kind: erasure.kind,
+            through_height: erasure.through_height,
+            ..Default::default()
+        };
+        crate::copy::erased::erase_kind(act.db(), &erased)?;
+    }
     let message = match act.is_public() {
+        true if erasure.kind != 0 => format!(
+            "the restricted bodies of the kind {} were erased up to block {}; legal basis: {}",
+            cairn_json::words::kind_word(erasure.kind()),
+            erasure.through_height,
+            erasure.legal_basis
+        ),
         true => {
             let entries = many(erasure.entry_ids.len() as u64 / 32, "entry");
             format!(

@@ -56,8 +56,8 @@ pub(super) fn entry(act: &Act<'_>, is_replayed: bool) -> Result<()> {
     match kind {
         EntryKind::LotteryVoid => void(act),
         EntryKind::UnitChoices if !act.has_all_events() => choices(act),
-        _ if !act.has_all_events() => Ok(()),
         EntryKind::RosterFreeze => second_lottery(act),
+        _ if !act.has_all_events() => Ok(()),
         EntryKind::RosterCorrection => correction(act),
         EntryKind::Ruling => ruling(act),
         EntryKind::UnitChoices => choices(act).and_then(|()| renunciations(act)),
@@ -133,18 +133,23 @@ fn second_lottery(act: &Act<'_>) -> Result<()> {
         let rules = earlier_body::<v1::LotteryOpen>(act, id);
         rules.map(|rules| rules.is_none_or(|it| !it.test_draw))
     };
+    // Earlier editions keep the events that releases gave them, except for a lottery that was voided for good.
+    let is_reported = |id: &str, voids: u32| -> Result<bool> {
+        let rules = earlier_body::<v1::LotteryOpen>(act, id)?;
+        Ok(act.has_all_events() || rules.is_some_and(|it| voids >= it.max_attempts))
+    };
     // As in the ledger's proofs, organisers with one name are one institution.
     let mut uncertified = act.db().prepare_cached(
         "WITH named AS (SELECT l.*, coalesce(a.name, organiser) AS name
             FROM lotteries l LEFT JOIN authors a ON a.id = organiser)
-        SELECT id, coalesce(title, id), name FROM named
+        SELECT id, coalesce(title, id), voids, name FROM named
         WHERE name = (SELECT name FROM named WHERE id = ?1) AND id != ?1
         AND status != 'certified' AND (status != 'open' OR rows NOT NULL) ORDER BY last_leaf",
     )?;
     let (id, mut others) = (act.subject(), Vec::new());
     for row in uncertified.query_map([&id], |row| row.try_into())? {
-        let other: (String, String, String) = row?;
-        if is_real(&other.0)? {
+        let other: (String, String, u32, String) = row?;
+        if is_real(&other.0)? && is_reported(&other.0, other.2)? {
             others.push(other);
         }
     }
@@ -158,7 +163,7 @@ fn second_lottery(act: &Act<'_>) -> Result<()> {
     let message = format!(
         "the roster of the lottery \"{title}\" was frozen, while {organiser} has others that were frozen and are \
          not certified: {}",
-        listed(others.iter().map(|(_, title, _)| format!("\"{title}\"")))
+        listed(others.iter().map(|(_, title, ..)| format!("\"{title}\"")))
     );
     let others: Vec<_> = others.iter().map(|(id, ..)| id).collect();
     let details = json!({ "lottery": id, "others": others });

@@ -199,7 +199,7 @@ fn listed_beside(
     )))
 }
 
-/// The organiser's other lotteries that follow the authors in the record of a lottery from before edition 6.
+/// The organiser's other lotteries that follow the authors in the record of a lottery from before edition 7.
 fn found_beside(
     chain: &Chain,
     lottery: &Proven,
@@ -215,11 +215,10 @@ fn found_beside(
     let is_counted = CONCURRENT_DRAWS.applies_to(&lottery.state);
     found.retain(|other| {
         let state = &other.state;
-        // A record does not have the times of the openings.
+        // A record does not have the times of the openings and voids.
         let is_other = others::is_uncertified_draw(state)
             || others::ran_beside((&lottery.state, 0), (state, 0));
-        !is_counted
-            && is_other
+        ((!is_counted && is_other) || others::omits_exposed(&lottery.state, state, u64::MAX))
             && other.id != lottery.id
             && names.get(&state.organiser) == organiser
     });

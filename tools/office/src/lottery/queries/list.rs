@@ -69,12 +69,52 @@ pub(crate) async fn names(
     Names::of(&session.chain, &authors::receipts(session, keys).await?)
 }
 
-/// The organiser's other lotteries that the proofs of an earlier edition leave out, as far as a node lists
-/// them: those that ran beside this one and, if the map has no list for it, the uncertified draws.
+/// The organiser's other lotteries that the proofs of an earlier edition leave out, as far as a node lists them.
 pub(crate) async fn unproven_others(
     session: &Session,
     lottery: &Proven,
 ) -> Result<Vec<Proven>, Failure> {
+    let mut found = unproven_beside(session, lottery).await?;
+    let mut earlier = exposed_before(session, lottery).await?;
+    earlier.retain(|it| found.iter().all(|known| known.id != it.id));
+    found.extend(earlier);
+    Ok(found)
+}
+
+/// Those that were voided before this one, after their result could be computed.
+#[doc(hidden)]
+pub async fn exposed_before(session: &Session, lottery: &Proven) -> Result<Vec<Proven>, Failure> {
+    let state = &lottery.state;
+    if !others::may_omit_exposed(state) || session.has_only_replicas().await {
+        return Ok(Vec::new());
+    }
+    let organiser = authors::name(session, &state.organiser).await?;
+    let is_omitted = |other: &v1::LotteryState, ms| others::omits_exposed(state, other, ms);
+    by_time_of_void(session, &organiser, &lottery.id, is_omitted).await
+}
+
+/// Like [`of_organiser`], where `wanted` also gets the time of the last void. It must hold for any later time, too.
+async fn by_time_of_void(
+    session: &Session,
+    organiser: &str,
+    own: &Hash,
+    wanted: impl Fn(&v1::LotteryState, u64) -> bool,
+) -> Result<Vec<Proven>, Failure> {
+    let mut found = Vec::new();
+    for other in of_organiser(session, organiser, own, |it| wanted(it, u64::MAX)).await? {
+        let voided_ms = match other.state.voids.last() {
+            Some(void) => entries::fetch(session, void.leaf_index).await?.timestamp_ms,
+            None => 0,
+        };
+        if wanted(&other.state, voided_ms) {
+            found.push(other);
+        }
+    }
+    Ok(found)
+}
+
+/// Those that ran beside this one and, if the map has no list for it, the uncertified draws.
+async fn unproven_beside(session: &Session, lottery: &Proven) -> Result<Vec<Proven>, Failure> {
     let (state, has_list) = (&lottery.state, others::key(&lottery.state).is_some());
     // The caveats say what the map's list omits.
     if has_list && (!others::omits_concurrent(state) || session.has_only_replicas().await) {
@@ -104,7 +144,8 @@ pub(crate) async fn running(
     organiser: &str,
     own: &Hash,
 ) -> Result<Vec<Proven>, Failure> {
-    of_organiser(session, organiser, own, is_running).await
+    let is_named = |it: &v1::LotteryState, ms| is_running(it) || others::is_exposed(it, ms);
+    by_time_of_void(session, organiser, own, is_named).await
 }
 
 /// The `wanted` lotteries of the institution with this name, except `own`. They are compared by name, because

@@ -37,7 +37,8 @@ pub struct Review {
     pub offices: Vec<(Role, String)>,
     /// Who together could choose the result.
     pub influence: Influence,
-    /// The organiser's real lotteries that were frozen and are not finished.
+    /// The organiser's real lotteries that were frozen and are not finished, or were voided after their result
+    /// could be computed.
     pub others: OtherDraws,
     /// What everybody has to read before signing.
     pub warnings: Vec<Both>,

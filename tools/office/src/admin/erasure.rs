@@ -1,0 +1,166 @@
+//! Prepares the erasure of the bodies of one kind, and says what it covers.
+
+use cairn_client::failure::Failure;
+use cairn_client::form::kind_word;
+use cairn_client::session::Session;
+use cairn_client::text::{count, many, timestamp};
+use cairn_client::{drafts, system};
+use cairn_ledger::code::erasures::{self, ERASED_KINDS_NAMESPACE};
+use cairn_ledger::edition::ERASURE_OF_KINDS;
+use cairn_proto::v1::{self, EntryKind};
+
+use crate::audit::scan::last_block_before;
+use crate::audit::search::{Filter, Outcomes, Search};
+use crate::language::Both;
+
+/// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
+const MAX_COUNTED: u64 = 20_000;
+
+/// The erasure of all restricted bodies of `kind` that were recorded before `before_ms`.
+pub async fn before(
+    session: &Session,
+    kind: EntryKind,
+    before_ms: u64,
+    legal_basis: String,
+) -> Result<v1::BodyErasure, Failure> {
+    let newest = session.checkpoint().await?;
+    let (edition, needed) = (newest.header().rules_version, ERASURE_OF_KINDS);
+    if !needed.is_in(edition) {
+        return Err(Failure::Failed(format!(
+            "the ledger uses edition {edition} of the rules, and erasing a kind needs edition {}: see cairn rules \
+             propose. Until then, name entries by their ids in the form of: cairn entry new body-erasure",
+            needed.first_edition()
+        )));
+    }
+    let time = timestamp(before_ms);
+    // A mistyped year would erase everything.
+    let now_ms = system::now_ms().max(newest.header().timestamp_ms + 1);
+    if before_ms > now_ms {
+        return Err(Failure::Usage(format!(
+            "{time} has not come yet; to erase all bodies up to now, name {}",
+            timestamp(now_ms)
+        )));
+    }
+    let last = last_block_before(session, newest, before_ms).await?;
+    let Some(last) = last.filter(|last| last.height > 0) else {
+        let message = format!("nothing was recorded before {time}, so there is nothing to erase");
+        return Err(Failure::Failed(message));
+    };
+    Ok(v1::BodyErasure {
+        legal_basis,
+        kind: kind.into(),
+        through_height: last.height,
+        before_ms,
+        ..Default::default()
+    })
+}
+
+/// The body of a draft that erases a kind.
+pub fn of_draft(entry: &v1::SignedEntry) -> Option<v1::BodyErasure> {
+    let body: v1::BodyErasure = drafts::body_of(entry, EntryKind::BodyErasure).ok()?;
+    (body.kind != 0).then_some(body)
+}
+
+/// What the erasure covers by its own words, which the rules enforce.
+pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
+    let (kind, last) = (kind_word(erasure.kind()), count(erasure.through_height));
+    let all = Both::of(
+        format!(
+            "这种记录的受限内容，截至区块 {last} 的全部从所有节点上永久删去，被拒绝的记录也不例外。\
+             在所填时间或此后记入的不受影响。证明仍然有效。"
+        ),
+        format!(
+            "Every node deletes the restricted bodies of the kind {kind} up to block {last} for good, also those of \
+             rejected entries. Nothing is erased that was recorded at {} or later. Proofs stay valid.",
+            timestamp(erasure.before_ms)
+        ),
+    );
+    let awaited = erasures::can_be_awaited(erasure.kind()).then(|| {
+        Both::of(
+            "尚未生效的赋码决定的名单不会清除，要等到它生效后的下一次清除。",
+            "The lists of an order that has not taken effect stay, until it has and another erasure follows.",
+        )
+    });
+    [all].into_iter().chain(awaited).collect()
+}
+
+/// Like [`stated`], with what nodes prove: what is erased already, and how many bodies this adds.
+pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec<Both>, Failure> {
+    let mut told = stated(erasure);
+    let all = session.map_message::<v1::ErasedKinds>(ERASED_KINDS_NAMESPACE, &[]);
+    let mut kinds = all.await?.unwrap_or_default().kinds.into_iter();
+    let earlier = kinds.find(|it| it.kind == erasure.kind).unwrap_or_default();
+    if earlier.through_height > 0 {
+        let reached = count(earlier.through_height);
+        told.push(Both::of(
+            format!("截至区块 {reached} 的已经清除。"),
+            format!("Those up to block {reached} are erased already."),
+        ));
+    }
+    if earlier.through_height >= erasure.through_height {
+        return Ok(told);
+    }
+    let newest = session.checkpoint().await?;
+    let last = last_block_before(session, newest, erasure.before_ms).await?;
+    told.push(match last.filter(|it| it.height >= erasure.through_height) {
+        Some(last) => added(session, erasure, &earlier, &last).await?,
+        None => Both::of(
+            "这个区块还不存在，或者不早于所填的时间。账本现在会拒绝这次清除。",
+            "That block does not exist yet, or is not older than that time, so the rules would reject this now.",
+        ),
+    });
+    Ok(told)
+}
+
+/// How many bodies the blocks after the `earlier` erasure have. `last` is the last block before the erasure's time.
+async fn added(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+    earlier: &v1::ErasedKind,
+    last: &v1::Header,
+) -> Result<Both, Failure> {
+    let heights = earlier.through_height + 1..=erasure.through_height;
+    let [from, to] = [*heights.start(), *heights.end()].map(count);
+    let entries = last.tree_size.saturating_sub(earlier.tree_size);
+    if entries + (last.height - earlier.through_height) > MAX_COUNTED {
+        let (entries, kind) = (count(entries), kind_word(erasure.kind()));
+        return Ok(Both::of(
+            format!(
+                "区块 {from} 至 {to} 中各种记录最多共 {entries} 条（不计被拒绝的），数量太多，没有逐条清点。"
+            ),
+            format!(
+                "Blocks {from} to {to} have up to {entries} accepted entries of all kinds, too many to count \
+                 the bodies here. To list them: cairn entry list --kind {kind} --rejected --to {}",
+                timestamp(erasure.before_ms)
+            ),
+        ));
+    }
+    let filter = Filter {
+        from_leaf: earlier.tree_size,
+        to_ms: Some(erasure.before_ms),
+        kinds: vec![erasure.kind()],
+        outcomes: Outcomes::All,
+        ..Filter::default()
+    };
+    let mut search = Search::new(session, &filter, &()).await?;
+    let (mut restricted, mut public) = (0, 0);
+    while let Some(found) = search.next().await? {
+        if heights.contains(&found.height) {
+            restricted += u64::from(erasures::has_restricted_body(&found.envelope));
+            public += u64::from(found.envelope.visibility() == v1::Visibility::Public);
+        }
+    }
+    Ok(Both::of(
+        format!(
+            "区块 {from} 至 {to} 中，这种记录有 {} 条的内容受限；另有 {} 条的内容是公开的，不会清除。",
+            count(restricted),
+            count(public)
+        ),
+        format!(
+            "Blocks {from} to {to} have {} of this kind with a restricted body, and {} with a public one, \
+             which is never erased.",
+            many(restricted, "entry"),
+            count(public)
+        ),
+    ))
+}
