@@ -178,12 +178,12 @@ class PeriodsTest(unittest.TestCase):
 
 
 class VectorsTest(unittest.TestCase):
-    """The proofs in ledger/vectors/housing-5.json and housing-6.json, which the ledger's own code made."""
+    """The proofs in ledger/vectors/housing-5.json to housing-7.json, which the ledger's own code made."""
 
     maxDiff = None
 
     def test_they_show_what_is_stated(self) -> None:
-        cases = vectors("housing-5.json")["applicant"] + vectors("housing-6.json")["applicant"]
+        cases = [case for edition in (5, 6, 7) for case in vectors(f"housing-{edition}.json")["applicant"]]
         self.assertEqual({case["concluded"]["verdict"] for case in cases}, {"won", "renounced", "not-won"})
         for case in cases:
             given, stated = case["given"], case["concluded"]

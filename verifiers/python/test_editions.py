@@ -1,4 +1,4 @@
-"""The program knows the editions that the ledger knows, and what edition 5 adds to each kind of proof."""
+"""The program knows the editions that the ledger knows, and what the editions 5 and 7 add to proofs."""
 
 from __future__ import annotations
 
@@ -56,6 +56,27 @@ class EditionsTest(unittest.TestCase):
         for edition in (0, max(RULES_VERSIONS) + 1):
             with self.subTest(edition=edition), self.assertRaisesRegex(InvalidProof, "unknown rules version"):
                 verify_preparation(edition)
+
+
+class Edition7Test(unittest.TestCase):
+    def setUp(self) -> None:
+        self.published = vectors("codes-7.json")
+
+    def facts(self, receipt: str, now_ms: int = 0) -> dict[str, Any]:
+        chain_id, genesis = (bytes.fromhex(self.published[name]) for name in ("chain_id", "genesis"))
+        file = open_file(wrap(build("ProofFile", genesis=genesis, map_receipt=bytes.fromhex(receipt))))
+        return cairn_verify.find_facts(file, chain_id, None, lambda *_: None, now_ms)
+
+    def test_renewed_and_released_codes_show_what_is_stated(self) -> None:
+        for number, code in enumerate(self.published["codes"]):
+            for stated in code["concluded"]:
+                found = self.facts(code["map_receipt"], stated["at_ms"])
+                with self.subTest(code=number, at_ms=stated["at_ms"]):
+                    self.assertEqual({name: found[name] for name in stated}, stated)
+
+    def test_the_other_new_values_are_proven(self) -> None:
+        namespaces = [self.facts(receipt)["namespace"] for receipt in self.published["map_receipts"]]
+        self.assertEqual(namespaces, ["acts of", "order rejection", "erased kinds"])
 
 
 class Edition5Test(unittest.TestCase):

@@ -182,7 +182,7 @@ function cardField(check: (number: string) => void): HTMLElement {
 
 const REASONS: { [reason: string]: [string, string] } = {
   LAPSED: ["状态已过期", "The status has lapsed"],
-  EXPIRED: ["此码已过期，请重新申领", "The code has expired: ask for a new one"],
+  EXPIRED: ["此码已过期，请申请续期", "The code has expired: ask to have it renewed"],
   NOT_YET_VALID: ["此码尚未生效", "The code is not valid yet"],
   TOO_OLD: ["请刷新通行码后再出示", "Refresh the pass, and show it again"],
   NOT_A_PASS: ["这不是通行码", "This is no pass"],

@@ -81,7 +81,7 @@ export class Card {
     this.below.show(
       isRestricted && restriction(view, isRunning),
       released(view),
-      view.status === "expired" && h("p", null, t("请向发码部门重新申领。", "Ask the issuing authority for a new code.")),
+      view.status === "expired" && h("p", null, t("请向发码部门申请续期或新码。", "Ask the issuing authority for a renewal or a new code.")),
     );
     this.proof.show(cautions(this.session), signed(certificate));
   }

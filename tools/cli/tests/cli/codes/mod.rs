@@ -3,6 +3,8 @@
 mod handouts;
 mod holders;
 mod orders;
+mod renewals;
+mod statements;
 
 use cairn_proto::v1::{self, CodeStatus, EntryKind, RejectReason, Role};
 use serde_json::Value;

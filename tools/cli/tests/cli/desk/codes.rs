@@ -201,3 +201,29 @@ fn forms_offer_the_mandates_in_force_and_find_the_column_of_identities() {
         assert!(review.contains(words), "{review}");
     }
 }
+
+#[test]
+fn a_renewal_says_which_codes_it_leaves_out() {
+    let mut ledger = ledger();
+    Order::of(CodeStatus::Red, &[(2, 1)]).give(&mut ledger);
+    let live = Live::of(ledger);
+    let desk = Desk::of(&live, "en", &["authority"]);
+    let list = format!("code\n{}\n{}\n", code(1), code(2));
+    let fields = [("region", REGION), ("days", "60")];
+    desk.post("/codes/renew", &fields, &[("codes", "codes.csv", &list)])
+        .unwrap();
+    let page = desk.settled("/codes");
+    assert!(page.contains("Renewed: 1. Not renewed: 1"), "{page}");
+    let task = after(&page, "/codes/not-renewed/", 16);
+    let held_back = desk.get(&format!("/codes/not-renewed/{task}"));
+    assert!(
+        held_back.contains(&format!("{},3,red", code(2))),
+        "{held_back}"
+    );
+    let in_45_days = (live.ledger.now + 45 * DAY).to_string();
+    let later = |n: u8| {
+        let code = code(n).to_string();
+        live.run(&["code", "status", &code, "--now-ms", &in_45_days])["effective_status"].clone()
+    };
+    assert_eq!([1, 2].map(later), ["green", "expired"]);
+}

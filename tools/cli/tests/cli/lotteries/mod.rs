@@ -43,6 +43,7 @@ fn with<'a>(command: &[&'a str], more: &'a [String]) -> Vec<&'a str> {
 fn the_stored_records_of_the_editions_5_and_6_are_computed_again() {
     recomputes(include_str!("../../../../../ledger/vectors/housing-5.json"));
     recomputes(include_str!("../../../../../ledger/vectors/housing-6.json"));
+    recomputes(include_str!("../../../../../ledger/vectors/housing-7.json"));
 }
 
 fn recomputes(vectors: &str) {

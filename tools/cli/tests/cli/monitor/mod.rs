@@ -7,9 +7,11 @@
 //! - `dishonest`: one node that stalls, never ends, or answers from the past.
 //! - `gaps`: the state from which a replay is resumed, and what is checked in the blocks before it.
 //! - `winners`: events about who wins a lottery, and about rejected lists of codes.
+//! - `codes`: events about renewals, recognitions and rejections of orders, and about what edition 7 prevents.
 //! - `auditor`, `stories`: the command with its folder; ledgers for these tests.
 
 pub mod auditor;
+mod codes;
 mod copies;
 mod dishonest;
 mod events;

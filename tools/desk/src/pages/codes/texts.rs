@@ -16,9 +16,9 @@ messages! {
     renew_days_hint() "从今天算起，到那一天结束为止。" "Counted from today, until the end of that day.";
     effect_of_renewal() "名单上的码改用新的到期时间，其他不变，链接和领取单继续有效。在延长的时间里会是黄码或红码的，不续期。" "The codes get the new end, and nothing else changes: links and sheets stay valid. A code that would be yellow or red in the added time is not renewed.";
     renewal_is_final() "不能撤销：到期时间不能提前。" "It cannot be undone: an end cannot be moved back.";
-    codes_renewed(codes) "已续期 {codes} 个健康码。" "{codes} codes are renewed.";
-    codes_already_valid(codes) "{codes} 个的有效期本来就够长。" "{codes} were valid that long already.";
-    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。请在该状态结束后再续期。" "{codes} are not renewed, because they would be yellow or red in the added time. Renew them when that has ended.";
+    codes_renewed(codes) "已续期 {codes} 个健康码。" "Renewed: {codes}.";
+    codes_already_valid(codes) "{codes} 个的有效期本来就够长。" "Valid that long already: {codes}.";
+    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。请在该状态结束后再续期。" "Not renewed: {codes}, because they would be yellow or red in the added time. Renew them when that has ended.";
     save_not_renewed() "保存未续期的名单" "Save the codes that are not renewed";
 
     // Acts.

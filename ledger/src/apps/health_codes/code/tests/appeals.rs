@@ -8,16 +8,22 @@ use super::*;
 /// A ledger on which the codes 10 to 12 were turned yellow; the order.
 fn in_effect(appeals_role: Role) -> (Ledger, Hash) {
     let (mut ledger, all) = issued();
+    let order = with_appeals(&mut ledger, appeals_role, &all[..3]);
+    (ledger, order)
+}
+
+/// Lets this role decide appeals, and turns these codes yellow; the order.
+fn with_appeals(ledger: &mut Ledger, appeals_role: Role, codes: &[[u8; 32]]) -> Hash {
     let rule = v1::RegionRule {
         region: FREE_REGION.to_owned(),
         appeals_role: appeals_role as i32,
         ..Default::default()
     };
-    signed(&mut ledger, EntryKind::RegionRule, &[], &rule, &GRANTERS).unwrap();
-    let changes = each(&all[..3], 1);
-    let order = order(&mut ledger, AUTHORITY, &changes);
-    chunk(&mut ledger, &order, 0, &changes).unwrap();
-    (ledger, order)
+    signed(ledger, EntryKind::RegionRule, &[], &rule, &GRANTERS).unwrap();
+    let changes = each(codes, 1);
+    let order = order(ledger, AUTHORITY, &changes);
+    chunk(ledger, &order, 0, &changes).unwrap();
+    order
 }
 
 fn appeal_body(order: &Hash, n: u8) -> v1::Appeal {
@@ -164,4 +170,46 @@ fn an_appeal_is_against_an_order_in_effect_for_a_code_of_its_region() {
         appeal(&mut without, &order, 10),
         Err(RejectReason::RegionRuleMissing)
     );
+}
+
+#[test]
+fn from_edition_7_on_the_appeal_of_an_authority_blocks_no_other_office() {
+    let genesis = v1::Genesis {
+        rules_version: 6,
+        ..with_offices().genesis
+    };
+    let mut ledger = Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
+    issue(&mut ledger, FREE_REGION, &codes(10..12)).unwrap();
+    let order = with_appeals(&mut ledger, Role::Government, &codes(10..12));
+    let file = |ledger: &Ledger, n: u8, by: u8| {
+        let draft = ledger.draft(EntryKind::Appeal, order.as_bytes(), &appeal_body(&order, n));
+        ledger.compose(draft, by, &[])
+    };
+    let noted = ledger.block(vec![file(&ledger, 10, AUTHORITY)]).details;
+    assert!(noted[0].contains("blocks any other"), "{noted:?}");
+    let open = RejectReason::AppealOpen;
+    assert_eq!(appeal(&mut ledger, &order, 10), Err(open));
+    let change = v1::RulesChange {
+        rules_version: 7,
+        from_height: ledger.tip().header.height + 2,
+    };
+    signed(&mut ledger, EntryKind::RulesChange, &[], &change, &OFFICES).unwrap();
+    // Neither an appeal from before the change blocks, nor one in the same block.
+    let filed = [
+        (10, OTHER_AUTHORITY),
+        (10, NOTARY),
+        (11, AUTHORITY),
+        (11, NOTARY),
+        (11, AUTHORITY),
+        (11, HEALTH),
+    ];
+    let entries = filed.map(|(n, by)| file(&ledger, n, by));
+    let holders = id(&entries[1]);
+    let applied = ledger.block(entries.into());
+    let outcomes: Vec<RejectReason> = applied.outcomes.iter().map(v1::Outcome::rejected).collect();
+    let accepted = RejectReason::Unspecified;
+    assert_eq!(outcomes, [open, accepted, accepted, accepted, open, open]);
+    let key = crate::data::map::map_key(APPEAL_OF_NAMESPACE, &[order.0, code(10)].concat());
+    let newest = crate::data::map::get(&ledger.state, &key).unwrap();
+    assert_eq!(newest, Some(holders.to_bytes()));
 }

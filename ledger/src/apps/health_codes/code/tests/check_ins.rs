@@ -4,7 +4,6 @@
 use cairn_proto::v1::Role;
 
 use super::*;
-use crate::data::chain::Chain;
 
 const STATION: u8 = HEALTH;
 const DELAY: u64 = 2 * DAY_MS;

@@ -6,7 +6,6 @@ use cairn_proto::v1::Role;
 use super::rewrite::LEAVES_PER_BLOCK;
 use super::*;
 use crate::crypto::hash;
-use crate::data::chain::Chain;
 use crate::data::state::MemoryState;
 use crate::data::{header, keyspace};
 use crate::engine::apply::{self, Bodies, Place};

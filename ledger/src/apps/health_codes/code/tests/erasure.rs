@@ -218,15 +218,6 @@ fn an_erasure_is_ordered_by_granters_on_a_legal_basis() {
     assert_eq!(applied.outcomes[1].rejected(), RejectReason::ErasureUnknown);
 }
 
-fn in_edition(rules_version: u32) -> Ledger {
-    let genesis = v1::Genesis {
-        rules_version,
-        ..genesis()
-    };
-    let chain = crate::data::chain::Chain::from_bytes(&canonical::encode(&genesis));
-    Ledger::of(chain.unwrap())
-}
-
 /// An erasure of all blocks so far.
 fn of_kind(ledger: &Ledger, kind: EntryKind) -> v1::BodyErasure {
     let header = ledger.tip().header;

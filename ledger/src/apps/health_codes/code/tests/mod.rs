@@ -16,7 +16,9 @@ mod past;
 mod promise;
 mod random;
 mod recognition;
+mod renewals;
 mod status;
+mod vectors;
 mod windows;
 
 use bytes::Bytes;
@@ -25,6 +27,7 @@ use prost::Message;
 
 use super::*;
 use crate::data::admission;
+use crate::data::chain::Chain;
 use crate::data::entry::Draft;
 use crate::data::map;
 use crate::data::state::Overlay;
@@ -50,6 +53,55 @@ pub(super) fn issue_body(ledger: &Ledger, region: &str, codes: &[[u8; 32]]) -> v
         holders: Bytes::new(),
         ..Default::default()
     }
+}
+
+/// An empty ledger that begins with this edition.
+pub(super) fn in_edition(rules_version: u32) -> Ledger {
+    let genesis = v1::Genesis {
+        rules_version,
+        ..genesis()
+    };
+    Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap())
+}
+
+pub(super) fn renewal_body(codes: &[[u8; 32]], valid_until_ms: u64) -> v1::CodeIssue {
+    v1::CodeIssue {
+        region: FREE_REGION.to_owned(),
+        codes: codes.concat().into(),
+        valid_until_ms,
+        renew: true,
+        ..Default::default()
+    }
+}
+
+/// [`REGION`] does not recognise an order of the ledger `genesis_hash`.
+pub(super) fn rejection_body(genesis_hash: &[u8], order_id: &[u8]) -> v1::OrderRejection {
+    v1::OrderRejection {
+        region: REGION.to_owned(),
+        genesis_hash: Bytes::copy_from_slice(genesis_hash),
+        order_id: Bytes::copy_from_slice(order_id),
+        reason: "no ground".to_owned(),
+        revoke: false,
+    }
+}
+
+/// Gives these codes of [`FREE_REGION`], which have their first states, a status that lapses; the order's id.
+pub(super) fn restrict(
+    ledger: &mut Ledger,
+    codes: &[[u8; 32]],
+    status: CodeStatus,
+    (lapses_at_ms, on_lapse): (u64, CodeStatus),
+) -> Hash {
+    let changes = each(codes, 1);
+    let body = v1::StatusOrder {
+        status: status.into(),
+        lapses_at_ms,
+        on_lapse: on_lapse.into(),
+        ..order_body(FREE_REGION, &changes)
+    };
+    let order = ordered(ledger, &body, &[AUTHORITY]);
+    chunk(ledger, &order, 0, &changes).unwrap();
+    order
 }
 
 pub(super) fn issue(

@@ -170,3 +170,55 @@ fn a_region_rejects_an_order_of_another_and_the_order_stays_what_it_is() {
         Err(RejectReason::FieldOutOfRange)
     );
 }
+
+#[test]
+fn from_edition_7_on_a_recognition_stays_within_the_mandate() {
+    let outside = Err(RejectReason::OutsideMandate);
+    // The mandate has green and yellow.
+    for (statuses, lasts_ms, expected) in [
+        (vec![1], 1_000 * DAY_MS, Ok(())),
+        (vec![1, 2], MAX_DURATION, Ok(())),
+        (vec![1, 2], MAX_DURATION + 1, outside),
+        (vec![1, 3], 1_000, outside),
+    ] {
+        let outcome = |edition: u32, signers: &[u8]| {
+            let ledger = in_edition(edition);
+            let body = v1::Recognition {
+                region: REGION.to_owned(),
+                statuses: statuses.clone(),
+                not_after_ms: ledger.now + lasts_ms,
+                ..recognition(&ledger)
+            };
+            rule_outcome(&ledger, EntryKind::Recognition, &[7; 32], &body, signers)
+        };
+        assert_eq!(outcome(7, &[AUTHORITY, HEALTH]), expected);
+        assert_eq!(outcome(7, &[AUTHORITY]), Err(RejectReason::ApprovalMissing));
+        assert_eq!(outcome(6, &[AUTHORITY]), Ok(()));
+    }
+}
+
+#[test]
+fn a_rejection_ends_once_and_can_be_made_again() {
+    use v1::ActKind::{OrderRejected, RejectionRevoked};
+    let mut ledger = in_edition(7);
+    for (revoke, expected) in [
+        (true, Err(RejectReason::OrderRejectionUnknown)),
+        (false, Ok(())),
+        (false, Err(RejectReason::OrderRejectionExists)),
+        (true, Ok(())),
+        (true, Err(RejectReason::OrderRejectionUnknown)),
+        (false, Ok(())),
+    ] {
+        let body = v1::OrderRejection {
+            revoke,
+            ..rejection_body(&[7; 32], &[9; 32])
+        };
+        let (kind, signers) = (EntryKind::OrderRejection, [AUTHORITY, HEALTH]);
+        let outcome = signed(&mut ledger, kind, &[9; 32], &body, &signers);
+        assert_eq!(outcome.map(drop), expected);
+    }
+    let acts = acts_of(&ledger, AUTHORITY);
+    let kinds: Vec<v1::ActKind> = acts.iter().map(v1::AuthorityAct::kind).collect();
+    assert_eq!(kinds, [OrderRejected, RejectionRevoked, OrderRejected]);
+    assert!(acts.iter().all(|act| act.rejected_order_id == [9; 32][..]));
+}

@@ -81,7 +81,7 @@ fn lotteries_that_are_running_at_the_change_of_rules_are_listed_before_one_opens
 }
 
 /// Opens a lottery with one attempt, and voids it so long after its freeze. Its close is never certified.
-fn voided(scene: &mut Scene, after_ms: u64) -> Hash {
+pub(super) fn voided(scene: &mut Scene, after_ms: u64) -> Hash {
     scene.rules.max_attempts = 1;
     let id = frozen(scene);
     scene.block(Vec::new());

@@ -1,5 +1,5 @@
-//! The golden vectors in `ledger/vectors/housing-5.json` and `housing-6.json`: applicants' proofs of these editions, with the facts
-//! that a verifier reports, and the lottery's record.
+//! The golden vectors in `ledger/vectors/housing-5.json` to `housing-7.json`: applicants' proofs of these editions,
+//! with the facts that a verifier reports, and the lottery's record.
 
 use cairn_proto::v1::{ChoiceResult, RulingDecision};
 use serde_json::{Value, json};
@@ -26,7 +26,13 @@ const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors");
 fn played(edition: u32) -> (Scene, [u64; 5]) {
     let mut scene = Scene::new(edition);
     scene.draw();
-    if edition == 6 {
+    if edition >= 7 {
+        // Voided for good, so edition 6 would not name it.
+        let max_attempts = scene.rules.max_attempts;
+        concurrent::voided(&mut scene, 0);
+        scene.rules.max_attempts = max_attempts;
+    }
+    if edition >= 6 {
         // Nobody contributes to it, so edition 5 would not name it.
         scene.register();
         scene.freeze();
@@ -160,7 +166,7 @@ fn vectors(edition: u32) -> Value {
 #[test]
 #[ignore = "writes the vectors; run by hand when a format changes on purpose"]
 fn write_the_vectors() {
-    for edition in [5, 6] {
+    for edition in [5, 6, 7] {
         let path = format!("{FOLDER}/housing-{edition}.json");
         std::fs::write(path, format!("{:#}\n", vectors(edition))).unwrap();
     }
@@ -168,7 +174,7 @@ fn write_the_vectors() {
 
 #[test]
 fn the_same_proofs_and_facts_are_made() {
-    for edition in [5, 6] {
+    for edition in [5, 6, 7] {
         let committed =
             std::fs::read_to_string(format!("{FOLDER}/housing-{edition}.json")).unwrap();
         assert_eq!(
