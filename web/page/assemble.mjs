@@ -49,7 +49,7 @@ const textOf = (bytes) => {
 
 const [script, scan] = [await bundle("main.ts"), await bundle("scan.ts")];
 // Not imports in style.css, which the desk serves as it is.
-const sheets = ["style.css", "hall.css", "explorer/explorer.css", "holder/holder.css"];
+const sheets = ["style.css", "frame.css", "hall.css", "explorer/explorer.css", "holder/holder.css"];
 const style = (await Promise.all(sheets.map(bundle))).join("");
 // It stays as old as it is written.
 const { code } = await transform(read("boot.js"), { minify: true, target: "es5", charset: "utf8" });

@@ -239,8 +239,7 @@ function told(state: Lottery, drawn: Drawn, loading: number, computing: number):
         t("每家单位的随机数都是真的。", "Every institution's part of the random number is genuine."),
         t("排名由这些数字算出，没有改动。", "The ranks follow from these numbers, and nothing else."),
       ],
-      limits(facts.notShown),
-      limits(facts.neverShown),
+      limits([...facts.notShown, ...facts.neverShown]),
     ),
     signed(state.certificate),
     details(

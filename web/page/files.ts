@@ -1,5 +1,6 @@
 // Saves data as files.
 
+export type Cell = string | number;
 export type Row = { [column: string]: string | number | boolean | string[] };
 
 /** Hands a file to the browser. */
@@ -16,13 +17,11 @@ export function jsonl(rows: Row[]): string {
   return rows.map((row) => JSON.stringify(row)).join("\n");
 }
 
-/** CSV (RFC 4180). Fields that begin like a formula are escaped. */
-export function csv(rows: Row[]): string {
-  const field = (value: Row[string]) => {
-    const text = Array.isArray(value) ? value.join("; ") : String(value);
-    return `"${(/^[=+\-@\t\r]/.test(text) ? `'${text}` : text).replaceAll('"', '""')}"`;
-  };
-  return [Object.keys(rows[0] ?? {}).join(","), ...rows.map((row) => Object.values(row).map(field).join(","))].join(
-    "\r\n",
-  );
+/** Where a spreadsheet would begin a formula: at the start of a cell, also if its settings split cells at these marks. */
+const FORMULA = /([;\t\r\n]|^)(?=[\s"]*[=+\-@＝＋－＠])/g;
+
+/** CSV (RFC 4180) for spreadsheets. Without the byte order mark, Excel does not read it as UTF-8. */
+export function csv(rows: Cell[][]): string {
+  const field = (cell: Cell) => (typeof cell === "number" ? cell : `"${cell.replace(FORMULA, "$1'").replaceAll('"', '""')}"`);
+  return `\ufeff${rows.map((row) => `${row.map(field).join(",")}\r\n`).join("")}`;
 }

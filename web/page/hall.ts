@@ -6,7 +6,7 @@
 
 import type { Wait } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
-import { contributors, countdown, dice, rounds } from "./board.js";
+import { appointment, contributors, countdown, dice, rounds } from "./board.js";
 import { isChoosing } from "./choosing.js";
 import { type Child, fill, h } from "./dom.js";
 import { attempts, beacon, influence } from "./facts.js";
@@ -222,13 +222,13 @@ class Screen {
     const wait = pending?.wait ?? this.wait;
     const [all, words] = [steps(state, wait, pending), said(wait, state, pending)];
     const given = state.contributors.map((one) => one.givenAtMs);
-    const looks = JSON.stringify([all, words, wait.what, given, state.rows, state.attempt, state.stage]);
+    const looks = JSON.stringify([all, words, wait.what, given, state.contributionsFromMs, state.rows, state.attempt, state.stage]);
     if (looks === this.shown) return;
     this.shown = looks;
     const lead = h("div", { class: "said" }, h("h2", null, words[0]), h("p", { class: "lead" }, words[1]));
     this.element.classList.toggle("choosing", isChoosing(state));
     fill(this.steps, ...stepped(all));
-    fill(this.now, attempts(state.facts), this.others.element, lead, influence(state.facts), ...this.parts());
+    fill(this.now, attempts(state.facts), this.others.element, lead, appointment(state, wait), influence(state.facts), ...this.parts());
   }
 
   private point(): string {

@@ -59,12 +59,12 @@ export function home(place: Place): Child {
     h(
       "section",
       null,
-      h("h2", null, t("工作人员", "For offices")),
+      h("h2", null, t("账本", "The ledger")),
       choice(
-        "gate",
-        "#/gate",
-        t("查验通行码", "Check passes at a gate"),
-        t("不联网也能用。", "It works without a network."),
+        "book",
+        "#/log",
+        t("查阅账本", "Read the ledger"),
+        t("查找记录、摇号和单位，每一条都有证明。", "Search its entries, lotteries and offices, each with its proof."),
       ),
       choice(
         "watch",
@@ -73,17 +73,17 @@ export function home(place: Place): Child {
         t("每个部门的全部赋码决定，一条不漏。", "All that an authority ordered, with nothing left out."),
       ),
       choice(
-        "book",
-        "#/log",
-        t("查阅账本", "Read the ledger"),
-        t("逐条查看记录及其证明。", "Every entry, with its proof."),
-      ),
-      choice(
         "receipt",
         "#/check",
         t("核对文件或证明", "Check a document or a proof"),
         t("一份文件是否已存证，一个证明是否有效。", "Whether a document was recorded, or a proof is valid."),
       ),
+    ),
+    h(
+      "section",
+      null,
+      h("h2", null, t("工作人员", "For offices")),
+      choice("gate", "#/gate", t("查验通行码", "Check passes at a gate"), t("不联网也能用。", "It works without a network.")),
     ),
   );
 }

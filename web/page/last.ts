@@ -1,10 +1,10 @@
 // The last result that was opened with a receipt or a message's link, kept for when there is no connection.
 //
-// The browser stores the node's proof, which is public, and no part of the receipt. It is verified again whenever it is
-// shown.
+// This is the node's proof, which is public, and no part of the receipt. It is verified again whenever it is shown.
 
 import type { Standing } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
+import { drop } from "./carried.js";
 import { type Child, h } from "./dom.js";
 import { notice } from "./parts.js";
 import type { Session } from "./session.js";
@@ -93,6 +93,7 @@ export function lastLink(): Child {
   if (!kept) return null;
   const forget = () => {
     keep(null);
+    drop();
     element.remove();
   };
   const element = h(

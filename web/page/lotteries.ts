@@ -9,7 +9,7 @@ import { busy, past, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
 import { counted, publicUntil } from "./way.js";
-import { count, moment, stageName, t } from "./words.js";
+import { count, hasWords, moment, stageName, t } from "./words.js";
 
 /** Lotteries that are shown at first, and added by each press of the button. */
 const SHOWN = 12;
@@ -17,19 +17,20 @@ const SHOWN = 12;
 const RECENT_MS = 20_000;
 
 type Listed = { id: string; title: string };
+type View = { wanted: string; shown: number; hasField: boolean };
 
-/** Puts the list into `spot`. */
-export async function lotteries(session: Session, spot: Spot): Promise<void> {
-  const again = () => {
-    spot.show(() => busy());
-    void lotteries(session, spot);
-  };
+/** Puts the list into `spot`. The explorer has its own search box, and gives its `words`, which may be none. */
+export async function lotteries(session: Session, spot: Spot, words?: string): Promise<void> {
+  const again = () => void lotteries(session, spot, words);
+  spot.show(() => busy(t("正在读取摇号……", "Loading the lotteries…")));
   // A list has no time. The checkpoint finds a node that is not behind, which is then asked first.
   const newest = await session.checkpoint();
   if (newest instanceof Unknown) return spot.show(() => unknown(newest, again));
   const all = await listed(session);
   if (all instanceof Unknown) return spot.show(() => unknown(all, again));
-  const view = { wanted: "", shown: SHOWN };
+  if (words && !all.some(({ title }) => hasWords(title, words))) return spot.clear();
+  if (words === "" && all.length === 0) return spot.show(() => h("p", null, t("服务器没有列出任何摇号。", "The servers list no lottery.")));
+  const view = { wanted: words ?? "", shown: SHOWN, hasField: words === undefined };
   spot.show((signal) =>
     h("div", { class: "page" }, past(session, newest), all.length > 0 && list(session, all, view, signal)),
   );
@@ -53,14 +54,13 @@ export async function listed(session: Session): Promise<Answer<Listed[]>> {
   }
 }
 
-function list(session: Session, all: Listed[], view: { wanted: string; shown: number }, signal: AbortSignal): Child {
+function list(session: Session, all: Listed[], view: View, signal: AbortSignal): Child {
   const place = h("ul", { class: "list" });
   const foot = h("div", null);
   let turn = 0;
   const show = async () => {
     const mine = ++turn;
-    const words = view.wanted.toLowerCase().split(/\s+/);
-    const found = all.filter(({ title }) => words.every((word) => title.toLowerCase().includes(word)));
+    const found = all.filter(({ title }) => hasWords(title, view.wanted));
     const proven = await Promise.all(found.slice(0, view.shown).map(({ id }) => known(session, id)));
     if (mine !== turn || signal.aborted) return;
     const failed = proven.find((one) => one instanceof Unknown);
@@ -88,8 +88,9 @@ function list(session: Session, all: Listed[], view: { wanted: string; shown: nu
   return h(
     "section",
     null,
-    h("h2", null, t("摇号", "Lotteries")),
-    all.length > SHOWN &&
+    (view.hasField || view.wanted !== "") && h("h2", null, t("摇号", "Lotteries")),
+    view.hasField &&
+      all.length > SHOWN &&
       h("div", { class: "field" }, h("label", { for: "wanted" }, t("按名称查找", "Search by title")), field),
     place,
     foot,

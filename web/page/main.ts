@@ -5,37 +5,16 @@
 
 import init from "../generated/cairn.js";
 import { type Answer, Unknown, fault } from "./answer.js";
-import { type Child, fill, h } from "./dom.js";
-import { draw } from "./draw.js";
-import { check } from "./explorer/check.js";
-import { entry } from "./explorer/entry.js";
-import { log } from "./explorer/log.js";
-import { gate } from "./gate.js";
-import { hall } from "./hall.js";
-import { holder } from "./holder/holder.js";
+import { expire } from "./carried.js";
+import { fill, h } from "./dom.js";
+import { bar } from "./explorer/bar.js";
 import { home } from "./home.js";
-import { link } from "./link.js";
-import { orders } from "./orders.js";
 import { busy, unknown } from "./parts.js";
 import type { Kept, Place } from "./place.js";
-import { receipt } from "./receipt.js";
+import { EXPLORER, PARTS } from "./routes.js";
 import { Session } from "./session.js";
 import { shape } from "./shapes.js";
 import { language, speak, t } from "./words.js";
-
-const PARTS: { [name: string]: (place: Place) => Child | Promise<Child> } = {
-  "": home,
-  receipt,
-  lottery: hall,
-  draw,
-  code: holder,
-  gate,
-  log,
-  entry,
-  check,
-  n: link,
-  orders,
-};
 
 /** An entry of the browser's history. */
 type Visit = { kept: Kept; scroll: number; fields: [string, string][] };
@@ -57,6 +36,11 @@ async function show(): Promise<void> {
   const [, part = "", name = ""] = location.hash.split("/");
   document.documentElement.className = `part-${part || "home"}`;
   frame();
+  document.querySelector(".bar")?.remove();
+  if (part in EXPLORER) {
+    document.documentElement.classList.add("explorer");
+    head.after(bar(part, name));
+  }
   const make = PARTS[part] ?? home;
   fill(main, busy());
   const place: Place = {
@@ -204,6 +188,7 @@ async function start(): Promise<Answer<Session>> {
 async function begin(): Promise<void> {
   history.scrollRestoration = "manual";
   speak(language);
+  expire();
   session = start();
   const first = show();
   // boot.js takes an error before this for that of an old browser.

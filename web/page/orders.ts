@@ -1,18 +1,20 @@
 // The acts of issuing authorities on health codes: when, why and how many, with a proof that none
 // is missing.
 
-import { type Act, type Acts, type Order, askActs, askReceipt, orderIn } from "../generated/cairn.js";
+import { type Act, type Acts, type Order, askActs, orderIn } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";
-import { type Names, author, names } from "./authors.js";
+import { type Office, names, officeLink, officeLinks } from "./authors.js";
 import { type Child, fill, h } from "./dom.js";
+import { receipt } from "./explorer/entry.js";
 import type { Row } from "./files.js";
 import { Spot } from "./kept.js";
 import type { Place } from "./place.js";
-import { busy, cautions, figure, notice, page, saves, signed, table, unknown } from "./parts.js";
+import { busy, cautions, figure, notice, page, signed, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
+import { type Column, badge, saves, table } from "./table.js";
 import { status } from "./terms.js";
-import { count, moment, named, t } from "./words.js";
+import { count, moment, named, stamp, t, zone } from "./words.js";
 
 /** What is shown at first. */
 const DAYS = 30;
@@ -21,10 +23,12 @@ const DAY_MS = 86_400_000;
 const ROWS = 50;
 
 /** The acts of one authority. */
-type Found = { authority: string; proven: Acts };
-type Listed = { authority: string; act: Act };
-/** What an order says, and the keys that approved it. */
-type About = { order: Order; approvers: string[] };
+type Found = { authority: Office; proven: Acts };
+type Listed = { authority: Office; act: Act };
+/** What an order says, and who approved it. */
+type About = { order: Order; approvers: Office[] };
+/** A row of the table. Only acts about orders have `about`. */
+type Line = Listed & { about: Answer<About> | undefined };
 
 export async function orders(place: Place): Promise<Child> {
   const title = t("谁改变了健康码？", "Who changed people's codes?");
@@ -51,8 +55,9 @@ export async function orders(place: Place): Promise<Child> {
   });
   const spot = Spot.in(place, "orders");
   const look = () => {
-    const asked = ask(session, who.value ? [who.value] : first, since.valueAsNumber);
-    const words = asked.then((found) => () => (found instanceof Unknown ? unknown(found, look) : h("div", { class: "page" }, ...acts(session, found))));
+    const words = ask(session, who.value ? [who.value] : first, since.valueAsNumber).then((found) =>
+      found instanceof Unknown ? () => unknown(found, look) : acts(session, found),
+    );
     void spot.answer(() => busy(), words);
   };
   const submit = (event: Event) => {
@@ -73,11 +78,9 @@ export async function orders(place: Place): Promise<Child> {
     ),
     h(
       "form",
-      { class: "field", on: { submit } },
-      h("label", { for: "who" }, t("部门", "Authority")),
-      who,
-      h("label", { for: "since" }, t("从哪天起", "Since")),
-      since,
+      { class: "asking", on: { submit } },
+      h("div", { class: "field" }, h("label", { for: "who" }, t("部门", "Authority")), who),
+      h("div", { class: "field" }, h("label", { for: "since" }, t("从哪天起", "Since")), since),
       h("button", { class: "second" }, t("查看", "Show")),
     ),
     spot.element,
@@ -91,13 +94,13 @@ async function ask(session: Session, authorities: string[], from: number): Promi
     const judge = (answer: Uint8Array) => session.ledger.acts(authority, from, answer);
     const proven = await session.ask("CodeStatusService/ListOrders", askActs(authority, from), judge);
     if (proven instanceof Unknown) return proven;
-    found.push({ authority, proven });
+    found.push({ authority: await nameOrKey(session, authority), proven });
   }
   return found;
 }
 
 /** What the authorities did. */
-function acts(session: Session, found: Found[]): Child[] {
+async function acts(session: Session, found: Found[]): Promise<() => Child> {
   const lists = found.map(({ proven }) => proven);
   // The list is complete only up to the end of its shortest part.
   const cut = Math.min(...lists.filter(({ more }) => more).map(({ untilMs }) => untilMs));
@@ -108,15 +111,33 @@ function acts(session: Session, found: Found[]): Child[] {
   const changed = all.filter(({ act }) => act.kind === "took effect").reduce((sum, { act }) => sum + act.codes, 0);
   const ordered = all.filter(({ act }) => act.kind === "ordered").length;
   const oldest = lists.map(({ certificate }) => certificate).reduce((a, b) => (b.asOfMs < a.asOfMs ? b : a));
-  const file = found.length > 1 ? "orders" : `orders-${found[0]?.authority.slice(0, 8)}`;
-  return [
-    cautions(session, oldest),
-    figure(count(changed), t(`个码被改变，共 ${count(ordered)} 项赋码决定`, `codes changed, by ${count(ordered)} orders`)),
-    h("p", { class: "progress", role: "status" }, shape("tick"), whole(all.length, cut)),
-    ...(all.length > 0 ? rows(session, [...all].reverse()) : []),
-    h("div", { class: "actions" }, ...saves(file, () => all.map(plain))),
-    signed(oldest),
-  ];
+  const file = found.length > 1 ? "orders" : `orders-${found[0]?.authority.id.slice(0, 8)}`;
+  const newestFirst = [...all].reverse();
+  const upTo = lines(session, newestFirst);
+  let shown = await upTo(ROWS);
+  return () => {
+    const place = h("div", { class: "page" });
+    const show = () => {
+      const more = h("button", { class: "second" }, t("更早的行为", "Earlier acts"));
+      more.addEventListener("click", async () => {
+        more.disabled = true;
+        shown = await upTo(shown.length + ROWS);
+        show();
+      });
+      const files = saves(file, columns(), () => upTo(all.length), () => all.map(plain));
+      fill(place, table("acts", t("赋码决定", "Orders"), columns(), shown), h("div", { class: "actions" }, shown.length < all.length && more, ...files));
+    };
+    show();
+    return h(
+      "div",
+      { class: "page" },
+      cautions(session, oldest),
+      figure(count(changed), t(`个码被改变，共 ${count(ordered)} 项赋码决定`, `codes changed, by ${count(ordered)} orders`)),
+      h("p", { class: "progress", role: "status" }, shape("tick"), whole(all.length, cut)),
+      all.length > 0 && place,
+      signed(oldest),
+    );
+  };
 }
 
 function whole(acts: number, cut: number): string {
@@ -130,43 +151,30 @@ function whole(acts: number, cut: number): string {
     : t(`一条不漏，共 ${some} 条。`, `All ${some} acts; none is left out.`);
 }
 
-/** The table, and the button that adds rows to it. */
-function rows(session: Session, all: Listed[]): Child[] {
-  const [body, name] = [h("tbody", null), names(session)];
+/** Gives the first rows of the table. It asks for an order until that is known. */
+function lines(session: Session, all: Listed[]): (rows: number) => Promise<Line[]> {
   const asked = new Map<string, Promise<Answer<About>>>();
-  const about = (id: string) => {
-    if (!asked.has(id)) asked.set(id, aboutOrder(session, id));
-    return asked.get(id);
+  const about = async (id: string) => {
+    const answer = asked.get(id) ?? aboutOrder(session, id);
+    asked.set(id, answer);
+    if ((await answer) instanceof Unknown) asked.delete(id);
+    return answer;
   };
-  const add = () => {
-    const next = all.slice(body.rows.length, body.rows.length + ROWS);
-    body.append(...next.map((one) => row(one, name, one.act.order ? about(one.act.order) : undefined)));
-    more.hidden = body.rows.length === all.length;
-  };
-  const more = h("button", { class: "second", on: { click: add } }, t("更早的行为", "Earlier acts"));
-  add();
-  const heads = [
-    t("时间", "When"),
-    t("部门和地区", "Authority and region"),
-    t("内容", "What"),
-    t("码", "Codes"),
-    t("理由", "Reason"),
-    t("新状态", "New status"),
-    t("法律依据", "Legal basis"),
-    t("批准单位", "Approved by"),
-    t("记录", "Entry"),
-  ];
-  return [table(t("赋码决定", "Orders"), heads, body), more];
+  const line = async (one: Listed) => ({ ...one, about: one.act.order ? await about(one.act.order) : undefined });
+  return (rows) => Promise.all(all.slice(0, rows).map(line));
 }
 
 async function aboutOrder(session: Session, id: string): Promise<Answer<About>> {
-  const [state, entry] = await Promise.all([
-    session.value("order", id),
-    session.fetch("LedgerService/GetReceipt", askReceipt(id), (answer) => session.ledger.entry(id, answer)),
-  ]);
+  const [state, found] = await Promise.all([session.value("order", id), receipt(session, id)]);
   if (state instanceof Unknown) return state;
-  if (entry instanceof Unknown) return entry;
-  return state.bytes ? { order: orderIn(state.bytes), approvers: entry.signers.slice(1) } : new Unknown("behind", `no order ${id} yet`);
+  if (found instanceof Unknown) return found;
+  if (!state.bytes) return new Unknown("behind", `no order ${id} yet`);
+  const approvers = await Promise.all(found.entry.signers.slice(1).map((key) => nameOrKey(session, key)));
+  return { order: orderIn(state.bytes), approvers };
+}
+
+async function nameOrKey(session: Session, id: string): Promise<Office> {
+  return { id, name: (await names(session)(id)) ?? id };
 }
 
 const KINDS: { [kind: string]: [string, string] } = {
@@ -177,35 +185,38 @@ const KINDS: { [kind: string]: [string, string] } = {
   "mandate revoked": ["授权被撤销", "Mandate revoked"],
 };
 
-function row({ authority, act }: Listed, name: Names, about: Promise<Answer<About>> | undefined): HTMLElement {
-  const [zh, en] = KINDS[act.kind] ?? [act.kind, act.kind];
-  const rejected = act.rejected > 0 && t(`（另有 ${count(act.rejected)} 个未变）`, ` (${count(act.rejected)} more did not)`);
-  const cell = () => h("td", null, about ? "…" : "–");
-  const [colour, basis, approvers] = [cell(), cell(), cell()];
-  void about?.then((found) => {
-    if (found instanceof Unknown) {
-      for (const one of [colour, basis, approvers]) fill(one, t("还不知道", "not known"));
-      return;
-    }
-    fill(colour, named(status, found.order.status));
-    fill(basis, found.order.basis);
-    fill(approvers, ...found.approvers.map((key) => h("div", null, author(name, key))), found.approvers.length === 0 && t("无", "nobody"));
-  });
-  return h(
-    "tr",
-    null,
-    h("td", null, moment(act.timeMs)),
-    h("td", null, author(name, authority), h("small", null, act.region)),
-    h("td", null, t(zh, en)),
-    h("td", null, act.codes > 0 ? count(act.codes) : "–", rejected),
-    h("td", null, act.reason || "–"),
-    colour,
-    basis,
-    approvers,
-    h("td", null, h("a", { href: `#/entry/${act.leaf}` }, count(act.leaf))),
-  );
+function columns(): Column<Line>[] {
+  /** A column that is empty for other acts than orders. */
+  const ofOrder = (name: string, head: string, text: (about: About) => string, show: (about: About) => Child = text): Column<Line> => {
+    const known = <T>(tell: (about: About) => T) => ({ about }: Line) => (about instanceof Unknown ? t("还不知道", "not known") : about ? tell(about) : "");
+    return { name, head, text: known(text), show: known(show) };
+  };
+  const colour = ({ order }: About) => named(status, order.status);
+  const nobody = t("无", "nobody");
+  return [
+    { name: "when", head: t(`时间（${zone()}）`, `When (${zone()})`), text: ({ act }) => stamp(act.timeMs) },
+    { name: "by", head: t("部门", "Authority"), text: ({ authority }) => authority.name, show: ({ authority }) => officeLink(authority) },
+    { name: "region", head: t("地区", "Region"), text: ({ act }) => act.region },
+    { name: "what", head: t("内容", "What"), text: ({ act }) => t(...(KINDS[act.kind] ?? [act.kind, act.kind])) },
+    { name: "codes", head: t("码", "Codes"), text: ({ act }) => codes(act) },
+    { name: "reason", head: t("理由", "Reason"), text: ({ act }) => act.reason },
+    ofOrder("status", t("新状态", "New status"), colour, (about) => badge(about.order.status, colour(about))),
+    ofOrder("says", t("法律依据", "Legal basis"), ({ order }) => order.basis),
+    ofOrder(
+      "by",
+      t("批准单位", "Approved by"),
+      ({ approvers }) => approvers.map(({ name }) => name).join(t("、", ", ")) || nobody,
+      ({ approvers }) => (approvers.length > 0 ? officeLinks(approvers) : nobody),
+    ),
+    { name: "leaf", head: t("记录", "Entry"), text: ({ act }) => act.leaf, show: ({ act }) => h("a", { href: `#/entry/${act.leaf}` }, count(act.leaf)) },
+  ];
+}
+
+function codes({ codes, rejected }: Act): string | number {
+  if (rejected === 0) return codes || "";
+  return t(`${codes}（另有 ${rejected} 个未变）`, `${codes} (${rejected} more did not)`);
 }
 
 function plain({ authority, act: { timeMs, kind, leaf, region, order, reason, codes, rejected } }: Listed): Row {
-  return { timestamp_ms: timeMs, act: kind, leaf_index: leaf, region, order, reason, codes, rejected, authority };
+  return { timestamp_ms: timeMs, act: kind, leaf_index: leaf, region, order, reason, codes, rejected, authority: authority.id };
 }

@@ -4,7 +4,6 @@ import type { Certificate, Lottery, Preparation } from "../generated/cairn.js";
 import encodeQR from "qr";
 import type { Unknown, Why } from "./answer.js";
 import { type Child, drawing, h } from "./dom.js";
-import { type Row, csv, download, jsonl } from "./files.js";
 import type { Session } from "./session.js";
 import { type Shape, shape } from "./shapes.js";
 import { type Step, TEST } from "./way.js";
@@ -52,21 +51,15 @@ export function verdict(kind: Shape, colour: string, word: string, ...children: 
   return h("section", { class: `verdict ${colour}` }, shape(kind), heading, ...children);
 }
 
-/** What a result shows, what it does not, and on request what no proof does. */
-export function shows(proven: Child[], unproven: Child[], never: Child[]): HTMLElement {
+/** What a result shows, and on request what it does not. What makes this result doubtful has a notice of its own. */
+export function shows(proven: Child[], unproven: Child[]): HTMLElement {
   const list = (kind: Shape, items: Child[]) =>
     h("ul", { class: "facts" }, ...items.map((item) => h("li", null, shape(kind), h("span", null, item))));
   return h(
     "div",
     { class: "shows" },
     h("section", null, h("h3", null, t("您的设备核对了", "Your device checked")), list("tick", proven)),
-    h(
-      "section",
-      null,
-      h("h3", null, t("这不能说明", "This does not show")),
-      list("none", unproven),
-      never.length > 0 && details(t("任何证明都不能说明的事", "What no proof shows"), list("none", never)),
-    ),
+    details(t(`这不能说明的事（${unproven.length} 项）`, `What this does not show (${unproven.length})`), list("unknown", unproven)),
   );
 }
 
@@ -296,25 +289,4 @@ export function progress(label: string): {
       words.textContent = said;
     },
   };
-}
-
-/** A table that scrolls by itself where it is wider than the screen. */
-export function table(label: string, heads: string[], rows: HTMLTableSectionElement): HTMLElement {
-  const head = h("tr", null, ...heads.map((name) => h("th", { scope: "col" }, name)));
-  return h(
-    "div",
-    { class: "wide", tabindex: "0", role: "region", "aria-label": label },
-    h("table", null, h("thead", null, head), rows),
-  );
-}
-
-/** Buttons that save what is shown, for programs and for spreadsheets. */
-export function saves(name: string, rows: () => Row[]): HTMLElement[] {
-  const save = (kind: string, text: (rows: Row[]) => string) =>
-    h(
-      "button",
-      { class: "second", on: { click: () => download(`${name}.${kind}`, text(rows())) } },
-      kind.toUpperCase(),
-    );
-  return [save("jsonl", jsonl), save("csv", csv)];
 }

@@ -4,6 +4,7 @@
 import { Receipt, type Standing } from "../generated/cairn.js";
 import { Unknown, fault } from "./answer.js";
 import { camera } from "./camera.js";
+import { carried, carry, drop } from "./carried.js";
 import { type Child, fill, h } from "./dom.js";
 import { proof } from "./explorer/proofs.js";
 import { CallError } from "./grpc.js";
@@ -14,7 +15,7 @@ import { busy, cautions, contact, page, refused, unknown } from "./parts.js";
 import { codeIn, codesOnSheet } from "./pictures.js";
 import { type Session, unanswered } from "./session.js";
 import { shape } from "./shapes.js";
-import { Absent, MAX_SERIAL, type Words, absent, told, written } from "./standing.js";
+import { Absent, MAX_SERIAL, type Words, absent, mayRedeem, told, written } from "./standing.js";
 import { LedgerTime } from "./time.js";
 import { t } from "./words.js";
 
@@ -55,6 +56,9 @@ export function receipt(place: Place): Child {
     // The receipt came in the link; a browser's history should not keep it.
     history.replaceState(history.state, "", "#/receipt");
     void read(new Blob([unlinked(name)]));
+  } else if (answer.isEmpty) {
+    const text = carried();
+    if (text) void read(new Blob([text]));
   }
   const chosen = () => {
     const given = file.files?.[0];
@@ -142,6 +146,7 @@ async function judge(place: Place, given: Blob, again: () => void): Promise<Word
   if (text.includes("-----BEGIN CAIRN PROOF-----"))
     return proof(session instanceof Unknown ? null : session, new TextEncoder().encode(text));
   const { receipt, fields } = parse(text);
+  if (carried() !== text) drop();
   if (session instanceof Unknown) return () => unknown(session, again);
   if (session.ledger.chainId !== receipt.chainId) {
     throw new Unread(
@@ -166,15 +171,41 @@ async function judge(place: Place, given: Blob, again: () => void): Promise<Word
     if (!standing) return () => unknown(failed, again);
     const took = performance.now() - began;
     const beside = () => h("div", { class: "cautions" }, standing === inFile ? written() : earlier(standing), unknown(failed, again));
-    return (signal) => told({ standing, took, session, beside, receipt: { receipt, signal, now: Date.now } });
+    return carrying(text, receipt, standing, (signal) => told({ standing, took, session, beside, receipt: { receipt, signal, now: Date.now } }));
   }
   const { fresh } = found;
   if (!fresh.opened) return mismatch(session, lotteryId);
   const took = performance.now() - began;
   const time = new LedgerTime(fresh.certificate);
   const beside = () => cautions(session, fresh.certificate);
+  return carrying(text, receipt, fresh, (signal) =>
+    told({ standing: fresh, took, session, beside, receipt: { receipt, signal, now: () => time.toSign() } }),
+  );
+}
+
+/** Keeps the receipt if a counter will need it, and then says so below the result. */
+function carrying(text: string, receipt: Receipt, standing: Standing, result: Words): Words {
+  if (!receipt.hasSecret || !mayRedeem(standing) || !carry(text)) {
+    drop();
+    return result;
+  }
+  const forget = () => {
+    drop();
+    // The page's memory has it too.
+    location.reload();
+  };
   return (signal) =>
-    told({ standing: fresh, took, session, beside, receipt: { receipt, signal, now: () => time.toSign() } });
+    h(
+      "div",
+      { class: "page" },
+      result(signal),
+      h(
+        "div",
+        { class: "carried" },
+        h("p", null, t("这个标签页会保留凭证一小时。用的是别人的手机？请清除它。", "This tab keeps the receipt for an hour. On somebody else's phone, remove it.")),
+        h("button", { class: "second small", on: { click: forget } }, t("清除凭证", "Remove the receipt")),
+      ),
+    );
 }
 
 /**

@@ -1,7 +1,8 @@
 // Shows an applicant's result, and the redemption code of a winner.
 
-import { type ChoiceHistory, type Lottery, type Receipt, type Standing, askApplicant } from "../generated/cairn.js";
+import { type ChoiceHistory, type Lottery, type Standing, askApplicant } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";
+import { type Holding, counter, whereToGo } from "./counter.js";
 import { type Child, fill, h } from "./dom.js";
 import { attempts, influence, limits, others } from "./facts.js";
 import {
@@ -9,7 +10,6 @@ import {
   contact,
   details,
   notice,
-  qr,
   refused,
   shows,
   signed,
@@ -28,8 +28,6 @@ import { count, moment, stageName, t, titled } from "./words.js";
 
 /** The largest serial that a list can have. */
 export const MAX_SERIAL = 0xffff_ffff;
-/** A redemption code is valid for a minute. */
-const CODE_MS = 20_000;
 
 /** What the page says, in the language of the moment. */
 export type Words = (signal: AbortSignal) => Child;
@@ -109,15 +107,18 @@ type Told = {
   session: Session | null;
   beside: () => Child;
   /** For a winner at a counter. */
-  receipt?: { receipt: Receipt; signal: AbortSignal; now: () => number };
+  receipt?: Holding;
 };
+
+/** Also if that is unknown: the device's clock may be wrong about a period that has ended since. */
+export function mayRedeem({ prize }: Standing): boolean {
+  return prize === "redeemable" || prize === "unknown";
+}
 
 /** A standing in words for everybody. */
 export function told({ standing, took, session, beside, receipt }: Told): Child {
   const { facts } = standing;
   const steps = way(standing);
-  // The device's clock may be wrong about a period that has ended since.
-  const mayRedeem = standing.prize === "redeemable" || standing.prize === "unknown";
   const proven: Child[] = [
     standing.opened
       ? t("这个编号确实属于这份凭证。", "The number belongs to this receipt.")
@@ -163,12 +164,12 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
     attempts(facts),
     !standing.preparation.isTest && others(facts.others),
     next(standing, session),
+    receipt?.receipt.hasSecret && mayRedeem(standing) && counter(receipt, facts.attempt, session),
     // One step says no more than the result, unless it names an entry.
     (steps.length > 1 || standing.history.renunciation !== undefined) &&
       h("section", null, h("h3", null, t("经过", "Step by step")), h("ol", { class: "steps" }, ...stepped(steps))),
-    receipt?.receipt.hasSecret && mayRedeem && counter(receipt, facts.attempt),
     influence(facts),
-    shows(proven, limits(facts.notShown), limits(facts.neverShown)),
+    shows(proven, limits([...facts.notShown, ...facts.neverShown])),
     signed(standing.certificate),
     details(
       t("更多数字", "More numbers"),
@@ -222,11 +223,13 @@ export function written(): HTMLElement {
 /** What happens next, and whom to ask. The result itself does not wait for this. */
 function next(standing: Standing, session: Session | null): HTMLElement {
   const place = h("section", { class: "next" });
+  const shops = session && standing.prize === "redeemable" && whereToGo(session);
   const show = (state: Lottery | undefined) =>
     fill(
       place,
       h("h3", null, standing.opened ? t("接下来", "What happens next") : t("如果这是您的编号", "If this is your number")),
       h("p", null, follows(standing, state)),
+      shops,
       state && contact(state),
     );
   const seen = session?.seen.get(standing.lotteryId)?.state;
@@ -245,7 +248,10 @@ function follows(standing: Standing, state: Lottery | undefined): string {
         ? unconfirmed(state.waitsFor(), state)
         : t("结果全部公布后，由公证处确认。请之后再来查看。", "The notary confirms once all results are published. Look here again then.");
     case "redeemable":
-      return t("请带上凭证，在期限前到柜台领取。", "Take your receipt to the counter before the time is over.");
+      return t(
+        "请带上凭证，在期限前到销售点的柜台领取。哪些销售点有货，请看主办方的公告，或先询问。",
+        "Take your receipt to the counter of a point of sale before the time is over. The organiser announces which ones have the goods; if in doubt, ask first.",
+      );
     case "off-ledger":
       if (choice?.absentAtMs !== undefined)
         return t(
@@ -337,46 +343,4 @@ function prize({ prize, prizeMs = 0 }: Standing): Child {
     default:
       return null;
   }
-}
-
-/** The redemption code for the shop. It is hidden until the user asks for it. */
-function counter({ receipt, signal, now }: NonNullable<Told["receipt"]>, attempt: number): HTMLElement {
-  const place = h("div", null);
-  const shop = h("input", { id: "shop", autocomplete: "off", spellcheck: "false", inputmode: "text" });
-  const show = () => {
-    try {
-      const text = receipt.code(attempt, shop.value, now());
-      fill(
-        place,
-        qr(text, t("领取码", "The code for the counter")),
-        h(
-          "p",
-          { class: "hint" },
-          t("每 20 秒更新。请让工作人员扫描。", "It changes every 20 seconds. Let the counter scan it."),
-        ),
-      );
-      const next = setTimeout(show, CODE_MS);
-      signal.addEventListener("abort", () => clearTimeout(next));
-    } catch (error) {
-      fill(
-        place,
-        refused(t("请输入柜台上的 64 位编号。", "Enter the counter's number, which has 64 characters."), String(error)),
-      );
-    }
-  };
-  return details(
-    t("在柜台领取", "At the counter"),
-    h(
-      "p",
-      null,
-      t(
-        "只在柜台前打开。看到这个码的人可以在一分钟内代您领取。",
-        "Open it only at the counter. Whoever sees the code can fetch your prize within a minute.",
-      ),
-    ),
-    h("label", { for: "shop" }, t("柜台的编号", "The counter's number")),
-    shop,
-    h("button", { on: { click: show } }, t("显示领取码", "Show the code")),
-    place,
-  );
 }

@@ -61,9 +61,41 @@ export function instant(ms: number): string {
   return new Date(ms).toLocaleString(t("zh-CN", "en-GB"), { dateStyle: "medium", timeStyle: "long" });
 }
 
-/** A time by which something had happened. Rounded down, it would claim more than is proven. */
+/** A time by which something had happened. */
 export function latest(ms: number): string {
-  return instant(Math.ceil(ms / 1_000) * 1_000);
+  return instant(roundedUp(ms));
+}
+
+/** To a whole second. Rounded down, a time by which something had happened would claim more than is proven. */
+export function roundedUp(ms: number): number {
+  return Math.ceil(ms / 1_000) * 1_000;
+}
+
+/** 2026-05-20 12:00:00, where the reader is: it fits a table's column, and spreadsheets read it as a time. */
+export function stamp(ms: number): string {
+  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+  return local.toISOString().slice(0, 19).replace("T", " ");
+}
+
+/** The reader's time zone, by a name that holds in summer and in winter. */
+export function zone(): string {
+  const parts = new Intl.DateTimeFormat(t("zh-CN", "en-GB"), { timeZoneName: "shortGeneric" }).formatToParts();
+  return parts.find(({ type }) => type === "timeZoneName")?.value ?? "";
+}
+
+/** An appointment, with its weekday. */
+export function period(fromMs: number, untilMs: number): string {
+  const day = (ms: number) => new Date(ms).toLocaleDateString(t("zh-CN", "en-GB"), { dateStyle: "full" });
+  const end = day(untilMs) === day(fromMs) ? "" : `${day(untilMs)} `;
+  return `${day(fromMs)} ${timeOfDay(fromMs)} ${t("至", "to")} ${end}${timeOfDay(untilMs)}`;
+}
+
+/** Whether a text has each of these words, whatever their case and width. */
+export function hasWords(text: string, words: string): boolean {
+  const plain = (given: string) => given.normalize("NFKC").toLowerCase();
+  return plain(words)
+    .split(/\s+/)
+    .every((word) => plain(text).includes(word));
 }
 
 /** A period, exactly, in the largest unit that divides it. */

@@ -1,5 +1,6 @@
 // Chromium on a phone's and on a hall screen's size, and what people see there.
 import { readFileSync } from "node:fs";
+import { build } from "esbuild";
 import encodeQR from "qr";
 import decodeQR from "qr/decode.js";
 import { chromium } from "playwright-core";
@@ -9,6 +10,8 @@ import { PATIENCE_MS } from "./wait.mjs";
 const STILL = { reducedMotion: "reduce" };
 export const PHONE = { ...STILL, viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true };
 export const HALL = { ...STILL, viewport: { width: 1920, height: 1080 } };
+/** Wider than a phone in any type, and without a place where a line may break. */
+export const LONG = "Wohnungsbaugenossenschaftsmitgliederverlosungsdurchfuehrungsverordnung";
 const AXE = readFileSync("node_modules/axe-core/axe.min.js", "utf8");
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
 
@@ -75,7 +78,49 @@ export async function shot(page, name, fullPage = false) {
   if (folder) await page.screenshot({ path: `${folder}/${name}.png`, fullPage });
 }
 
-/** What somebody cannot use who sees, hears or moves otherwise. */
+/** These modules of the page as one script, which has their exports in `cairn`. */
+export async function bundled(...modules) {
+  const contents = modules.map((name) => `export * from "./${name}.js";`).join("\n");
+  const options = { format: "iife", globalName: "cairn", define: { "import.meta.url": '"file:///"' }, bundle: true, write: false };
+  return (await build({ ...options, stdin: { contents, resolveDir: "page", loader: "ts" } })).outputFiles[0].text;
+}
+
+/**
+ * What reaches beyond the screen, also inside something that scrolls. Titles, names and reasons come from others, so it looks
+ * again with a long word in every heading, paragraph, link and cell, and with all details open.
+ */
+export function tooWide(page) {
+  // Not `innerWidth`: a phone's browser widens that to fit the content.
+  return page.evaluate(
+    ([width, long]) => {
+      const all = (selector) => [...document.querySelectorAll(selector)];
+      const isCut = (one) => getComputedStyle(one).textOverflow === "ellipsis";
+      const beyond = (one) => {
+        const { left, right } = one.getBoundingClientRect();
+        return Math.max(right, isCut(one) || one.matches("input, select") ? 0 : left + one.scrollWidth) > width + 1;
+      };
+      const look = (when) =>
+        all("body :not(svg *, option, script)")
+          .filter(beyond)
+          .slice(-3)
+          .map((one) => `too wide${when}: ${one.localName}.${one.className} ${one.textContent.slice(0, 40)}`);
+      const [found, top] = [look(""), scrollY];
+      const closed = all("details:not([open])");
+      for (const one of closed) one.open = true;
+      const words = all(":is(main, footer) :is(h1, h2, h3, p, dd, td:not(:empty), small, strong, option), .brand bdi").map((one) =>
+        one.appendChild(document.createTextNode(long)),
+      );
+      found.push(...look(" with a long word"));
+      for (const word of words) word.remove();
+      for (const one of closed) one.open = false;
+      scrollTo(0, top);
+      return found;
+    },
+    [page.viewportSize().width, LONG],
+  );
+}
+
+/** What somebody cannot use who sees, hears or moves otherwise, or who has a phone. */
 export async function barriers(page) {
   // The page's own policy lets no other script in, so it comes as the browser's own.
   const session = await page.context().newCDPSession(page);
@@ -94,7 +139,7 @@ export async function barriers(page) {
     `axe.run(document, ${options}).then((found) => found.violations.map((one) => one.id + ": " + one.nodes.map((node) => node.target + " " + node.failureSummary).join("; ")))`,
   );
   await session.detach();
-  return result.value;
+  return [...result.value, ...(page.viewportSize().width <= PHONE.viewport.width ? await tooWide(page) : [])];
 }
 
 /** What the code on a printed sheet says. */
@@ -109,6 +154,20 @@ export function scanned(sheet) {
     }
   }
   return decodeQR({ width: width * size, height: width * size, data });
+}
+
+/** What a camera reads from this square part of the screen. */
+export async function photograph(page, selector) {
+  const png = (await page.locator(selector).screenshot()).toString("base64");
+  const [width, grey] = await page.evaluate(async (png) => {
+    const picture = await createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))]));
+    const drawn = new OffscreenCanvas(picture.width, picture.width).getContext("2d");
+    drawn.drawImage(picture, 0, 0);
+    const { data } = drawn.getImageData(0, 0, picture.width, picture.width);
+    return [picture.width, Array.from({ length: data.length / 4 }, (_, at) => (data[at * 4] > 127 ? "1" : "0")).join("")];
+  }, png);
+  const data = Uint8ClampedArray.from({ length: grey.length * 4 }, (_, at) => (at % 4 === 3 || grey[at >> 2] === "1" ? 255 : 0));
+  return decodeQR({ width, height: width, data });
 }
 
 /** A video in which a camera sees this code: raw pictures, dark on light. */

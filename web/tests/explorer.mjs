@@ -25,27 +25,29 @@ export function explorer(world) {
     return (await page.waitForSelector(ANSWER)).textContent();
   };
   const check = (page, file) => answer(page, () => page.setInputFiles("#file", file));
+  const search = async (page, wanted) => {
+    await page.fill("#search", wanted);
+    await page.press("#search", "Enter");
+  };
   const find = (page, wanted) =>
-    answer(page, async () => {
-      await page.fill("#leaf", wanted);
-      await page.press("#leaf", "Enter");
-    });
+    answer(page, () => search(page, wanted));
 
   test("the overview names members and policy, and every entry of the ledger has a page in Chinese", async (t) => {
     await world.net.done;
     const page = await visit(t, `${first()}/#/log`, "zh-CN");
     await page.waitForSelector(".progress .shape");
-    const newest = Number(await page.locator(".entries b").first().textContent());
+    const newest = Number(await page.locator(".entries .leaf").first().textContent());
     await page.getByText("各服务器是否一致").click();
     await page.getByText(`一致，到第 ${newest} 条`).first().waitFor();
     const overview = await page.locator(".overview").textContent();
-    assert.match(overview, new RegExp(`${newest + 1}条记录.*Lakeside Notary Office公证处.*至少 3 家成员机构签名，且至少有 2 种不同角色`));
+    assert.match(overview, /Lakeside Notary Office公证处.*至少 3 家成员机构签名，且至少有 2 种不同角色/);
     await shot(page, "log-hall-zh", true);
 
     assert.ok((await page.locator(".entries tbody tr").first().boundingBox()).y < 768, "the entries begin on the first screen");
+    await world.picture(page, "explorer");
+    await search(page, "masks FOR");
+    await page.locator(".list a", { hasText: "Masks for" }).waitFor();
     await page.selectOption("#kind", "batch-result");
-    await page.fill("#words", "masks FOR");
-    await page.press("#words", "Enter");
     await page.getByText("条符合").waitFor();
     const lines = await page.locator(".entries tbody tr").allTextContents();
     assert.ok(lines.length > 0 && lines.every((line) => /公布结果.*\d+ 号.*Masks for/.test(line)), lines.join("\n"));
@@ -54,7 +56,7 @@ export function explorer(world) {
     for (let last = newest; last >= 0; last -= 20) {
       await page.goto(`${first()}/#/log/${last}`);
       await page.waitForSelector(`.entries tbody tr:first-child a[href="#/entry/${last}"]`);
-      const rows = await page.locator(".entries a").evaluateAll((all) => all.map((one) => [one.textContent, one.href]));
+      const rows = await page.locator(".entries .kind a").evaluateAll((all) => all.map((one) => [one.textContent, one.href]));
       for (const [kind, href] of rows) kinds.set(kind, href);
     }
     assert.ok(kinds.size >= 12, [...kinds.keys()].join());
@@ -69,6 +71,9 @@ export function explorer(world) {
     }
     await page.goto(kinds.get("发放健康码"));
     await page.locator(".content", { hasText: "内容不公开" }).waitFor();
+    // The entry of an order is restricted, and the map has what it says.
+    await page.goto(kinds.get("赋码决定"));
+    await page.locator(".content", { hasText: /法律依据.*[黄红绿]码/ }).waitFor();
     // People know numbers, which count from 1, and not the serials in the entry.
     const { numbers } = await world.net.cairn("lottery", "results", world.lottery, "--tier", "0");
     await page.goto(kinds.get("公布结果"));
@@ -90,7 +95,7 @@ export function explorer(world) {
     const recording = net.write("recording.bin", bytes);
     const { entry_id, leaf_index } = await net.cairn("evidence", "record", "--key", clerk, "--file", recording, "--title", "<b>Hall</b>");
 
-    const page = await visit(t, `${first()}/#/log`, "en-GB", PHONE);
+    const page = await visit(t, `${first()}/#/check`, "en-GB", PHONE);
     const sent = [];
     page.on("request", (request) => sent.push(request.postDataBuffer() ?? Buffer.alloc(0)));
     const isIt = new RegExp(`Entry ${leaf_index}: Record of a document.*${entry_id}.*Title<b>Hall</b>`);
@@ -110,7 +115,7 @@ export function explorer(world) {
     assert.match(await answer(page, () => page.dispatchEvent("h1", "drop", { dataTransfer: dropped })), /“deed.txt” existed by/);
     assert.ok(sent.length > 0 && sent.every((body) => body.length < 100), "a document was sent");
 
-    assert.match(await find(page, "110101199001011237"), /Enter an entry's number/);
+    assert.match(await find(page, "110101199001011237"), /not searched by ID or phone numbers/);
     assert.match(await find(page, "99,999,999"), /no such entry yet/);
     assert.match(await find(page, "0".repeat(64)), /no document has this hash.*cannot prove/);
     assert.match(await find(page, world.lottery), /Opening of a lottery.*NotaryLakeside Notary Office/);
@@ -121,10 +126,47 @@ export function explorer(world) {
     const { ok, proven } = await net.cairn("proof", "verify", await download.path());
     assert.ok(ok && proven.some((fact) => fact.includes(`leaf ${leaf_index}`)), proven.join("\n"));
 
+    // An office that came after the genesis, by its key, and by a link.
+    await search(page, public_key);
+    await page.locator("h1", { hasText: "City Archive" }).waitFor();
+    await page.locator(".entries").waitFor();
+    assert.deepEqual(await page.locator(".entries .leaf").allTextContents(), [String(leaf_index)]);
+    await search(page, entry_id.slice(0, 8));
+    await page.locator("h1", { hasText: entry_id.slice(0, 8) }).waitFor();
+    await page.locator(".entries").getByRole("link", { name: "City Archive" }).click();
+    await page.locator(".sheet", { hasText: `RoleRegistrarId${public_key}` }).waitFor();
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await page.getByRole("button", { name: "Copy" }).click();
+    await page.getByText("Copied").waitFor();
+    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), public_key);
+
     // Without an answer, a document is not called unrecorded.
     await page.goto(`${first()}/#/check`);
     await page.context().setOffline(true);
     assert.match(await check(page, recording), /Not known yet: no connection/);
+  });
+
+  test("the ledger's state follows new blocks, and is not called current without a proof", async (t) => {
+    const { net } = world;
+    const context = await world.browser.newContext({ ...PHONE, locale: "en-GB" });
+    t.after(() => context.close());
+    await context.clock.install({ time: net.now() });
+    const page = await open(context, `${first()}/#/log`);
+    await page.waitForSelector('.page:has(.entries) .state[data-current="true"]');
+    const third = await page.locator(".entries tbody tr").nth(2).boundingBox();
+    assert.ok(third.y < PHONE.viewport.height, `the third entry begins at ${third.y}`);
+    const { leaf_index } = await net.cairn("evidence", "record", "--key", key("author-1"), "--file", net.write("minutes.txt", "Minutes"));
+    await page.clock.fastForward(10_000);
+    await page.getByText("Show new entries: 1").click();
+    await page.locator(".entries tr:first-child .leaf", { hasText: String(leaf_index) }).waitFor();
+    const { height } = await net.cairn("checkpoint", "show");
+    const state = await page.locator(".state").textContent();
+    const [, shown] = state.match(new RegExp(`Newest block(\\d+)Its age\\d+ s ago.*Entries${leaf_index + 1}Members that signed it: [34].*Lakeside`)) ?? [];
+    assert.ok(shown > 0 && shown <= height, state);
+
+    await context.setOffline(true);
+    await page.clock.fastForward(180_000);
+    await page.locator('.state[data-current="false"]', { hasText: /3 min ago.*Later blocks are not known/ }).waitFor();
   });
 
   test("a body that a node has changed is not shown", async (t) => {

@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import decodeQR from "qr/decode.js";
 import { after, before, test } from "./time-limit.mjs";
-import { PHONE, barriers, closeAll, launch, open, scanned, shot } from "./browser.mjs";
+import { PHONE, barriers, closeAll, launch, open, photograph, scanned, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { stranger } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
@@ -43,6 +42,13 @@ const WORDS = {
 let net, replica, browser, authority, holders;
 const key = (name) => join(net.folder, "keys", `${name}.key`);
 
+async function setRule(fields) {
+  const [form, draft] = [net.write("rule.toml", `entry = "region-rule"\nregion = "${REGION}"\n${fields}`), join(net.data, `rule-${fields.length}.draft`)];
+  await net.lines("entry", "draft", form, "--key", key("author-1"), "--out", draft, "--yes");
+  await net.lines("entry", "sign", draft, "--key", key("author-2"), "--yes");
+  await net.lines("entry", "submit", draft);
+}
+
 before(async () => {
   net = new Testnet();
   await net.manage("up", "--chinese", "--replicas", "1");
@@ -50,12 +56,9 @@ before(async () => {
   const station = (await net.cairn("key", "show", key("station"))).public_key;
   // The region's day begins twelve hours from now, so that no test sees it change.
   const offset = (720 + 1440 - (Math.floor(Date.now() / 60_000) % 1440)) % 1440;
-  const rule = `entry = "region-rule"\nregion = "${REGION}"\ncheck_ins = 2\nconsecutive = true\nday_offset_minutes = ${offset}
+  const rule = `check_ins = 2\nconsecutive = true\nday_offset_minutes = ${offset}
     release_from = ["yellow"]\nrelease_to = "green"\nstations = ["${station}"]\ncheck_in_delay_ms = "1 hour"\nappeals_role = "health"`;
-  const draft = join(net.data, "rule.draft");
-  await net.lines("entry", "draft", net.write("rule.toml", rule), "--key", key("author-1"), "--out", draft, "--yes");
-  await net.lines("entry", "sign", draft, "--key", key("author-2"), "--yes");
-  await net.lines("entry", "submit", draft);
+  await setRule(rule);
 
   browser = await launch();
   authority = await Office.open(net, browser, "authority", ["authority"]);
@@ -96,16 +99,7 @@ async function photographed(page) {
   await page.evaluate(() => scrollTo(0, 0));
   const { y, height } = await page.locator(".pass-code").boundingBox();
   assert.ok(y + height <= PHONE.viewport.height, `the QR code ends at ${y + height}`);
-  const png = (await page.locator(".pass-code").screenshot()).toString("base64");
-  const [width, grey] = await page.evaluate(async (png) => {
-    const picture = await createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))]));
-    const drawn = new OffscreenCanvas(picture.width, picture.width).getContext("2d");
-    drawn.drawImage(picture, 0, 0);
-    const { data } = drawn.getImageData(0, 0, picture.width, picture.width);
-    return [picture.width, Array.from({ length: data.length / 4 }, (_, at) => (data[at * 4] > 127 ? "1" : "0")).join("")];
-  }, png);
-  const data = Uint8ClampedArray.from({ length: grey.length * 4 }, (_, at) => (at % 4 === 3 || grey[at >> 2] === "1" ? 255 : 0));
-  return decodeQR({ width, height: width, data });
+  return photograph(page, ".pass-code");
 }
 
 async function order(code, status) {
@@ -117,7 +111,6 @@ async function order(code, status) {
 
 async function isUsable(page, name) {
   assert.deepEqual(await barriers(page), [], name);
-  assert.ok((await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)) <= 0, `${name} is too wide`);
   await page.evaluate(() => scrollTo(0, 0));
   await shot(page, name);
   await shot(page, `${name}-whole`, true);
@@ -349,7 +342,18 @@ test("a phone keeps a family's codes, loses none to a bad link, and renews them 
   await page.goto(child.link);
   await shows(page, "yellow");
   await photographed(page);
-  await shot(page, "holder-family");
+  await page.getByText("Name this code").click();
+  await page.fill("#name", "Little Bao");
+  await page.keyboard.press("Enter");
+  // It is not the first code, and the first one is green. A renewal must not lose its name either.
+  for (const _ of [1, 2]) {
+    await page.reload();
+    await page.waitForSelector(".held:not([hidden]) ~ button[aria-busy=false]");
+    assert.equal(await page.locator(".held").getAttribute("data-status"), "yellow");
+    assert.match(await text(page, '.family [aria-pressed="true"]'), /^Little Bao[0-9A-F]{6}$/);
+  }
+  await photographed(page);
+  await isUsable(page, "holder-family");
   await page.getByRole("button", { name: own.code.slice(0, 6).toUpperCase(), exact: true }).click();
   await shows(page, "green");
 
@@ -420,5 +424,26 @@ test("the list of orders starts with all authorities, and names status, legal ba
   assert.match(await row.textContent(), new RegExp(`湖滨区疫情防控办.*${REASON}红码${BASIS}疾病预防控制中心`));
   assert.equal(await page.inputValue("#who"), "");
   await isUsable(page, "holder-orders");
+  const [file] = await Promise.all([page.waitForEvent("download"), page.getByText("下载表格").click()]);
+  const cells = await page.locator(".acts tr").evaluateAll((rows) => rows.map((one) => [...one.cells].map((cell) => cell.textContent).join()));
+  assert.equal(readFileSync(await file.path(), "utf8").replaceAll('"', ""), `\ufeff${cells.join("\r\n")}\r\n`);
   await context.close();
+});
+
+test("a holder reads who rejected an appeal, and who has to act where there are no appeals", async () => {
+  const { link, code } = holders[2];
+  const page = await open(await phone("zh-CN"), link);
+  await shows(page, "red");
+  const { entry_id } = await net.cairn("code", "appeal", "--key", key("authority"), "--code", code, "--statement", net.write("信.txt", "有误"));
+  const reasons = ["--reasons", net.write("驳回.txt", "无误")];
+  const { leaf_index } = await net.cairn("code", "decide", "--key", key("health"), "--appeal", entry_id, "--reject", ...reasons);
+  await renew(page, ".notice .terms");
+  const rejected = new RegExp(`已被驳回。处理单位.*疾病预防控制中心记入账本\\d{4}年.*索取书面理由.*第 ${leaf_index} 条记录。如要再次申诉`);
+  assert.match(await text(page, ".restriction"), rejected);
+  await isUsable(page, "holder-rejected");
+
+  await setRule("");
+  await renew(page, '[data-appeal="impossible"]');
+  assert.match(await text(page, ".restriction"), /湖滨区现在不能受理申诉。须由.*公证处.*中的 2 家签署地区规则/);
+  await isUsable(page, "holder-no-appeals");
 });

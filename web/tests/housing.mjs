@@ -98,6 +98,8 @@ export function housing(world, people) {
     await page.locator(".now").getByText("The list is public").waitFor();
     assert.match(await page.locator(".countdown strong").textContent(), /^(3 d 00:00:00|2 d 23:5\d:\d\d)$/);
     await page.locator(".steps .here").getByText(/public until/).waitFor();
+    assert.match(await page.locator(".appointment").textContent(), /day,? \d+ \w+ \d{4} \d\d:\d\d to /);
+    assert.deepEqual(await page.locator(".contributors small").allTextContents(), Array(4).fill("not due yet"));
     await shot(page, "hall-notice");
     await context.close();
   });

@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { after, before, test } from "./time-limit.mjs";
 import { pathToFileURL } from "node:url";
-import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, reopen, scanned, shot, visitors } from "./browser.mjs";
+import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot, visitors } from "./browser.mjs";
 import { connection } from "./connection.mjs";
+import { counter } from "./counter.mjs";
 import { explorer } from "./explorer.mjs";
 import { housingDay } from "./housing-day.mjs";
 import { housing } from "./housing.mjs";
 import { phone as applicantsPhone } from "./phone.mjs";
+import { screens } from "./screens.mjs";
 import { files, liar } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 
@@ -328,36 +330,8 @@ applicantsPhone(world);
 connection(world);
 housing(world, APPLICANTS);
 housingDay(world);
-
-for (const [name, size] of [
-  ["a phone", PHONE],
-  ["a hall screen", HALL],
-]) {
-  test(`nobody is kept out, in both languages, on ${name}`, async () => {
-    let violations = 0;
-    for (const locale of ["zh-CN", "en-GB"]) {
-      const context = await browser.newContext({ ...size, locale });
-      const page = await open(context, `${net.nodes()[0]}/#/`);
-      for (const part of ["", "receipt", `lottery/${lottery}`, `draw/${lottery}`, "gate", "log", "entry/0", "check", "orders"]) {
-        if (part) await reopen(page, `#/${part}`);
-        if (part === "receipt") await choose(page, await net.receipt(lottery, winner));
-        if (part === "") await page.waitForSelector(".list a");
-        if (part === "log") await page.waitForSelector(".progress .shape");
-        if (part === "entry/0") await page.waitForSelector(".entry");
-        if (part === "orders") await page.waitForSelector(".figure");
-        await shot(page, `${part.split("/")[0] || "home"}-${size === HALL ? "hall" : "phone"}-${locale}`, true);
-        const found = await barriers(page);
-        violations += found.length;
-        assert.deepEqual(found, [], `${locale} ${part}`);
-        const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-        assert.ok(wide <= 0, `${locale} ${part} is ${wide} pixels too wide`);
-        assert.deepEqual(page.errors, []);
-      }
-      await context.close();
-    }
-    numbers.barriers = (numbers.barriers ?? 0) + violations;
-  });
-}
+counter(world);
+screens(world);
 
 // The last test, because its cluster replaces the demo's.
 test("a ledger that others went on with says so on every page", async () => {

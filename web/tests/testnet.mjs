@@ -182,14 +182,19 @@ export class Testnet {
     const registrar = ["--registrar-key", key("registrar")];
     const list = ["--csv", join(this.folder, "lottery/applicants.csv"), "--identity-column", "id_number"];
     const tags = ["--registrar-tag-key", key("registrar-tag"), "--notary-tag-key", key("notary-tag")];
-    const receipts = join(this.data, `receipts-${this.lotteries}.csv`);
-    await this.cairn("lottery", "register", id, ...list, ...registrar, ...tags, "--receipts", receipts);
+    const holders = all.redemption_window_ms ? ["--with-holder-keys"] : [];
+    await this.cairn("lottery", "register", id, ...list, ...registrar, ...tags, ...holders, "--receipts", this.receipts());
     await this.cairn("lottery", "freeze", id, ...registrar, "--notary-key", key("author-1"));
     if (through === "freeze") return id;
     await this.contribute(id);
     if (through === "contribute") return id;
     await this.cairn("lottery", "publish", id, "--institute-key", key("author-4"));
     return id;
+  }
+
+  /** The registrar's file of the lottery that was opened last. */
+  receipts() {
+    return join(this.data, `receipts-${this.lotteries}.csv`);
   }
 
   /** All institutions contribute to the seed. */

@@ -1,9 +1,9 @@
 // What the page says about results and lotteries that no testnet has in a minute: each is made up, and shown by the page's
 // own code in Chromium. It needs no node.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, before, test } from "./time-limit.mjs";
-import { build } from "esbuild";
-import { HALL, PHONE, barriers, closeAll, launch, shot } from "./browser.mjs";
+import { HALL, PHONE, barriers, bundled, closeAll, launch, shot } from "./browser.mjs";
 
 const DAY = 86_400_000;
 const NOON = Date.UTC(2026, 4, 20, 4);
@@ -13,16 +13,8 @@ const TEST = "测试摇号 TEST DRAW";
 let browser, script, style;
 
 before(async () => {
-  const bundle = async (options) => (await build({ ...options, bundle: true, write: false })).outputFiles[0].text;
-  const parts = ["facts", "standing", "steps", "parts", "way", "words"];
-  const contents = parts.map((part) => `export * from "./${part}.js";`).join("\n");
-  script = await bundle({
-    stdin: { contents, resolveDir: "page", loader: "ts" },
-    format: "iife",
-    globalName: "cairn",
-    define: { "import.meta.url": '"file:///"' },
-  });
-  style = await bundle({ entryPoints: ["page/style.css"] });
+  script = await bundled("board", "facts", "files", "standing", "steps", "parts", "terms", "way", "words");
+  style = ["style", "frame"].map((name) => readFileSync(`page/${name}.css`, "utf8")).join("");
   browser = await launch();
 });
 
@@ -309,4 +301,48 @@ test("a hall reads what a housing lottery waits for", async () => {
   assert.ok(said.startsWith(TEST), said);
   assert.equal(steps.split("\n").length, 4);
   assert.doesNotMatch(steps, /^(here|later)/m);
+});
+
+test("nobody is absent before contributions have closed, and their time is announced with its weekday", async () => {
+  const page = await open("zh");
+  const told = (what, contributionsFromMs) =>
+    page.evaluate(
+      ([what, contributionsFromMs]) => {
+        const state = { contributors: [{ name: "公证处" }], contributionsFromMs, contributionWindowMs: 600_000 };
+        const { contributors, appointment } = globalThis.cairn;
+        return [contributors(state, { what }).textContent, appointment(state, { what })?.textContent];
+      },
+      [what, contributionsFromMs],
+    );
+  for (const what of ["notice", "dice", "contributions", "void", "absentees", "close", "round", "draw"]) {
+    const [said] = await told(what, NOON);
+    assert.equal(said.includes("缺席"), ["close", "round", "draw"].includes(what), what);
+  }
+  assert.match((await told("notice", NOON))[1], /2026年5月20日星期三 12:00 至 12:10$/);
+  assert.match((await told("notice", NOON + DAY / 2 - 60_000))[1], /星期三 23:59 至 2026年5月21日星期四 00:09$/);
+  assert.match((await told("dice", undefined))[1], /数字记入账本之后的 10 分钟内/);
+});
+
+test("whatever a proof does not show is a question, which nobody reads as a claim", async () => {
+  for (const [language, asks] of [
+    ["zh", /^[^：]*(是否|谁|什么)/],
+    ["en", /^(Whether|Who|Whose|What) /],
+  ]) {
+    const page = await open(language);
+    const all = await page.evaluate(() => globalThis.cairn.limits(Object.keys(globalThis.cairn.caveat)));
+    assert.ok(all.length > 20);
+    for (const limit of all) assert.match(limit, asks);
+  }
+});
+
+test("a file for spreadsheets has a byte order mark, and no text in it becomes a formula", async () => {
+  const page = await open("en");
+  const csv = (row) => page.evaluate((row) => globalThis.cairn.csv([row]), row);
+  assert.equal(await csv(["黄码", 12, 'a "b", c-d']), '\ufeff"黄码",12,"a ""b"", c-d"\r\n');
+  for (const start of "=+-@＝＋－＠") {
+    for (const before of ["", " ", "\t", "\r", "\n", "\u3000", "a;", 'a;"', "a\t"]) {
+      const text = await csv([`${before}${start}1`]);
+      assert.doesNotMatch(text.slice(1), /(^|[;\t\r\n])[\s"]*[=+\-@＝＋－＠]/, JSON.stringify(text));
+    }
+  }
 });

@@ -29,7 +29,7 @@ export function check(place: Place): Child {
 }
 
 /** The area for a file, with the answer below it. */
-export function checker(place: Place): HTMLElement {
+function checker(place: Place): HTMLElement {
   const answer = Spot.in(place, "checked");
   const take = async (file: File | undefined) => {
     if (!file) return;

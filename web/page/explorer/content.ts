@@ -1,7 +1,7 @@
 // A verified entry for people: who signed it, by when it was recorded, and its body with the labels of the forms.
 
 import type { Entry, Lottery } from "../../generated/cairn.js";
-import { Unknown } from "../answer.js";
+import { type Answer, Unknown } from "../answer.js";
 import { type Names, author } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { limits } from "../facts.js";
@@ -11,6 +11,7 @@ import { shows, signed, terms } from "../parts.js";
 import type { Session } from "../session.js";
 import { tierName } from "../way.js";
 import { count, duration, instant, latest, t } from "../words.js";
+import { copyable } from "./copy.js";
 import { detectOnly } from "./overview.js";
 
 /** What turns keys into names, and serials into the numbers that people know. */
@@ -27,13 +28,28 @@ const ENTRY = /^(hash|(document|evidence)_hash|objection|(correcting_)?order_id|
 const SERIAL = /^(serials?|first_serial|removed|vacated|callers)$/;
 const TIME = /(_at|_until|_after|timestamp)_ms$/;
 
-/** The lottery that an entry belongs to, if there is one and a node proves it. */
-export async function lotteryOf(session: Session, { kind, id, subject }: Entry): Promise<Lottery | undefined> {
-  const isAbout = messages[bodies[kind] ?? ""]?.[0]?.[1] === "lottery_id";
-  const wanted = kind === "lottery-open" ? id : isAbout && subject;
-  if (!wanted) return undefined;
+/** The questions for lotteries that are under way: the rows of a list would each ask for the same one. */
+const asked = new Map<string, Promise<Answer<Lottery | undefined>>>();
+
+export function isOfLottery(kind: string): boolean {
+  return kind === "lottery-open" || messages[bodies[kind] ?? ""]?.[0]?.[1] === "lottery_id";
+}
+
+/** The lottery that an entry belongs to, if there is one. */
+export async function provenLottery(session: Session, { kind, id, subject }: Entry): Promise<Answer<Lottery | undefined>> {
+  if (!isOfLottery(kind)) return undefined;
+  const wanted = kind === "lottery-open" ? id : subject;
   // Only its title, tiers and first number are used, which never change.
-  const found = session.seen.get(wanted)?.state ?? (await session.lottery(wanted));
+  const seen = session.seen.get(wanted);
+  if (seen) return seen.state;
+  const answer = asked.get(wanted) ?? session.lottery(wanted).finally(() => asked.delete(wanted));
+  asked.set(wanted, answer);
+  return answer;
+}
+
+/** The same where an entry can be shown without it. */
+export async function lotteryOf(session: Session, entry: Entry): Promise<Lottery | undefined> {
+  const found = await provenLottery(session, entry);
   return found instanceof Unknown ? undefined : found;
 }
 
@@ -48,7 +64,7 @@ export function content(entry: Entry, context: Context, instead?: Child): Child[
     [t("摇号", "Lottery"), lottery && h("a", { href: `#/lottery/${lottery.id}` }, lottery.title)],
     [t("涉及", "Subject"), !lottery && !entry.body && entry.subject && link(entry.subject)],
     [t("随哪个区块认证", "Certified with block"), count(entry.certificate.height)],
-    [t("记录 ID", "Entry id"), h("span", { class: "code" }, entry.id)],
+    [t("记录 ID", "Entry id"), copyable(entry.id)],
   ];
   const proven = [
     t(`这是账本的第 ${count(entry.leaf)} 条记录。`, `This is entry ${count(entry.leaf)} of the ledger.`),
@@ -56,10 +72,10 @@ export function content(entry: Entry, context: Context, instead?: Child): Child[
   ];
   if (entry.body) proven.push(t("内容与签名时一致。", "The content is what they signed."));
   return [
-    terms(facts.filter(([, value]) => value)),
+    h("div", { class: "sheet" }, terms(facts.filter(([, value]) => value))),
     h("section", { class: "content" }, h("h3", null, t("内容", "Content")), instead ?? body(entry, context)),
     detectOnly(entry.certificate),
-    shows(proven, limits(entry.notShown), []),
+    shows(proven, limits(entry.notShown)),
     signed(entry.certificate),
   ];
 }
@@ -107,7 +123,7 @@ function value({ name, type }: Read, value: number | Uint8Array, context: Contex
   if (value.length > LONGEST && !isList) return t(`${count(value.length)} 字节`, `${count(value.length)} bytes`);
   const each = hex(value).match(/.{1,64}/g) ?? [];
   if (AUTHOR.test(name)) return joined(each.map((key) => author(context.names, key)));
-  return ENTRY.test(name) ? joined(each.map(link)) : h("span", { class: "code" }, hex(value));
+  return ENTRY.test(name) ? h("div", null, ...each.map(link)) : copyable(hex(value));
 }
 
 function number(name: string, type: string, value: number, { lottery }: Context): string {
@@ -125,7 +141,7 @@ function number(name: string, type: string, value: number, { lottery }: Context)
 
 /** To the entry with this id, or to the one that recorded the document with this hash. */
 function link(id: string): HTMLElement {
-  return h("a", { class: "code", href: `#/entry/${id}` }, id);
+  return copyable(id, h("a", { class: "code", href: `#/entry/${id}` }, id));
 }
 
 function joined(all: Child[]): HTMLElement {

@@ -1,14 +1,16 @@
-// What a ledger is: its name and size, its members with their quorum policy, and whether the nodes agree.
+// What a ledger is: its members with their quorum policy, its offices, and whether the nodes agree.
 
-import type { Certificate } from "../../generated/cairn.js";
+import type { Certificate, FirstAuthor } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
+import { officeLink } from "../authors.js";
 import { type Child, h } from "../dom.js";
-import { details, figure, notice, terms } from "../parts.js";
+import { details, notice, terms } from "../parts.js";
 import type { Session } from "../session.js";
 import { shape } from "../shapes.js";
 import { role } from "../terms.js";
 import { OLD_MS } from "../time.js";
 import { count, moment, named, t } from "../words.js";
+import { copyable } from "./copy.js";
 
 /** `nodes` gets the comparison of the nodes, for which nothing else waits. */
 export function overview({ ledger }: Session, newest: Certificate, nodes: HTMLElement): Child {
@@ -20,14 +22,7 @@ export function overview({ ledger }: Session, newest: Certificate, nodes: HTMLEl
   return h(
     "section",
     { class: "overview" },
-    h("h2", null, name),
-    h(
-      "div",
-      { class: "figures" },
-      figure(count(newest.entries), t("条记录，从第 0 条起", "entries, from number 0")),
-      figure(count(newest.height), t("区块高度", "block height")),
-      figure(count(members.length), t("家成员机构", "members")),
-    ),
+    h("h2", null, t("成员机构", "Members")),
     h("ul", { class: "members" }, ...members),
     h(
       "p",
@@ -37,18 +32,24 @@ export function overview({ ledger }: Session, newest: Certificate, nodes: HTMLEl
       t("，区块才算得到认证。", "."),
     ),
     detectOnly(newest),
+    details(t("建账时登记的单位", "Offices that the ledger began with"), offices(ledger.firstAuthors)),
     details(
       t("账本详情", "More about the ledger"),
       terms([
-        [t("账本编号", "Ledger number"), h("span", { class: "code" }, ledger.chainId)],
+        [t("名称", "Name"), name],
+        [t("账本编号", "Ledger number"), copyable(ledger.chainId)],
         [t("建立时间", "Created"), moment(createdAtMs)],
         [t("规则版本", "Edition of the rules"), edition],
         [t("成员变更次数", "Changes of members"), count(changes)],
-        [t("最新区块的指纹", "Hash of the newest block"), h("span", { class: "code" }, newest.hash)],
+        [t(`区块 ${count(newest.height)} 的指纹`, `Hash of block ${count(newest.height)}`), copyable(newest.hash)],
       ]),
     ),
     details(t("各服务器是否一致", "Do the nodes agree?"), nodes),
   );
+}
+
+export function offices(all: FirstAuthor[]): HTMLElement {
+  return h("ul", { class: "members" }, ...all.map((one) => h("li", null, officeLink(one), h("small", null, named(role, one.role)))));
 }
 
 /** Warns of a quorum policy that one institution can break. */

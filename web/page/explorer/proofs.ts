@@ -100,7 +100,7 @@ function stored(file: ProofFile, value: Value, names: Names): Child[] {
     ...meaning(file, value, names),
     ...(facts ? [attempts(facts), influence(facts)] : []),
     detectOnly(certificate),
-    shows([what], limits([...value.notShown, ...(facts?.notShown ?? [])]), []),
+    shows([what], limits([...value.notShown, ...(facts?.notShown ?? [])])),
     signed(certificate),
   ];
 }

@@ -13,7 +13,7 @@ const NAMED = 3;
 
 /** Whether the line of this entry needs its body. */
 export function hasSummary(entry: Entry): boolean {
-  return entry.public && entry.bytes <= MAX_BYTES && entry.kind !== "lottery-open";
+  return (entry.public || entry.kind === "status-order") && entry.bytes <= MAX_BYTES && entry.kind !== "lottery-open";
 }
 
 /** The line, without the kind and the lottery, which have their own columns. */
@@ -44,6 +44,8 @@ export function summary({ body, kind, subject, public: isPublic }: Entry, lotter
       return rows("serials") && t(`${rows("serials")}递补`, `${rows("serials")} moved up`);
     case "ruling":
       return value("RulingDecision", number("decision"));
+    case "status-order":
+      return [value("CodeStatus", number("status")), t(`${count(number("count"))} 个码`, `codes: ${count(number("count"))}`), words("region"), words("reason")].join(" · ");
     case "evidence":
       return words("title") || t(`指纹 ${subject.slice(0, 8)}…`, `hash ${subject.slice(0, 8)}…`);
     default:

@@ -79,7 +79,7 @@ export class Card {
     this.draw(hasPass ? `${certificate.hash} ${certificate.asOfMs} ${this.withSalt.checked}` : "");
     const isRestricted = view.status === "yellow" || view.status === "red";
     this.below.show(
-      isRestricted && restriction(view, isRunning),
+      isRestricted && restriction(view, isRunning, this.session.ledger.overview, renewal.decision),
       released(view),
       view.status === "expired" && h("p", null, t("请向发码部门申请续期或新码。", "Ask the issuing authority for a renewal or a new code.")),
     );

@@ -72,15 +72,19 @@ function refusal(held: HeldCode | undefined): HTMLElement {
   );
 }
 
-/** The pass of the chosen code, or of the first one, and what can be done with the codes. */
+/** The pass of the chosen code, of the one before a reload, or of the first one, and what can be done with the codes. */
 function codes(session: Session, link: string, signal: AbortSignal, show: (link: string) => void, take: (text: string) => void): Child[] {
   const all = wallet.all().flatMap((stored) => {
     const held = HeldCode.open(session.ledger, stored.link, wallet.proofsOf(stored));
     return held?.isOfLedger ? [{ stored, held }] : [];
   });
-  const chosen = all.find(({ held }) => held.link === link) ?? all[0];
+  const chosen = all.find(({ held }) => held.link === link) ?? all.find(({ held }) => held.label === wallet.chosen()) ?? all[0];
+  wallet.choose(chosen?.held.label ?? "");
   if (!chosen) {
-    const lead = t("请扫描发码部门给您的领取单，或打开它发来的链接。只需一次。", "Scan the sheet that you were given, or open its link. You do this once.");
+    const lead = t(
+      "请扫描发码部门给您的领取单，或打开它发来的链接。请保管好领取单：浏览器可能清除健康码，到时要再扫一次。",
+      "Scan the sheet that you were given, or open its link. Keep it: a browser can forget the code, and then you need it again.",
+    );
     return [h("p", { class: "lead" }, lead), ...adding(signal, take)];
   }
   const { stored, held } = chosen;
@@ -90,17 +94,30 @@ function codes(session: Session, link: string, signal: AbortSignal, show: (link:
   signal.addEventListener("abort", () => clearInterval(ticks));
   card.show();
   void renewal.run();
-  const choose = ({ held: one }: (typeof all)[number]) =>
-    h("button", { class: "second small", "aria-pressed": String(one === held), on: { click: () => show(one.link) } }, one.label);
+  const choose = ({ held: one, stored: { name } }: (typeof all)[number]) =>
+    h(
+      "button",
+      { class: "second small", "aria-pressed": String(one === held), on: { click: () => show(one.link) } },
+      name && h("bdi", null, name),
+      one.label,
+    );
+  const rename = (name: string) => {
+    wallet.rename(held.link, name);
+    show(held.link);
+    scrollTo(0, 0);
+  };
   const forget = () => {
     wallet.remove(held.link);
     show("");
   };
   return [
-    all.length > 1 && h("div", { class: "family", role: "group", "aria-label": t("本机的健康码", "Codes on this phone") }, ...all.map(choose)),
+    // Outside the pass, so that no guard takes a name for proven.
+    (all.length > 1 || Boolean(stored.name)) &&
+      h("div", { class: "family", role: "group", "aria-label": t("本机的健康码", "Codes on this phone") }, ...all.map(choose)),
     card.element,
     wallet.isUnsaved() &&
       notice("care", h("p", null, t("这个浏览器不能保存健康码。下次请重新扫描领取单。", "This browser cannot keep the code. Scan the sheet again next time."))),
+    details(t("给这个健康码起个名字", "Name this code"), naming(stored.name ?? "", rename)),
     details(t("添加家人的健康码", "Add a family member's code"), ...adding(signal, take)),
     details(
       t("从本机删除", "Remove it from this phone"),
@@ -108,6 +125,22 @@ function codes(session: Session, link: string, signal: AbortSignal, show: (link:
       h("button", { class: "second", on: { click: forget } }, t(`删除 ${held.label}`, `Remove ${held.label}`)),
     ),
   ];
+}
+
+function naming(name: string, rename: (name: string) => void): HTMLElement {
+  const field = h("input", { id: "name", value: name, maxlength: 20, autocomplete: "off" });
+  const submit = (event: Event) => {
+    event.preventDefault();
+    rename(field.value.trim());
+  };
+  return h(
+    "form",
+    { class: "field", on: { submit } },
+    h("label", { for: "name" }, t("名字，例如“奶奶”", "A name, such as “Grandma”")),
+    field,
+    h("button", { class: "second" }, t("保存", "Save")),
+    h("p", { class: "hint" }, t("名字只保存在这部手机上，不在通行码里。", "It stays on this phone, and is no part of the pass.")),
+  );
 }
 
 /** The ways to add a code: the camera, a picture of the sheet, or the pasted link. */

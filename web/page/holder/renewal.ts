@@ -7,6 +7,7 @@ import { HeldCode } from "../../generated/cairn.js";
 import { Unknown, fault } from "../answer.js";
 import type { Session } from "../session.js";
 import { OLD_MS } from "../time.js";
+import { type Decision, decisionAt } from "./decision.js";
 import * as wallet from "./wallet.js";
 
 /** The mean time between renewals. */
@@ -22,6 +23,8 @@ export class Renewal {
   /** Why the last renewal brought no recent state; undefined if it did. */
   failure: Unknown | undefined;
   isRunning = false;
+  /** Who rejected the holder's appeal, if that is known. */
+  decision: Decision | undefined;
   private arrivedMs: number;
   private failures = 0;
   private timer = 0;
@@ -94,6 +97,16 @@ export class Renewal {
       if (!this.signal.aborted) wallet.update(held.link, held.save(), this.arrivedMs);
       this.changed();
     }
+    await this.learnDecision();
     return undefined;
+  }
+
+  /** A failure does not count: the pass is renewed, and a member that does not answer must not make that rarer. */
+  private async learnDecision(): Promise<void> {
+    const view = this.held.view(this.nowMs);
+    const leaf = view?.appeal === "rejected" ? view.decisionLeaf : undefined;
+    if (leaf === undefined || leaf === this.decision?.leaf || this.signal.aborted) return;
+    const found = await decisionAt(this.session, leaf);
+    if (!(found instanceof Unknown)) this.decision = found;
   }
 }

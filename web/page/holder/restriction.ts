@@ -1,16 +1,18 @@
 // Why a code is yellow or red, how its holder is released, and whom to ask; and what has made it green again.
 
-import type { CodeRelease, CodeView, Order } from "../../generated/cairn.js";
+import type { CodeRelease, CodeView, Order, Overview } from "../../generated/cairn.js";
+import { officeLink } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { busy, notice, terms } from "../parts.js";
 import { role, status } from "../terms.js";
-import { moment, named, t } from "../words.js";
+import { listed, moment, named, t } from "../words.js";
+import type { Decision } from "./decision.js";
 
 /** A telephone number within a text: at least five digits, as in the hotline 12345. */
 const TELEPHONE = /(\+?\d(?:[ -]?\d){4,})/;
 
 /** `isLoading`: what is missing may still come. */
-export function restriction(view: CodeView, isLoading: boolean): Child {
+export function restriction(view: CodeView, isLoading: boolean, ledger: Overview, decision: Decision | undefined): Child {
   const { order } = view;
   const missing = () =>
     isLoading ? busy() : notice("unknown", h("p", null, t("这部分还不知道。请联网后更新。", "This is not known yet. Renew with a connection.")));
@@ -19,7 +21,8 @@ export function restriction(view: CodeView, isLoading: boolean): Child {
     { class: "page restriction" },
     h("section", null, h("h2", null, t("为什么？", "Why?")), order ? reasons(view, order) : missing()),
     h("section", null, h("h2", null, t("怎样解除？", "How am I released?")), release(view), !view.knowsRule && missing()),
-    order && h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view)),
+    order &&
+      h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view, decision), howToAppeal(view, ledger)),
   );
 }
 
@@ -81,9 +84,9 @@ function contact(order: Order): HTMLElement {
   return h("p", { class: "call" }, t("请联系：", "Contact: "), h("strong", null, ...linked));
 }
 
-function appeal({ appeal, appealNumber: number, appealsRole }: CodeView): Child {
-  const who = named(role, appealsRole);
-  const told = (kind: "wait" | "care", words: string) => notice(kind, h("p", { "data-appeal": appeal }, words));
+/** How the holder's appeal stands, if there is one. */
+function appeal({ appeal, appealNumber: number, decisionLeaf = 0 }: CodeView, decision: Decision | undefined): Child {
+  const told = (kind: "wait" | "care", words: string, ...more: Child[]) => notice(kind, h("p", { "data-appeal": appeal }, words), ...more);
   switch (appeal) {
     case "open":
       return told("wait", t(`您的申诉（编号 ${number}）已受理，尚未处理。`, `Your appeal, number ${number}, is recorded and not decided yet.`));
@@ -96,18 +99,57 @@ function appeal({ appeal, appealNumber: number, appealsRole }: CodeView): Child 
         ),
       );
     case "rejected":
-      return told("care", t(`您的申诉（编号 ${number}）已被驳回。`, `Your appeal, number ${number}, was rejected.`));
+      return told(
+        "care",
+        t(`您的申诉（编号 ${number}）已被驳回。`, `Your appeal, number ${number}, was rejected.`),
+        decision?.leaf === decisionLeaf
+          ? terms([
+              [t("处理单位", "Decided by"), officeLink(decision.office)],
+              [t("记入账本", "Recorded"), moment(decision.recordedByMs)],
+            ])
+          : h("p", null, t("处理单位和时间还不知道。", "Who decided it, and when, is not known yet.")),
+        h(
+          "p",
+          null,
+          t("请向处理单位索取书面理由。账本里只有它的指纹：", "Ask that office for its written reasons. The ledger has only their hash, in "),
+          h("a", { href: `#/entry/${decisionLeaf}` }, t(`第 ${decisionLeaf} 条记录`, `entry ${decisionLeaf}`)),
+          t("。", "."),
+        ),
+      );
     default:
-      return (
-        appealsRole !== "" &&
+      return null;
+  }
+}
+
+/** What a holder does to appeal, also after a rejection; or who has to make that possible first. */
+function howToAppeal({ appeal, appealsRole, knowsRule, region }: CodeView, { granters, grantersRequired }: Overview): Child {
+  if (!knowsRule || appeal === "granted") return null;
+  if (appealsRole === "") {
+    const who = listed(granters);
+    return notice(
+      "care",
+      h("p", { "data-appeal": "impossible" }, h("strong", null, t(`${region}现在不能受理申诉。`, `${region} takes no appeals at present.`))),
+      granters.length > 0 &&
         h(
           "p",
           null,
           t(
-            `如要申诉，请带申诉书到窗口，出示上面的通行码。申诉由${who}处理。`,
-            `To appeal, take a written statement to the office, and show the pass above. The ${who.toLowerCase()} decides.`,
+            `须由${who}中的 ${grantersRequired} 家签署地区规则，指定处理申诉的单位。您可以向它们提出这个要求。`,
+            `First, ${grantersRequired} of ${who} must sign a rule for the region that says who decides appeals. You can ask them to.`,
           ),
-        )
-      );
+        ),
+      h("p", null, t("发码部门不经申诉也可以更正：请联系上面的单位。", "The authority can correct its order without an appeal: use the contact above.")),
+    );
   }
+  if (appeal === "open") return null;
+  const who = named(role, appealsRole);
+  const again = appeal === "rejected";
+  return h(
+    "p",
+    null,
+    t(
+      `如要${again ? "再次" : ""}申诉，请带申诉书到窗口，出示上面的通行码。申诉由${who}处理。`,
+      `To appeal${again ? " again" : ""}, take a written statement to the office, and show the pass above. The ${who.toLowerCase()} decides.`,
+    ),
+  );
 }

@@ -3,6 +3,8 @@
 // Every change reads the storage first, because another tab may have added a code.
 
 const KEPT = "cairn.codes";
+/** The label of the code that was shown last. */
+const CHOSEN = "cairn.code";
 
 /** A stored code. */
 export type Stored = {
@@ -12,6 +14,8 @@ export type Stored = {
   proofs: string;
   /** When the newest proof of its state arrived, by the device's clock. */
   arrivedMs: number;
+  /** What the holder calls it. */
+  name?: string;
 };
 
 /** Takes the place of the storage where the browser keeps nothing. */
@@ -42,7 +46,28 @@ export function add(link: string): void {
 /** Stores newer proofs of a code, unless it was removed meanwhile. */
 export function update(link: string, proofs: Uint8Array, arrivedMs: number): void {
   const text = btoa(Array.from(proofs, (byte) => String.fromCharCode(byte)).join(""));
-  write(all().map((stored) => (stored.link === link ? { link, proofs: text, arrivedMs } : stored)));
+  write(all().map((stored) => (stored.link === link ? { ...stored, proofs: text, arrivedMs } : stored)));
+}
+
+export function rename(link: string, name: string): void {
+  write(all().map((stored) => (stored.link === link ? { ...stored, name } : stored)));
+}
+
+/** The label of the code that this tab showed last. A new tab begins with the last one of any. */
+export function chosen(): string {
+  try {
+    return sessionStorage.getItem(CHOSEN) ?? localStorage.getItem(CHOSEN) ?? "";
+  } catch {
+    return "";
+  }
+}
+
+export function choose(label: string): void {
+  try {
+    for (const storage of [sessionStorage, localStorage]) storage.setItem(CHOSEN, label);
+  } catch {
+    // Private windows keep nothing.
+  }
 }
 
 export function remove(link: string): void {

@@ -1,0 +1,24 @@
+// The parts of the page, by the first word of their address. A test opens each one on a phone.
+
+import type { Child } from "./dom.js";
+import { draw } from "./draw.js";
+import { check } from "./explorer/check.js";
+import { entry } from "./explorer/entry.js";
+import { allLotteries, log } from "./explorer/log.js";
+import { office } from "./explorer/office.js";
+import { search } from "./explorer/search.js";
+import { gate } from "./gate.js";
+import { hall } from "./hall.js";
+import { holder } from "./holder/holder.js";
+import { home } from "./home.js";
+import { link } from "./link.js";
+import { orders } from "./orders.js";
+import type { Place } from "./place.js";
+import { receipt } from "./receipt.js";
+
+type Parts = { [name: string]: (place: Place) => Child | Promise<Child> };
+
+/** These are wide, and have the explorer's bar above them. */
+export const EXPLORER: Parts = { log, search, entry, office, lotteries: allLotteries, orders, check };
+
+export const PARTS: Parts = { "": home, receipt, lottery: hall, draw, code: holder, gate, n: link, ...EXPLORER };
