@@ -19,6 +19,7 @@ mod erasures;
 mod facts;
 mod failover;
 mod fake;
+mod gates;
 mod genesis;
 mod housing;
 mod idempotence;

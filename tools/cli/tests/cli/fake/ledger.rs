@@ -17,12 +17,12 @@ use cairn_proto::v1::{self, EntryKind, EntryState};
 use ed25519_dalek::SigningKey;
 use prost::Message;
 
-use super::genesis::{CREATED_MS, MEMBERS, chain, key};
+use super::genesis::{CREATED_MS, MEMBERS, OFFICES, chain, key, public};
 
 /// How long an entry may wait for its block.
 const LIFETIME_MS: u64 = 60_000;
 
-/// The ledger; each of its blocks is a checkpoint, cosigned by all members of the genesis.
+/// The ledger; each of its blocks is a checkpoint, cosigned by all members.
 #[derive(Clone)]
 pub struct Ledger {
     pub chain: Chain,
@@ -36,6 +36,8 @@ pub struct Ledger {
     /// The kind whose drafts are restricted.
     pub restricted: Option<EntryKind>,
     nonce: u64,
+    /// The keys of the members.
+    cosigners: Vec<u8>,
     pub last: Applied,
 }
 
@@ -71,6 +73,7 @@ impl Ledger {
             equivocations: Vec::new(),
             restricted: None,
             nonce: 0,
+            cosigners: MEMBERS.to_vec(),
             last,
         };
         ledger.certify();
@@ -151,8 +154,22 @@ impl Ledger {
         (self.record(entry.clone()), entry)
     }
 
+    /// Records a change of members, and the first block that the new ones certify.
+    pub fn change_members(&mut self, edit: impl FnOnce(&mut v1::MemberSet)) {
+        let mut next = members::newest(&self.state).unwrap().unwrap();
+        next.epoch += 1;
+        edit(&mut next);
+        let cosigns = |n: &u8| next.members.iter().any(|it| it.cosign_key == public(*n));
+        let cosigners = (0..=u8::MAX).filter(cosigns).collect();
+        let next_members = Some(next);
+        let body = v1::MembershipChange { next_members };
+        self.submit(EntryKind::MembershipChange, &OFFICES, &[], &body);
+        self.cosigners = cosigners;
+        self.block(Vec::new());
+    }
+
     fn certify(&mut self) {
-        let checkpoint = self.certificate(&MEMBERS, self.certified_ms());
+        let checkpoint = self.certificate(&self.cosigners, self.certified_ms());
         self.checkpoints.push(checkpoint);
     }
 
@@ -265,7 +282,7 @@ impl Ledger {
                     ..Default::default()
                 };
                 let draft = self.draft(EntryKind::Evidence, &body.hash, &body);
-                self.sign(draft, &super::genesis::OFFICES[3..])
+                self.sign(draft, &OFFICES[3..])
             });
             let documents = documents.collect();
             self.block_at(self.now, documents);
