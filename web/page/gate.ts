@@ -1,17 +1,16 @@
 // A gate: verifies passes offline, from the camera or from a scanner that acts as a keyboard.
 
-import { Gate, type GateResult } from "../generated/cairn.js";
+import type { Gate, GateResult, ScanResult } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
 import { camera, keepReader } from "./camera.js";
 import { type Child, fill, h } from "./dom.js";
+import { Trusted } from "./gate-trust.js";
 import type { Place } from "./place.js";
 import { details, notice, page, refused, unknown } from "./parts.js";
 import { type Shape, shape } from "./shapes.js";
 import { status } from "./terms.js";
-import { age, moment, t, titled } from "./words.js";
+import { age, t, titled } from "./words.js";
 
-/** The trust file that this device has. */
-const KEPT = "cairn.trust";
 /** Then the green light goes out, so that nobody takes it for the next person's. */
 const GREEN_MS = 4_000;
 /** A clock that differs more from the ledger's time judges passes wrongly. */
@@ -26,14 +25,11 @@ export async function gate(environment: Place): Promise<Child> {
   // Without the page's program, no pass can be read.
   if (found instanceof Unknown && !environment.runs()) return page(title, unknown(found, environment.again));
   const session = found instanceof Unknown ? null : found;
-  const pinned = session?.pinned ? session.ledger.chainId : "";
-  const place = h("div", null);
-  const open = (trust: Uint8Array) => {
-    const judge = new Gate(trust, pinned);
-    keep(trust);
-    fill(place, counter(judge, signal));
+  const [place, problem] = [h("div", null), h("div", { class: "spot" })];
+  const trusted: Trusted = new Trusted(session, signal, (judge) => {
+    fill(place, counter(judge, trusted, signal));
     place.querySelector<HTMLElement>("#pass")?.focus();
-  };
+  });
   const file = h("input", {
     type: "file",
     id: "trust",
@@ -41,22 +37,18 @@ export async function gate(environment: Place): Promise<Child> {
       change: () =>
         void file.files?.[0]?.arrayBuffer().then((bytes) => {
           try {
-            open(new Uint8Array(bytes));
+            trusted.take(new Uint8Array(bytes));
+            fill(problem);
           } catch (error) {
-            fill(place, refused(t("这不是本账本的信任文件。", "This is no trust file of this ledger."), String(error)));
+            fill(problem, refused(t("这不是本账本的信任文件。", "This is no trust file of this ledger."), String(error)));
           }
         }),
     },
   });
   const stored = keepReader().catch(() => undefined);
   // The one from last time, unless a node has one that is at least as far.
-  const newest = await session?.checkpoint();
-  const trust = !session || newest instanceof Unknown ? kept() : session.ledger.trustFile(kept());
-  try {
-    if (trust.length) open(trust);
-  } catch {
-    // Stored by a page of another ledger.
-  }
+  trusted.load();
+  const ledgerMs = await trusted.renew();
   await stored;
   if (!place.hasChildNodes())
     fill(
@@ -74,7 +66,7 @@ export async function gate(environment: Place): Promise<Child> {
         h("button", { class: "second", on: { click: environment.again } }, t("再试一次", "Try again")),
       ),
     );
-  const wrong = newest && !(newest instanceof Unknown) ? Math.abs(Date.now() - newest.asOfMs) : 0;
+  const wrong = ledgerMs === undefined ? 0 : Math.abs(Date.now() - ledgerMs);
   return page(
     title,
     wrong > WRONG_MS &&
@@ -90,7 +82,9 @@ export async function gate(environment: Place): Promise<Child> {
           ),
         ),
       ),
+    trusted.warnings,
     place,
+    problem,
     details(
       t("使用信任文件", "Use a trust file"),
       h("p", null, t("由您的机构用 cairn trust export 生成。", "Your institution makes one with cairn trust export.")),
@@ -101,16 +95,26 @@ export async function gate(environment: Place): Promise<Child> {
 }
 
 /** Where passes are shown, and their verdicts. */
-function counter(judge: Gate, signal: AbortSignal): HTMLElement {
+function counter(judge: Gate, trusted: Trusted, signal: AbortSignal): HTMLElement {
   const answer = h("div", { class: "gate", role: "status", "aria-live": "assertive" });
   let last = { text: "", at: 0 };
   let light = 0;
   const idle = () => fill(answer, h("p", { class: "idle" }, t("请出示通行码", "Show a pass")));
   signal.addEventListener("abort", () => clearTimeout(light));
+  /** The last change of members for which the gate has asked, and whether it has that one. */
+  let asked = { to: 0, isDone: false };
   const show = (text: string, card?: string) => {
-    const judged = judge.judge(text, Date.now(), card);
-    fill(answer, told(judged), judged.asksForCard && cardField((number) => show(text, number)));
     clearTimeout(light);
+    const scan = trusted.scan(text);
+    if (scan) {
+      asked.isDone ||= scan.name === "LEARNT" ? (scan.epoch ?? 0) >= asked.to : asked.to > 0 && scan.epoch === asked.to;
+      fill(answer, progress(scan, asked.isDone));
+      return;
+    }
+    const judged = judge.judge(text, Date.now(), card);
+    asked = { to: judged.changesTo ?? 0, isDone: false };
+    if (asked.to > 0) trusted.renewSoon();
+    fill(answer, judged.changesFrom === undefined ? told(judged) : request(judged.changesFrom, judged.reason), judged.asksForCard && cardField((number) => show(text, number)));
     if (judged.accepted) light = setTimeout(idle, GREEN_MS);
     if ("vibrate" in navigator) navigator.vibrate(judged.accepted ? 80 : [80, 80, 200]);
   };
@@ -153,14 +157,7 @@ function counter(judge: Gate, signal: AbortSignal): HTMLElement {
       pass,
       h("button", { class: "second" }, t("查验", "Check")),
     ),
-    h(
-      "p",
-      { class: "hint" },
-      t(
-        `不联网可用到 ${moment(judge.notAfterMs)}。只放行一小时内更新过的绿码。`,
-        `It works without a network until ${moment(judge.notAfterMs)}. Green passes that are at most an hour old are let through.`,
-      ),
-    ),
+    trusted.end,
   );
 }
 
@@ -194,6 +191,9 @@ const REASONS: { [reason: string]: [string, string] } = {
   ID_CARD: ["证件与此码不符", "The ID card is not the holder's"],
   ID_CARD_NEEDED: ["请核对证件", "Look at the ID card"],
   TRUST_EXPIRED: ["本设备太久没有联网，请联网后再用", "This device was without a network for too long"],
+  REMOVED_MEMBERS: ["此码由已更换的成员密钥签名，请刷新", "Former members signed this pass: refresh it"],
+  UNKNOWN_EPOCH: ["本设备不认识此码的成员，请联网", "This device does not know the members of this pass: go online"],
+  UNKNOWN_VERSION: ["本页版本太旧，请联网后重新打开", "This page is too old: open it again with a network"],
   CLOCK_BEHIND: ["本设备的时间不对，请校准", "This device's clock is wrong: set it"],
 };
 
@@ -219,19 +219,43 @@ function told(judged: GateResult): HTMLElement {
   );
 }
 
-function keep(trust: Uint8Array): void {
-  try {
-    localStorage.setItem(KEPT, new TextDecoder().decode(trust));
-  } catch {
-    // Private windows keep nothing.
-  }
+/** A panel that lets nobody through, and has none of the colours of a code. */
+function asking(reason: string, kind: Shape, heading: string, text: string): HTMLElement {
+  return h("div", { class: "pass asks", "data-accepted": false, "data-reason": reason }, shape(kind), h("h2", null, heading), h("p", null, text));
 }
 
-/** Empty if there is none. */
-function kept(): Uint8Array {
-  try {
-    return new TextEncoder().encode(localStorage.getItem(KEPT) ?? "");
-  } catch {
-    return new Uint8Array();
-  }
+/** Asks for the changes of members that the gate lacks. */
+function request(from: number, reason: string): HTMLElement {
+  return asking(
+    reason,
+    "gate",
+    t("请先出示成员变更", "Show the change of members first"),
+    t(
+      `请在手机上点开通行码下方的“查验点要求出示成员变更”，起始编号 ${from}。`,
+      `On the phone, open "The gate asks for a change of members" below the pass, from number ${from}.`,
+    ),
+  );
+}
+
+const REFUSED: { [name: string]: [string, string] } = {
+  CONFLICT: ["它与账本矛盾，请报告。", "It contradicts the ledger: report it."],
+  RESTART: ["账本已重启。本设备需要联网或换用新的信任文件。", "The ledger was restarted. This device needs a network or a new trust file."],
+  INVALID: ["它没有得到成员的认证，或者本页版本太旧。", "The members did not certify it, or this page is too old."],
+  TOO_MANY: ["变更太多。本设备需要联网或换用新的信任文件。", "There are too many. This device needs a network or a new trust file."],
+  OTHER_LEDGER: ["它属于另一个账本。", "It is of another ledger."],
+  DAMAGED: ["没有读清，请再扫一次。", "It was not read well: scan it again."],
+};
+
+/** What a part of a change has brought. The phone goes on showing parts after the gate has all. */
+function progress({ name, missing }: ScanResult, isDone: boolean): HTMLElement {
+  const why = REFUSED[name];
+  if (why) return asking(name, "no", t("未采用这项成员变更", "The change was not taken"), t(...why));
+  if (isDone) return asking("LEARNT", "gate", t("请再次出示通行码", "Show the pass again"), t("本设备已得知新的成员。", "This device knows the new members."));
+  const [zh, en] =
+    name === "PART"
+      ? [`这项变更还差 ${missing} 个码。`, `Codes missing of this change: ${missing}.`]
+      : name === "WAITING"
+        ? ["还需要更早的变更。请选择更小的起始编号。", "An earlier change is needed, too. Choose a lower number."]
+        : ["本设备已有这项变更。", "This device has this change."];
+  return asking(name, "gate", t("请继续出示", "Go on showing"), t(zh, en));
 }

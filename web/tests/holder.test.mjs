@@ -447,3 +447,62 @@ test("a holder reads who rejected an appeal, and who has to act where there are 
   assert.match(await text(page, ".restriction"), /湖滨区现在不能受理申诉。须由.*公证处.*中的 2 家签署地区规则/);
   await isUsable(page, "holder-no-appeals");
 });
+
+test("a gate without a network asks for a change of members, and scans it from a phone without one", async () => {
+  const gates = [];
+  for (const locale of Object.keys(WORDS)) {
+    const gate = await open(await phone(locale), `${net.nodes()[0]}/#/gate`);
+    await gate.waitForSelector("#pass");
+    await gate.evaluate(() => navigator.serviceWorker.ready);
+    await gate.context().setOffline(true);
+    gates.push(gate);
+  }
+  const [gate, other] = gates;
+  const show = async (at, code) => {
+    await at.fill("#pass", code);
+    await at.keyboard.press("Enter");
+    return at.locator(".pass").getAttribute("data-reason");
+  };
+  const draft = join(net.data, "change.draft");
+  await net.lines("member", "propose", "--threshold", "4", "--key", key("author-1"), "--out", draft);
+  for (const office of [2, 3]) await net.lines("entry", "sign", draft, "--key", key(`author-${office}`), "--yes");
+  await net.lines("entry", "submit", draft);
+  await until("the new members have certified a block", async () => (await net.cairn("checkpoint", "show")).epoch === 1);
+
+  const codes = join(net.data, "later.csv");
+  const links = join(net.data, "later-links.csv");
+  const what = ["--region", REGION, "--count", "1", "--valid-days", "90", "--page", net.nodes()[0]];
+  await net.cairn("code", "issue", "--key", key("authority"), ...what, "--out", codes, "--links", links);
+  const page = await open(await phone("zh-CN"), readFileSync(links, "utf8").match(/http\S+#\/code\/[0-9a-f-]+/)[0]);
+  await shows(page, "green");
+  const pass = await photographed(page);
+  await page.context().setOffline(true);
+  for (const [at, locale] of Object.keys(WORDS).entries()) {
+    assert.equal(await show(gates[at], pass), "UNKNOWN_EPOCH");
+    await isUsable(gates[at], `gate-asks-${locale}`);
+  }
+
+  await page.locator("#changes summary").click();
+  await page.waitForSelector(".change-code svg");
+  const said = [];
+  while (said.at(-1) !== "LEARNT" && said.length < 9) {
+    await page.locator("#changes button").click();
+    said.push(await show(gate, await photograph(page, ".change-code")));
+  }
+  assert.deepEqual([...new Set(said)], ["PART", "LEARNT"]);
+  await isUsable(page, "holder-change");
+  await isUsable(gate, "gate-learnt");
+  assert.equal(await show(gate, pass), "");
+
+  // It keeps the change, which does not extend the trust file.
+  await gate.context().clock.setSystemTime(Date.now() + 24 * 24 * HOUR);
+  await gate.reload();
+  await gate.waitForSelector("#ends-soon");
+  assert.equal(await show(gate, pass), "TOO_OLD");
+  await isUsable(gate, "gate-ends-soon");
+
+  // With a network, a gate that stays open needs no scan.
+  await other.context().setOffline(false);
+  await until("the gate has renewed its trust file", async () => (await show(other, pass)) === "");
+  assert.deepEqual([...page.errors, ...gate.errors, ...other.errors], []);
+});

@@ -9,6 +9,7 @@ import type { Session } from "../session.js";
 import { type Shape, shape } from "../shapes.js";
 import { status } from "../terms.js";
 import { age, language, moment, t, titled } from "../words.js";
+import { Changes } from "./changes.js";
 import type { Renewal } from "./renewal.js";
 import { released, restriction } from "./restriction.js";
 
@@ -49,9 +50,10 @@ export class Card {
     t("查验点要核对我的证件", "The gate checks my ID card"),
   );
   private readonly button = h("button", { class: "second", on: { click: () => void this.renewal().run() } }, t("立即更新", "Renew now"));
+  private readonly changes = new Changes();
   /** What the QR code was made from. */
   private drawn = "";
-  readonly element = h("div", { class: "page" }, this.frame, this.below.element, this.button, this.salt, this.proof.element);
+  readonly element = h("div", { class: "page" }, this.frame, this.below.element, this.button, this.salt, this.changes.element, this.proof.element);
 
   constructor(
     private readonly session: Session,
@@ -100,6 +102,7 @@ export class Card {
   private draw(from: string): void {
     if (from === this.drawn) return;
     this.drawn = from;
+    this.changes.update(from === "" ? undefined : this.renewal().held);
     // Less error correction gives larger modules, and a screen does not get dirty.
     const svg = () => encodeQR(this.renewal().held.pass(this.withSalt.checked), "svg", { ecc: "low", border: 4 });
     fill(this.code, from !== "" && drawing(svg(), t("通行码", "The pass as a QR code")));

@@ -1,0 +1,142 @@
+// What a gate's device trusts: its trust file, and the changes of members that it has scanned since.
+//
+// Both are stored, and shared with the device's other tabs. With a network, the trust file is renewed by itself.
+
+import { Gate, type ScanResult } from "../generated/cairn.js";
+import { Unknown } from "./answer.js";
+import { fill, h } from "./dom.js";
+import { details, notice } from "./parts.js";
+import type { Session } from "./session.js";
+import { moment, t } from "./words.js";
+
+const TRUST = "cairn.trust";
+const SCANNED = "cairn.scanned";
+/** How often the warnings are looked at, and a renewal that failed is tried again. */
+const TICK_MS = 30_000;
+/** The time between renewals. */
+const RENEW_MS = 600_000;
+/** Anybody can show passes of unknown members, and each asks for a renewal. */
+const URGENT_MS = 3_000;
+
+export class Trusted {
+  /** None before the first trust file. */
+  gate: Gate | undefined;
+  /** Alarms and warnings, which stand above the verdicts. */
+  readonly warnings = h("div", { class: "spot" });
+  /** Until when the gate works. */
+  readonly end = h("p", { class: "hint" });
+  private warned = "";
+  private triedMs = 0;
+  private renewedMs = 0;
+
+  constructor(
+    private readonly session: Session | null,
+    signal: AbortSignal,
+    /** Called when the first trust file is there. */
+    private readonly opened: (gate: Gate) => void,
+  ) {
+    const ticks = setInterval(() => {
+      this.warn();
+      if (Math.abs(Date.now() - this.renewedMs) >= RENEW_MS) this.renewSoon();
+    }, TICK_MS);
+    signal.addEventListener("abort", () => clearInterval(ticks));
+    addEventListener("online", () => setTimeout(() => this.renewSoon(), URGENT_MS), { signal });
+    addEventListener("storage", ({ key }) => (key === TRUST || key === SCANNED) && this.load(), { signal });
+  }
+
+  /** Takes what the device has stored. */
+  load(): void {
+    try {
+      this.use(new TextEncoder().encode(stored(TRUST)));
+    } catch {
+      // There is none, or a page of another ledger stored it.
+    }
+  }
+
+  /** Goes on with a trust file, and stores it. Throws an error if it is none of this ledger. */
+  take(trust: Uint8Array): void {
+    this.use(trust);
+    store(TRUST, new TextDecoder().decode(trust));
+  }
+
+  /** Takes the members that the nodes have, unless the device knows more. Returns the ledger's time, if a node answers. */
+  async renew(): Promise<number | undefined> {
+    this.triedMs = Date.now();
+    const newest = await this.session?.checkpoint();
+    if (!this.session || !newest || newest instanceof Unknown) return undefined;
+    try {
+      this.take(this.session.ledger.trustFile(new TextEncoder().encode(stored(TRUST))));
+      this.renewedMs = Date.now();
+    } catch {
+      // The gate goes on with the file that it has, and warns before its end.
+    }
+    return newest.asOfMs;
+  }
+
+  /** Renews in the background. A file of another ledger that somebody has chosen stays. */
+  renewSoon(): void {
+    const isOurs = !this.gate || this.gate.chainId === this.session?.ledger.chainId;
+    if (isOurs && Math.abs(Date.now() - this.triedMs) >= URGENT_MS) void this.renew();
+  }
+
+  /** Takes a part of a change of members; undefined if the text is something else. */
+  scan(text: string): ScanResult | undefined {
+    const scan = this.gate?.scan(text);
+    if (scan && this.gate) store(SCANNED, this.gate.scanned());
+    this.warn();
+    return scan;
+  }
+
+  private use(trust: Uint8Array): void {
+    const pinned = this.session?.pinned ? this.session.ledger.chainId : "";
+    const isFirst = !this.gate;
+    this.gate?.renew(trust, pinned);
+    this.gate ??= new Gate(trust, pinned);
+    if (stored(SCANNED)) this.gate.restore(stored(SCANNED));
+    this.warn();
+    if (isFirst) this.opened(this.gate);
+  }
+
+  private warn(): void {
+    if (!this.gate) return;
+    const [{ alarm }, end, endsSoon] = [this.gate, moment(this.gate.notAfterMs), this.gate.endsSoon(Date.now())];
+    // Screen readers would read them again.
+    if (this.warned === [alarm, end, endsSoon].join()) return;
+    this.warned = [alarm, end, endsSoon].join();
+    this.end.textContent = t(
+      `不联网可用到 ${end}。只放行一小时内更新过的绿码。`,
+      `It works without a network until ${end}. Green passes that are at most an hour old are let through.`,
+    );
+    const conflict = t(
+      "扫描到互相矛盾的成员变更：有成员的密钥被滥用，可能有伪造的通行码通过。查验照常进行。请报告，并尽快联网。",
+      "Scanned changes of members contradict the ledger or each other: keys were misused, and false passes may get through. The gate stays open. Report it, and go online soon.",
+    );
+    const ending = t(
+      `本设备须在 ${end} 之前联网一次或换用新的信任文件，否则无法查验。`,
+      `This device checks no pass after ${end}, unless it goes online or gets a new trust file.`,
+    );
+    const evidence = () => details(t("详情", "Details"), h("textarea", { readonly: true, rows: 6, "aria-label": t("证据", "Evidence") }, `${alarm}\n${stored(SCANNED)}`));
+    fill(
+      this.warnings,
+      alarm !== "" && notice("no", h("p", { id: "alarm" }, conflict), evidence()),
+      endsSoon && notice("care", h("p", { id: "ends-soon" }, ending)),
+    );
+  }
+}
+
+function store(key: string, text: string): void {
+  try {
+    localStorage.setItem(key, text);
+  } catch {
+    // Private windows keep nothing.
+  }
+}
+
+/** Empty if there is nothing. */
+function stored(key: string): string {
+  try {
+    return localStorage.getItem(key) ?? "";
+  } catch {
+    return "";
+  }
+}
