@@ -183,7 +183,12 @@ fn a_running_gate_follows_each_of_its_files_and_outlasts_a_broken_one() {
 
     for (name, broken, whole, reason) in [
         ("newer.trust", &newer[..99], &newer[..], "TRUST_NOT_USED"),
-        ("gate.toml", &b"regions = ["[..], &b""[..], "POLICY_NOT_USED"),
+        (
+            "gate.toml",
+            &b"regions = ["[..],
+            &b""[..],
+            "POLICY_NOT_USED",
+        ),
     ] {
         city.write(name, broken);
         let answer = gate.answer(&green);

@@ -123,7 +123,9 @@ impl City {
             codes: codes(seen.clone()),
             observed_at_ms: self.ledger.now,
         };
-        let (_, entry) = self.ledger.submit(EntryKind::CheckIn, &[HEALTH], &[], &body);
+        let (_, entry) = self
+            .ledger
+            .submit(EntryKind::CheckIn, &[HEALTH], &[], &body);
         let id = hash::plain(&entry.envelope);
         self.check_ins.push((id, self.ledger.now));
         for n in seen {
