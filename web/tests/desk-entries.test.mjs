@@ -85,8 +85,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   const granter = members[0];
   await granter.go("/entry/region-rule");
   const rule = granter.page;
-  await rule.fill("[name='body.region']", await page.locator("form[action='/codes/issue'] [name=region]").inputValue());
-  assert.ok((await rule.locator("#regions option").count()) > 0);
+  await rule.selectOption("select[name='body.region']", await page.locator("form[action='/codes/issue'] [name=region]").inputValue());
   assert.equal(await rule.getByLabel(/^时区/).locator("option[value='480']").textContent(), "北京时间");
   await shot(rule, "desk-region-rule", true);
   await granter.press("继续");
@@ -127,7 +126,8 @@ test("three members sign a mandate, and replace one of them", async () => {
   await first.go("/entry/mandate-grant");
   const form = first.page;
   await form.selectOption("[name='body.authority']", { label: "Riverside Epidemic Control Office · 发码部门" });
-  await form.fill("[name='body.region']", "湖滨");
+  await form.getByText("列表里没有的地区").click();
+  await form.fill("input[name='body.region']", "湖滨");
   await form.fill("[name='body.reasons']", "exposure, travel");
   for (const status of ["绿码", "黄码"]) await form.getByRole("checkbox", { name: status }).check();
   await form.fill("[name='body.max_duration_ms']", "14");
@@ -192,7 +192,8 @@ test("an office signs with a key in a token, and reads what is wrong with the to
   const [first] = world.members;
   await first.go("/entry/mandate-grant");
   await first.page.selectOption("[name='body.authority']", { label: "Riverside Epidemic Control Office · 发码部门" });
-  await first.page.fill("[name='body.region']", "城南");
+  await first.page.getByText("列表里没有的地区").click();
+  await first.page.fill("input[name='body.region']", "城南");
   await first.page.fill("[name='body.reasons']", "travel");
   await first.page.getByRole("checkbox", { name: "绿码" }).check();
   await first.sign("继续");

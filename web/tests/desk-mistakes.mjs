@@ -260,6 +260,12 @@ export function mistakesAndMasks(world) {
     await shop.sees(/不要发放/);
     await shop.sees(`${winners[0]} 号已经在`);
     await shop.reads("counter-twice");
+    // A scan is not lost if the field has lost the focus, and the last answer does not outlast it.
+    await shop.page.locator("h1").click();
+    await shop.page.keyboard.type("V5");
+    assert.equal(await shop.page.locator("#answer .notice").count(), 0);
+    assert.equal(await shop.page.inputValue("[data-scan]"), "V5");
+    await shop.page.fill("[data-scan]", "");
     await scan(winners[1]);
     await shop.sees(`可以发放：${winners[1]} 号`);
     await registrar.sees("已领取 2 份");

@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 use std::iter::Fuse;
+use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::canonical;
@@ -17,6 +18,7 @@ use tonic::{Status, Streaming};
 use crate::decide::{Answer, committed};
 use crate::failure::Failure;
 use crate::nodes::{Link, Patience, read_message};
+use crate::outbox::Outbox;
 use crate::session::{Session, ledger_client};
 use crate::submit::{accepted, entry_id};
 
@@ -68,6 +70,7 @@ impl Session {
         check: fn(&v1::EntryStatus) -> Result<(), Failure>,
         progress: &mut Progress<'_>,
     ) -> Result<Vec<v1::EntryStatus>, Failure> {
+        queue.outbox.clone_from(&self.outbox);
         loop {
             let link = self.choice().nodes.link();
             let mut answer = self.stream(link, &mut queue, progress).await;
@@ -77,7 +80,7 @@ impl Session {
             }
             queue.take_back_claimed();
             let Some(entry) = queue.waiting.pop_front() else {
-                return Ok(queue.answered);
+                return queue.not_kept.map_or(Ok(queue.answered), Err);
             };
             let answered = answer.map(|answer| (link, answer));
             let status = self.decide_after(&entry, queue.wait, answered).await;
@@ -183,12 +186,18 @@ struct Queue<I> {
     /// Submitted entries without an answer.
     waiting: VecDeque<v1::SignedEntry>,
     entries: Fuse<I>,
+    outbox: Option<Arc<dyn Outbox>>,
+    /// Why the outbox has not kept an entry. No later one is sent.
+    not_kept: Option<Failure>,
 }
 
 type RequestSender = mpsc::Sender<v1::SubmitEntriesRequest>;
 
 impl<I> Queue<I> {
     fn finish(&mut self, status: v1::EntryStatus, progress: &mut Progress<'_>) {
+        if let Some(outbox) = &self.outbox {
+            outbox.decided(&status);
+        }
         progress(self.answered.len(), &status);
         self.answered.push(status);
     }
@@ -209,7 +218,19 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
             claimed: Vec::new(),
             waiting: VecDeque::new(),
             entries: entries.fuse(),
+            outbox: None,
+            not_kept: None,
         }
+    }
+
+    /// The next entry, once the outbox has it.
+    fn next_kept(&mut self) -> Option<v1::SignedEntry> {
+        if self.not_kept.is_some() {
+            return None;
+        }
+        let entry = self.entries.next()?;
+        self.not_kept = self.outbox.as_ref().and_then(|it| it.keep(&entry).err());
+        self.not_kept.is_none().then_some(entry)
     }
 
     /// Submits new entries up to the limit. Drops `out` after the last one, which ends the stream.
@@ -217,7 +238,7 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
         while self.waiting.len() < IN_FLIGHT
             && let Some(sender) = out.as_ref()
         {
-            match self.entries.next() {
+            match self.next_kept() {
                 Some(entry) => {
                     send(sender, &entry);
                     self.waiting.push_back(entry);

@@ -63,6 +63,26 @@ impl Session {
         &self,
         entry: &v1::SignedEntry,
         wait: WaitFor,
+        answered: Option<(Link, Answer)>,
+    ) -> Result<v1::EntryStatus, Failure> {
+        if let Some(outbox) = &self.outbox {
+            outbox.keep(entry)?;
+        }
+        let decided = self.send_until_decided(entry, wait, answered).await;
+        match (&self.outbox, decided.as_ref().map_err(Failure::kind)) {
+            (Some(outbox), Ok(status)) => outbox.decided(status),
+            (Some(outbox), Err(Failure::Refused { .. } | Failure::QuorumNotMet(_))) => {
+                outbox.refused(&entry_id(entry));
+            }
+            _ => {}
+        }
+        decided
+    }
+
+    async fn send_until_decided(
+        &self,
+        entry: &v1::SignedEntry,
+        wait: WaitFor,
         mut answered: Option<(Link, Answer)>,
     ) -> Result<v1::EntryStatus, Failure> {
         let (id, nodes) = (entry_id(entry), &self.choice().nodes);

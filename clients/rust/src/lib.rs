@@ -18,6 +18,7 @@
 //! | | `inbox` | drafts and other messages that travel through the nodes |
 //! | | `submit` | signing, dry runs, and submitting |
 //! | | `decide`, `bulk` | submitting one entry, or many, until the outcome is proven |
+//! | | `outbox` | lets a program store entries before they are sent |
 //! | | `outcome` | proofs of what nodes say about an entry |
 //! | | `clock` | this machine's clock against the ledger's |
 //! | reading | `proofs` | proofs as files |
@@ -80,6 +81,8 @@ mod members_only;
 pub mod nodes;
 mod not_grpc;
 mod opinions;
+#[doc(hidden)]
+pub mod outbox;
 mod outcome;
 mod path_prefix;
 pub mod progress;

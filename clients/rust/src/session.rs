@@ -38,6 +38,7 @@ use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link, Nodes};
 use crate::not_grpc::NotGrpc;
+use crate::outbox::Outbox;
 use crate::settings::Settings;
 use crate::{failed_nodes, file};
 
@@ -65,6 +66,8 @@ pub struct Session {
     ledger_ms: AtomicU64,
     /// The largest log in a verified certificate.
     tree_size: AtomicU64,
+    /// Stores entries before they are sent.
+    pub(crate) outbox: Option<Arc<dyn Outbox>>,
 }
 
 /// Reads the genesis file `path`.
@@ -86,6 +89,7 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
         chain,
         ledger_ms: AtomicU64::new(0),
         tree_size: AtomicU64::new(0),
+        outbox: None,
     })
 }
 
@@ -154,6 +158,14 @@ impl Probe for Session {
 }
 
 impl Session {
+    /// The same session, which tells this outbox of its entries.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_outbox(mut self, outbox: Arc<dyn Outbox>) -> Session {
+        self.outbox = Some(outbox);
+        self
+    }
+
     /// The URL of the node in use.
     pub fn node(&self) -> &str {
         self.choice.nodes.url(self.choice.nodes.link())

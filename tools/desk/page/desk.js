@@ -19,7 +19,7 @@ function localise(part) {
   const locale = document.documentElement.lang === "en" ? "en-GB" : "zh-CN";
   for (const time of part.querySelectorAll("time[data-ms]")) {
     const moment = new Date(Number(time.dataset.ms));
-    time.textContent = moment.toLocaleString(locale, { dateStyle: "long", timeStyle: "short" });
+    time.textContent = moment.toLocaleString(locale, { dateStyle: time.dataset.style ?? "long", timeStyle: "short" });
     time.dateTime = moment.toISOString();
   }
 }
@@ -33,11 +33,22 @@ function adopt(part) {
 /** What the desk sent last. The page itself differs from it where somebody has opened a part. */
 let shown = main.innerHTML;
 
+/** The time of the counter's answer that typing has cleared. No update brings it back. */
+let dismissed = "";
+
+/** The answer to the last scan must not pass for that of the next one. */
+function dismissAnswer() {
+  const answer = document.querySelector("#answer [data-at]");
+  dismissed = answer?.dataset.at ?? dismissed;
+  answer?.remove();
+}
+
 /** Shows another version of the page. Forms that it still has keep what was typed into them. */
 function show(next) {
   const count = next.getElementById("to-sign");
   if (count) document.getElementById("to-sign").textContent = count.textContent;
   const fresh = next.getElementById("main");
+  if (dismissed) fresh?.querySelector(`#answer [data-at="${dismissed}"]`)?.remove();
   if (!fresh || fresh.innerHTML === shown) return;
   const html = fresh.innerHTML;
   adopt(fresh);
@@ -269,7 +280,15 @@ function filesChosen(field) {
 
 document.addEventListener("input", (event) => {
   if (event.target.form) touched.add(event.target.form);
+  if (event.target.matches("[data-scan]")) dismissAnswer();
 });
+// A scanner types wherever the focus is. No code begins with a blank, which presses a button.
+for (const type of ["keydown", "paste"]) {
+  document.addEventListener(type, (event) => {
+    const isText = type === "paste" || (/^(\S|Process)$/.test(event.key) && !event.ctrlKey && !event.metaKey);
+    if (isText && !event.target.closest?.("input, select, textarea")) main.querySelector("[data-scan]")?.focus();
+  });
+}
 // A field that is missing may be in another step.
 document.addEventListener("invalid", (event) => {
   const part = event.target.form.querySelector("input:invalid, select:invalid, textarea:invalid")?.closest(".part");
@@ -283,8 +302,7 @@ document.addEventListener("submit", (event) => {
   // The Enter key, in a step that is not the last one.
   const part = event.target.querySelector(":scope > .part.current:not(:last-child)");
   if (part) return turn(part, 1);
-  // The answer to the last scan must not pass for that of this one.
-  if (event.target.querySelector("[data-scan]")) document.getElementById("answer").replaceChildren();
+  dismissAnswer();
   void send(event.target, event.submitter);
 });
 document.addEventListener("click", (event) => {

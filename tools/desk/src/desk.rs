@@ -22,6 +22,7 @@ use crate::job_runner::JobRunner;
 use crate::options::Options;
 use crate::store::folder::{self, Folder, Settings, file_error};
 use crate::store::keys::{self, Keys};
+use crate::store::outbox::Outbox;
 use crate::ui::checks::Checks;
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
@@ -30,6 +31,8 @@ use crate::ui::widgets::{self, Tab};
 
 /// How long a page waits for a node. Jobs wait longer.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(8);
+/// How often the desk asks about entries whose outcome is unknown.
+const SETTLE_INTERVAL: Duration = Duration::from_secs(2);
 /// The file with the certificate authority of the nodes.
 const AUTHORITY: &str = "authority.pem";
 
@@ -38,6 +41,8 @@ const AUTHORITY: &str = "authority.pem";
 pub struct Desk {
     /// The office's files.
     pub folder: Folder,
+    /// The entries whose outcome is not settled.
+    pub outbox: Arc<Outbox>,
     /// Jobs that run, and the outcomes of the last ones.
     pub jobs: JobRunner,
     /// Forms that wait for a decision about a workbook.
@@ -51,6 +56,25 @@ pub struct Desk {
     settings: Mutex<Settings>,
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
     last_use: Mutex<Instant>,
+    timeout: Duration,
+}
+
+/// Opens connections whose entries go through the outbox.
+#[derive(Debug)]
+pub struct Connector {
+    settings: cairn_client::settings::Settings,
+    outbox: Arc<Outbox>,
+}
+
+impl Connector {
+    /// A connection for one step.
+    pub async fn connect(&self) -> Result<Session, Failure> {
+        let session = connect(&self.settings).await?;
+        // First, so that a step which is repeated finds what its last run has sent.
+        let settled = Box::pin(self.outbox.settle(&session));
+        let _ = tokio::time::timeout(PAGE_TIMEOUT, settled).await;
+        Ok(self.outbox.attach(session))
+    }
 }
 
 /// What a request leads to.
@@ -85,6 +109,8 @@ impl Desk {
             folder.save_settings(&settings)?;
         }
         Ok(Desk {
+            outbox: Arc::new(Outbox::open(&folder)),
+            timeout: options.timeout,
             folder,
             jobs: JobRunner::default(),
             questions: Questions::default(),
@@ -147,15 +173,48 @@ impl Desk {
         if let Some(session) = &*known {
             return Ok(session.clone());
         }
-        let mut settings = self.connection()?;
-        settings.timeout = PAGE_TIMEOUT;
-        let session = Arc::new(connect(&settings).await?);
+        let session = connect(&self.connection(PAGE_TIMEOUT)?).await?;
+        let session = Arc::new(self.outbox.attach(session));
         *known = Some(session.clone());
         Ok(session)
     }
 
-    /// How jobs connect. Each has a connection of its own, because it has its own runtime.
-    pub fn connection(&self) -> Result<cairn_client::settings::Settings, Failure> {
+    /// A connection for one step. Each job needs its own, because it has its own runtime.
+    pub async fn connect(&self) -> Result<Session, Failure> {
+        self.connector()?.connect().await
+    }
+
+    /// What a job needs to [connect](Desk::connect).
+    pub fn connector(&self) -> Result<Connector, Failure> {
+        Ok(Connector {
+            settings: self.connection(self.timeout)?,
+            outbox: self.outbox.clone(),
+        })
+    }
+
+    /// A connection to this node alone.
+    pub async fn connect_to(&self, node: String) -> Result<Session, Failure> {
+        let mut settings = self.connection(self.timeout)?;
+        settings.nodes = vec![node];
+        Ok(self.outbox.attach(connect(&settings).await?))
+    }
+
+    /// Settles the entries whose outcome is unknown, for as long as the desk runs.
+    pub async fn keep_settling(&self) {
+        loop {
+            if !self.outbox.unsettled().is_empty()
+                && let Ok(settings) = self.connection(PAGE_TIMEOUT.min(self.timeout))
+                && let Ok(session) = connect(&settings).await
+            {
+                // The inbox lists what is left.
+                let _ = self.outbox.settle(&session).await;
+            }
+            tokio::time::sleep(SETTLE_INTERVAL).await;
+        }
+    }
+
+    /// Private, so that no session sends an entry past the outbox.
+    fn connection(&self, timeout: Duration) -> Result<cairn_client::settings::Settings, Failure> {
         let chain = read_genesis(&self.folder.genesis())?;
         let Settings {
             nodes, replicas, ..
@@ -164,6 +223,7 @@ impl Desk {
             cairn_client::settings::Settings::new(chain.id, nodes).with_replicas(replicas);
         let authority = self.folder.path().join(AUTHORITY);
         let authority = authority.exists().then(|| read_pem(&authority));
+        settings.timeout = timeout;
         settings.tls = Tls {
             authority: authority.transpose()?,
             identity: None,
@@ -174,7 +234,10 @@ impl Desk {
     /// The other members, each with the address at which its node probably answers. The desk uses one only if
     /// somebody confirms it: the address is a guess, and entries that are sent there may be restricted.
     pub fn other_nodes(&self) -> Vec<(String, String)> {
-        match (self.connection(), read_genesis(&self.folder.genesis())) {
+        match (
+            self.connection(self.timeout),
+            read_genesis(&self.folder.genesis()),
+        ) {
             (Ok(connection), Ok(chain)) => connection.other_members(&chain.members),
             _ => Vec::new(),
         }
@@ -251,7 +314,8 @@ impl Desk {
         let session = self.session.lock().await.clone();
         let restart = session.as_ref().and_then(|session| session.last_restart());
         let old_since_ms = session.and_then(|session| session.old_since_ms());
-        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg)) (body) };
+        let has_late = tab != Tab::Inbox && !self.outbox.notes().is_empty();
+        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg)) (widgets::late_outcomes(msg, has_late)) (body) };
         let office = self.name().await;
         (
             status,

@@ -18,7 +18,8 @@
 //! - `desk`: the state that handlers share, and how their replies become responses.
 //! - `ui`: texts in both languages, pieces of HTML, submitted forms, and forms that wait for the person.
 //! - `job_runner`: threads for work that outlasts a request.
-//! - `store`: the office's folder, with its settings, keys, drafts, documents and cards.
+//! - `store`: the office's folder, with its settings, keys, drafts, documents and cards, and the outbox, in which
+//!   every entry is stored before it is sent.
 //! - `error`, `options`: `DeskError`, and the [`Options`] of [`run`].
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -81,12 +82,37 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
         let router = router.clone();
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
+    let ours = desk.clone();
+    let settling = tokio::spawn(async move { ours.keep_settling().await });
     lottery::jobs::resume_all(&desk);
     open(&page);
     while desk.is_used(options.idle_timeout) {
         desk.questions.expire();
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
+    settling.abort();
     let _ = std::fs::remove_file(&page);
     Ok(())
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use std::path::PathBuf;
+
+    /// A session from anywhere else would send entries past the outbox.
+    #[test]
+    fn only_the_desk_itself_connects_to_nodes() {
+        let sources = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src");
+        let mut paths = vec![sources.clone()];
+        while let Some(path) = paths.pop() {
+            if let Ok(files) = std::fs::read_dir(&path) {
+                paths.extend(files.map(|file| file.unwrap().path()));
+            } else if path != sources.join("desk.rs") {
+                let text = std::fs::read_to_string(&path).unwrap();
+                let calls = |before: &str| text.matches(&format!("{before}connect{}", '(')).count();
+                assert_eq!(calls(""), calls("."), "use Desk::connect in {path:?}");
+            }
+        }
+    }
 }

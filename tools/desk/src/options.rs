@@ -22,6 +22,8 @@ pub struct Options {
     pub replicas: Vec<String>,
     /// How long it may be unused before it ends.
     pub idle_timeout: Duration,
+    /// How long a step waits for the nodes, before its outcome counts as unknown.
+    pub timeout: Duration,
 }
 
 impl Options {
@@ -34,6 +36,7 @@ impl Options {
             nodes: Vec::new(),
             replicas: Vec::new(),
             idle_timeout: IDLE_TIMEOUT,
+            timeout: cairn_client::settings::TIMEOUT,
         }
     }
 }

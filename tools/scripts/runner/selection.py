@@ -71,7 +71,9 @@ STAGES = {
         "cairn-ledger::ledger python::",
         # These wait for timeouts on real sockets.
         CLI + "failover::",
+        CLI + "desk::counter::of_two_counters_",
         CLI + "desk::nodes::",
+        CLI + "desk::orders::two_orders_",
         CLI + "monitor::findings::it_outlasts_",
         "cairn-desk::desk ",
         "cairn-load generator::",

@@ -139,6 +139,67 @@ pub fn seed_begins(lottery: &v1::LotteryState) -> Option<u64> {
     (close_ms > 0).then(|| close_ms.saturating_sub(window_ms))
 }
 
+/// The time in which contributors have to act.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Window {
+    /// When it opens.
+    pub from_ms: u64,
+    /// When it closes.
+    pub until_ms: u64,
+    /// What still has to happen before these times are fixed. Until then, they are the earliest ones.
+    pub after: Option<Opener>,
+}
+
+/// The entry that fixes a [`Window`].
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Opener {
+    /// The freeze of the roster.
+    Freeze,
+    /// The digits.
+    Dice,
+}
+
+/// The window for contributions to this attempt. `None` once it has closed.
+#[doc(hidden)]
+pub fn window(lottery: &v1::LotteryState, now_ms: u64) -> Option<Window> {
+    let rules = lottery.rules.as_ref()?;
+    let (from_ms, after) = match lottery.stage() {
+        LotteryStage::Open => {
+            let opener = if rules.with_dice {
+                Opener::Dice
+            } else {
+                Opener::Freeze
+            };
+            (now_ms.saturating_add(rules.notice_ms), Some(opener))
+        }
+        LotteryStage::Frozen => (
+            notice_until(lottery).unwrap_or(0).max(now_ms),
+            Some(Opener::Dice),
+        ),
+        LotteryStage::Contributing => (seed_begins(lottery)?, None),
+        _ => return None,
+    };
+    let until_ms = from_ms.saturating_add(rules.contribution_window_ms);
+    (now_ms <= until_ms).then_some(Window {
+        from_ms,
+        until_ms,
+        after,
+    })
+}
+
+/// The contributors who have let the window of this attempt pass. Nobody before it has closed.
+#[doc(hidden)]
+pub fn absentees(lottery: &v1::LotteryState, now_ms: u64) -> Vec<&v1::Contributor> {
+    let has_closed = match lottery.stage() {
+        LotteryStage::Contributing => now_ms > lottery.contributions_close_ms,
+        _ => !lottery.seed.is_empty(),
+    };
+    let rules = lottery.rules.as_ref().filter(|_| has_closed);
+    rules.map_or_else(Vec::new, |rules| close::awaited(rules, lottery))
+}
+
 /// What `lottery` waits for. Fails for states that the rules never write.
 pub fn waits_for<'a>(
     chain: &Chain,

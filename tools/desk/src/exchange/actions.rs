@@ -1,6 +1,5 @@
 //! The button that takes a draft one step further, wherever the draft is shown, and the job that records it.
 
-use cairn_client::session::connect;
 use cairn_client::single;
 use cairn_ledger::hash::Hash;
 use cairn_office::inbox::is_renewable;
@@ -80,11 +79,11 @@ pub fn delivery(msg: Messages, draft: &OpenDraft) -> Markup {
 
 /// Records a draft that has all signatures, and waits a moment for the result.
 pub async fn submit(desk: &Desk, item: &StoredDraft) -> Result<(), DeskError> {
-    let connection = desk.connection()?;
+    let connector = desk.connector()?;
     let entry = item.entry.clone();
     let title = Both::of("正在记入账本", "Recording the entry");
     let job = desk.jobs.start(&job_key(&item.id), title, async move |_| {
-        let session = connect(&connection).await?;
+        let session = connector.connect().await?;
         let entry = single::of(&session, entry).await?;
         single::record(&session, &entry).await?;
         // The page says it.

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::response::Response;
-use cairn_client::session::connect;
 use cairn_client::text::count;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
 use cairn_proto::v1::{GetNodeStatusRequest, GetNodeStatusResponse};
@@ -56,9 +55,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
 }
 
 async fn fetch_status(desk: &Desk, socket: &str) -> Result<GetNodeStatusResponse, DeskError> {
-    let mut settings = desk.connection()?;
-    settings.nodes = vec![format!("unix:{socket}")];
-    let session = connect(&settings).await?;
+    let session = desk.connect_to(format!("unix:{socket}")).await?;
     let status = session.retry("asking the node for its status", async |channel| {
         let mut client = AdminServiceClient::new(channel);
         client.get_node_status(GetNodeStatusRequest {}).await

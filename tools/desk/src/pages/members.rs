@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::response::Response;
-use cairn_client::session::connect;
 use cairn_keys::Purpose;
 use cairn_office::entries;
 use cairn_office::members::{self, Change, Edits};
@@ -84,7 +83,7 @@ struct Policy {
 pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
         let form = desk.form(sent).await?;
-        let session = connect(&desk.connection()?).await?;
+        let session = desk.connect().await?;
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let author = governance(&own, &set).ok_or_else(|| keys::no_key(Purpose::Author))?;

@@ -7,6 +7,7 @@
 //! keys/          the office's key files
 //! offices/       what other offices sent about themselves
 //! inbox/         drafts
+//! outbox/        entries that were sent, until their outcome is known
 //! documents/     documents that entries refer to
 //! codes/         health codes that were issued, and orders
 //! lotteries/ID/  the list, receipts, tags and results of one lottery
@@ -27,10 +28,11 @@ use cairn_platform::folder_format::{self, FormatError};
 use serde::{Deserialize, Serialize};
 
 /// The folders of an office's folder.
-const SUBFOLDERS: [&str; 7] = [
+const SUBFOLDERS: [&str; 8] = [
     "keys",
     "offices",
     "inbox",
+    "outbox",
     "documents",
     "codes",
     "lotteries",
@@ -95,6 +97,11 @@ impl Folder {
     /// The drafts.
     pub fn inbox(&self) -> PathBuf {
         self.0.join("inbox")
+    }
+
+    /// The entries that were sent.
+    pub fn outbox(&self) -> PathBuf {
+        self.0.join("outbox")
     }
 
     /// The documents.

@@ -19,6 +19,9 @@ use crate::ui::questions::PATIENCE;
 /// The field with which a button confirms a check.
 pub const CHECK: &str = "check";
 
+/// The field of the boxes that a check can offer. Ticking one changes the entry, which is then checked again.
+pub const CHOSEN: &str = "chosen";
+
 /// A form, and the entry that it would sign.
 #[derive(Debug, Clone)]
 pub struct Check {
@@ -32,6 +35,8 @@ pub struct Check {
     pub author: Author,
     /// What the form says beside the entry.
     pub facts: Vec<(String, Markup)>,
+    /// Boxes with the name [`CHOSEN`], and what they mean. Usually empty.
+    pub choice: Markup,
 }
 
 /// The checks that are open, by their ids.
@@ -72,6 +77,7 @@ impl Checks {
             return Err(DeskError::unknown_step());
         }
         form.take_secrets(&sent);
+        form.take_field(CHOSEN, &sent);
         form.confirmed = Some((id.to_owned(), digest));
         Ok(form)
     }

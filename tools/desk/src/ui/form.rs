@@ -197,6 +197,14 @@ impl Form {
             .extend(secrets.map(|(name, value)| (name.clone(), value.clone())));
     }
 
+    /// Replaces the values of a field by those of another form.
+    pub fn take_field(&mut self, name: &str, from: &Form) {
+        match from.fields.get(name) {
+            Some(values) => self.fields.insert(name.to_owned(), values.clone()),
+            None => self.fields.remove(name),
+        };
+    }
+
     /// The passphrases that were typed. They sign no entry: `pages::review` gives those that do.
     pub fn passphrases(&self) -> Passphrases {
         Passphrases::from_fields(|name| self.text(name))

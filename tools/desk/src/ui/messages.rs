@@ -418,7 +418,7 @@ messages! {
     takes_unit(number, old) "注意：这会收回 {number} 号已选的 {old}。" "Warning: this takes {old} from number {number}, who has chosen it.";
 
     // The rules of a new lottery.
-    contact_hint() "申请人向谁咨询：电话、地址或网址。" "Who answers applicants' questions: telephone, address or web page.";
+    contact_hint() "申请人向谁咨询：电话、地址或网址。在柜台领取的，请写明领取地点：短信和结果都照此告知中签者。" "Who answers applicants' questions: telephone, address or web page. If winners go to a counter, say where: text messages and results tell them this.";
     tiers_and_prizes() "组别和名额" "Tiers and prizes";
     tier_name(number) "组别 {number}" "Tier {number}";
     tier_prizes(number) "组别 {number} 的名额" "Prizes of tier {number}";

@@ -1,6 +1,8 @@
 //! A step that waits for this office, as the inbox lists it.
 
-/// A step that this office can take now.
+use maud::Markup;
+
+/// A step that this office has to take.
 #[derive(Debug, Clone)]
 pub struct Task {
     /// What to do.
@@ -9,4 +11,6 @@ pub struct Task {
     pub about: String,
     /// The page on which it is done.
     pub address: String,
+    /// When it has to be done, if it cannot be done yet.
+    pub when: Option<Markup>,
 }

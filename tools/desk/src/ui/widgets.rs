@@ -103,9 +103,19 @@ pub fn untrusted_str(text: &str) -> String {
 
 /// A time, which the page shows as the reader's machine does. Without scripts, it is Beijing time.
 pub fn time(ms: u64) -> Markup {
+    time_in(ms, "long")
+}
+
+/// Like [`time`], with the day of the week.
+pub fn appointment(ms: u64) -> Markup {
+    time_in(ms, "full")
+}
+
+/// `style` is a `dateStyle` of JavaScript.
+fn time_in(ms: u64, style: &str) -> Markup {
     let beijing = text::timestamp(ms.saturating_add(BEIJING_MS)).replace('T', " ");
     let minute: String = beijing.chars().take(16).collect();
-    html! { time data-ms=(ms) { (minute) " (UTC+8)" } }
+    html! { time data-ms=(ms) data-style=(style) { (minute) " (UTC+8)" } }
 }
 
 /// Names and what they are.
@@ -178,6 +188,15 @@ pub fn old_answer(msg: Messages, since_ms: Option<u64>) -> Markup {
                     }))
                 }
             }
+        }
+    }
+}
+
+/// Leads to the inbox, if it `has_late` outcomes of entries.
+pub fn late_outcomes(msg: Messages, has_late: bool) -> Markup {
+    html! {
+        div #late data-live {
+            @if has_late { (notice("care", &html! { p { a href="/#sent" { (msg.outcome_is_known()) } } })) }
         }
     }
 }

@@ -13,6 +13,8 @@ use cairn_ledger::lottery::facts::{LotteryFacts, Voided};
 use cairn_ledger::lottery::influence::{Influence, Party, SeedSource};
 use cairn_ledger::lottery::others::{OtherDraw, OtherDraws};
 use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::lottery::schedule::{self, Opener};
+use cairn_ledger::visible;
 use cairn_proto::v1;
 
 use super::likeness::likeness;
@@ -155,6 +157,70 @@ pub(super) fn period(ms: u64) -> Both {
         .find(|(unit, ..)| ms.is_multiple_of(*unit));
     let (unit, zh, en) = whole.unwrap_or((1, "毫秒", "millisecond"));
     Both::of(format!("{} {zh}", count(ms / unit)), many(ms / unit, en))
+}
+
+/// When contributors have to act, for commands. None once that is over.
+#[doc(hidden)]
+pub fn window(lottery: &v1::LotteryState, now_ms: u64) -> Option<String> {
+    let window = schedule::window(lottery, now_ms)?;
+    let (from, until) = (
+        weekday_and_time(window.from_ms),
+        weekday_and_time(window.until_ms),
+    );
+    Some(match window.after {
+        None => format!("from {from} to {until}"),
+        Some(Opener::Freeze) => format!("from {from} to {until}, if the roster is frozen now"),
+        Some(Opener::Dice) => format!(
+            "for {} after the notary has recorded the digits, which is possible from {from} at the earliest",
+            period(window.until_ms - window.from_ms).en
+        ),
+    })
+}
+
+fn weekday_and_time(ms: u64) -> String {
+    // 1 January 1970 was a Thursday.
+    const DAYS: [&str; 7] = [
+        "Thursday",
+        "Friday",
+        "Saturday",
+        "Sunday",
+        "Monday",
+        "Tuesday",
+        "Wednesday",
+    ];
+    let day = DAYS[usize::try_from(ms / 86_400_000 % 7).unwrap_or_default()];
+    format!("{day} {}", timestamp(ms))
+}
+
+/// Who has let the window for contributions pass. None if nobody has.
+#[doc(hidden)]
+pub fn absentees(lottery: &v1::LotteryState, now_ms: u64) -> Option<Both> {
+    let absent = schedule::absentees(lottery, now_ms).into_iter();
+    let absent: Vec<&str> = absent.map(|it| it.institution.as_str()).collect();
+    let (zh, en) = match lottery.contributions.is_empty() {
+        true => ("没有一家单位提交。", "; no institution did"),
+        false => ("", ""),
+    };
+    (!absent.is_empty()).then(|| {
+        Both::of(
+            format!("没有按时提交随机数的单位：{}。{zh}", absent.join("、")),
+            format!(
+                "these institutions did not contribute to the seed in time: {}{en}",
+                absent.join(", ")
+            ),
+        )
+    })
+}
+
+/// Where winners redeem their prizes, or learn that. None if they do not, or if the rules do not say it.
+pub(super) fn where_to_redeem(rules: &v1::LotteryOpen) -> Option<Both> {
+    let contact = visible::escape(rules.contact.trim_end_matches(['。', '.']));
+    (rules.redemption_window_ms > 0 && !contact.is_empty()).then(|| {
+        Both::of(
+            format!("请带凭证和证件领取，地点及咨询：{contact}。"),
+            format!("Bring your receipt and your ID. Where to go, or to ask: {contact}."),
+        )
+    })
 }
 
 /// That periods were moved. None if they were not.

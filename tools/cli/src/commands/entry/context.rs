@@ -8,11 +8,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use cairn_client::authors::Names;
-use cairn_client::drafts;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
+use cairn_client::{drafts, system};
+use cairn_ledger::hash::Hash;
+use cairn_office::code::order::effect;
 use cairn_office::language::Both;
-use cairn_office::lottery::open;
+use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::{open, told};
 use cairn_office::members::{old_keys, review};
 use cairn_office::{entries, erasure};
 use cairn_proto::v1::{self, EntryKind};
@@ -48,14 +51,7 @@ pub struct Context {
 impl Context {
     /// The context that a node proves.
     pub async fn proven(session: &Session, entry: &v1::SignedEntry) -> Result<Context, Failure> {
-        let mut warnings = Vec::new();
-        if opens_lottery(entry)? {
-            warnings = match open::review(session, entry).await {
-                Ok(review) => review.warnings.into_iter().map(|one| one.en).collect(),
-                // A draft with such rules must still be readable.
-                Err(failure) => vec![failure.to_string()],
-            };
-        }
+        let warnings = warnings(session, entry).await?;
         let review = match review::is_about_members(entry) {
             true => match review::review(session, entry).await {
                 Ok(review) => Some(ReviewView::of(&review)),
@@ -103,7 +99,7 @@ impl Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),
             names: names.unwrap_or_default(),
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
-            warnings: Vec::new(),
+            warnings: Vec::from_iter(for_approver(entry)),
             old_keys: OldKeys::default(),
             restart: None,
             review: review::is_about_members(entry).then(|| {
@@ -117,7 +113,10 @@ impl Context {
         let needs_node = is_lottery
             || erasure.is_some()
             || offline.review.is_some()
-            || drafts::envelope(entry)?.kind() == EntryKind::AuthorRekey
+            || matches!(
+                drafts::envelope(entry)?.kind(),
+                EntryKind::AuthorRekey | EntryKind::RosterFreeze
+            )
             || all.any(|id| offline.names.get(id).is_empty());
         if needs_node && names_node(global) {
             match Context::asked(global, entry).await {
@@ -145,6 +144,31 @@ impl Context {
         settings.timeout = settings.timeout.min(PATIENCE);
         Context::proven(&session::connect(&settings).await?, entry).await
     }
+}
+
+/// What to consider before signing, as far as a node proves it.
+async fn warnings(session: &Session, entry: &v1::SignedEntry) -> Result<Vec<String>, Failure> {
+    Ok(match drafts::envelope(entry)?.kind() {
+        EntryKind::LotteryOpen => match open::review(session, entry).await {
+            Ok(review) => review.warnings.into_iter().map(|one| one.en).collect(),
+            // A draft with such rules must still be readable.
+            Err(failure) => vec![failure.to_string()],
+        },
+        EntryKind::RosterFreeze => {
+            let id = Hash::from_slice(&drafts::envelope(entry)?.subject).unwrap_or_default();
+            let lottery = Proven::read(session, &id).await.ok();
+            let window = lottery.and_then(|it| told::window(&it.state, system::now_ms()));
+            Vec::from_iter(
+                window.map(|window| format!("the contributors have to contribute {window}")),
+            )
+        }
+        _ => Vec::from_iter(for_approver(entry)),
+    })
+}
+
+fn for_approver(entry: &v1::SignedEntry) -> Option<String> {
+    let order: v1::StatusOrder = drafts::body_of(entry, EntryKind::StatusOrder).ok()?;
+    Some(effect::for_approver(&order)?.en)
 }
 
 fn names_node(global: &Global) -> bool {

@@ -6,6 +6,7 @@
 use std::fmt::Display;
 
 use cairn_client::session::Session;
+use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::others::OtherDraws;
@@ -87,5 +88,24 @@ pub(super) async fn warn_of_exposed(session: &Session, id: &Hash) {
 pub(super) async fn warn_about(session: &Session, id: &Hash) -> Result<(), Failure> {
     let lottery = Proven::read(session, id).await?;
     warn(&list::facts(session, &lottery).await?);
+    Ok(())
+}
+
+/// Says when contributors have to act, unless that is over.
+pub(super) fn announce_window(lottery: &Proven) {
+    if let Some(window) = told::window(&lottery.state, system::now_ms()) {
+        output::note(format_args!(
+            "note: tell the contributors that they have to contribute {window}"
+        ));
+    }
+}
+
+/// Like [`warn_about`], and names the contributors who were absent.
+pub(super) async fn warn_notary(session: &Session, id: &Hash) -> Result<(), Failure> {
+    let lottery = Proven::read(session, id).await?;
+    warn(&list::facts(session, &lottery).await?);
+    if let Some(absent) = told::absentees(&lottery.state, system::now_ms()) {
+        output::note(format_args!("warning: {}", absent.en));
+    }
     Ok(())
 }

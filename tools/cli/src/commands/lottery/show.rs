@@ -11,10 +11,10 @@ use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::publication;
 use cairn_ledger::lottery::rounds::{choice_tier, next_tier};
 use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::lottery::schedule;
 use cairn_office::beacon::Beacon;
-use cairn_office::lottery::list;
-use cairn_office::lottery::pending;
 use cairn_office::lottery::state::{Proven, ranking_label, stage_label};
+use cairn_office::lottery::{list, pending, told};
 use cairn_proto::v1::{self, SeedProfile};
 use clap::Args;
 use serde::Serialize;
@@ -112,6 +112,15 @@ struct LotteryView {
     /// The digits, also if applicants called them.
     dice: String,
     contributors: Vec<ContributorView>,
+    /// When the window for contributions opens. Absent until that is fixed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contributions_open_ms: Option<u64>,
+    /// The window in words, until it has closed.
+    #[serde(skip)]
+    window: Option<String>,
+    /// Whether those who have not contributed have let it pass.
+    #[serde(skip)]
+    has_absentees: bool,
     contributions_close_ms: u64,
     close_certified: bool,
     seed: String,
@@ -218,6 +227,13 @@ impl LotteryView {
             preparation: PreparationView::of(state, now_ms),
             dice: dice.join(","),
             contributors: contributors(rules, state),
+            contributions_open_ms: schedule::seed_begins(state),
+            window: told::window(state, now_ms).filter(|_| state.frozen_at_ms > 0),
+            has_absentees: !schedule::absentees(
+                state,
+                lottery.old_since_ms(now_ms).unwrap_or(now_ms),
+            )
+            .is_empty(),
             contributions_close_ms: state.contributions_close_ms,
             close_certified: state.close_certified,
             seed: hex::encode(&state.seed),
@@ -272,6 +288,11 @@ impl LotteryView {
         let thrown = !self.dice.is_empty() && !self.preparation.is_called();
         known("dice", self.dice.clone(), thrown);
         known("contributions", self.contributions(), contributing);
+        known(
+            "time to contribute",
+            self.window.clone().unwrap_or_default(),
+            self.window.is_some(),
+        );
         known("contributions close", self.close(), contributing);
         let beacon = self.beacon.as_ref().map(Beacon::label);
         known("beacon", beacon.unwrap_or_default(), self.beacon.is_some());
@@ -325,7 +346,8 @@ impl LotteryView {
             let mark = match (c.contributed, c.dropped) {
                 (true, _) => "contributed",
                 (false, true) => "dropped, absent in an earlier attempt",
-                (false, false) if self.seed.is_empty() => "not yet",
+                (false, false) if !self.has_absentees => "not yet",
+                (false, false) if self.beacon.is_none() => "late",
                 (false, false) => "absent",
             };
             format!("{}: {mark}", c.institution)

@@ -106,6 +106,7 @@ pub async fn freeze(global: &Global, args: Freeze) -> Result<(), Failure> {
             out: args.out.unwrap_or_default(),
         };
         entry::propose(global, &session, kind, body, &draft).await?;
+        assurance::announce_window(&lottery);
         let notice_ms = lottery.rules()?.notice_ms;
         if notice_ms > 0 {
             output::note(format_args!(
@@ -120,6 +121,7 @@ pub async fn freeze(global: &Global, args: Freeze) -> Result<(), Failure> {
     let registrar = key_file::author(&args.registrar_key)?;
     let notary = key_file::author(&notary)?;
     let frozen = freeze::freeze(&session, &args.id, &registrar, &notary).await?;
+    assurance::announce_window(&frozen.lottery);
     let state = &frozen.lottery.state;
     let facts = recorded(&session, &frozen)
         .await?
@@ -166,6 +168,7 @@ pub async fn dice(global: &Global, args: Dice) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let recording = &args.evidence;
     let thrown = dice::record_dice(&session, &args.id, &notary, &given, recording).await?;
+    assurance::announce_window(&thrown.recorded.lottery);
     let state = &thrown.recorded.lottery.state;
     let digits: Vec<String> = state.dice.iter().map(u8::to_string).collect();
     let facts = recorded(&session, &thrown.recorded).await?;
@@ -209,7 +212,7 @@ pub async fn certify(global: &Global, args: Certify) -> Result<(), Failure> {
     let notary = key_file::author(&args.notary_key)?;
     let session = session::connect(&global.settings()?).await?;
     let (id, document) = (&args.id, &args.document);
-    assurance::warn_about(&session, id).await?;
+    assurance::warn_notary(&session, id).await?;
     let certified = if args.wait {
         let bar = progress::bar(global, 0, "seconds");
         let certified = certify_after_objections(&session, id, &notary, document, &bar).await;

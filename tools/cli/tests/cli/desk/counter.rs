@@ -1,80 +1,240 @@
-//! A shop redeems prizes at its desk.
+//! A shop redeems prizes at its desks.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::system::now_ms;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::holder::Presented;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
-use cairn_ledger::lottery::roster::identity_hash;
+use cairn_office::lottery::present::present;
+use cairn_office::lottery::receipt_file::ReceiptFile;
+use cairn_office::lottery::receipts::Receipt;
 use cairn_proto::v1::{self, EntryKind};
-use ed25519_dalek::SigningKey;
 
+use super::faults::{FAULTS, Fault, Faults};
 use super::html::{forms, lines, text};
 use super::lotteries::ledger_since;
 use super::{Desk, facts, folder_in};
-use crate::fake::genesis::{REGISTRAR, SHOP, public};
+use crate::fake::genesis::{REGISTRAR, SHOP, key, public};
 use crate::inbox::key_file;
+use crate::scene::Scene;
 use crate::scene::live::Live;
 use crate::scene::lottery::{Lottery, holder, identity, salt};
 
+/// A certified lottery with five winners, whose scene has the shop's desk.
+struct Shop {
+    live: Live,
+    id: Hash,
+    ranking: Vec<u64>,
+    counter: String,
+}
+
+impl Shop {
+    fn open() -> Shop {
+        let lottery = Lottery::opened(ledger_since(120_000), |rules| {
+            rules.seed_profile = v1::SeedProfile::Closed.into();
+            rules.redemption_window_ms = 3_600_000;
+            (rules.tiers[0].quota, rules.tiers[0].waiting_list) = (5, 1);
+        });
+        let mut lottery = lottery.contributed();
+        lottery.publish_all();
+        lottery.ledger.block(Vec::new());
+        lottery.ledger.now = now_ms();
+        lottery.certify();
+        let (id, ranking, live) = (lottery.id, lottery.ranking(), Live::of(lottery.ledger));
+        folder_in("zh", &live, &[&key_file(&live, SHOP)]);
+        Shop {
+            live,
+            id,
+            ranking,
+            counter: format!("/lottery/{id}/counter"),
+        }
+    }
+
+    /// The receipt of the row with this rank.
+    fn receipt(&self, rank: usize) -> ReceiptFile {
+        let row = u8::try_from(self.ranking[rank]).unwrap();
+        ReceiptFile {
+            chain_id: self.live.ledger.chain.id,
+            lottery_id: self.id,
+            receipt: Receipt {
+                serial: row.into(),
+                identity: identity(row),
+                salt: salt(row),
+                holder_key: public(holder(row)).to_vec(),
+                holder_secret: Some([holder(row); 32]),
+            },
+            proof: None,
+        }
+    }
+
+    /// What the phone of that row shows for a shop.
+    fn code(&self, rank: usize, shop: u8, age_ms: u64) -> RedemptionCode {
+        let (shop, holder) = (
+            Hash::from_slice(&public(shop)).unwrap(),
+            holder(u8::try_from(self.ranking[rank]).unwrap()),
+        );
+        present(
+            &self.receipt(rank),
+            &key(holder),
+            &shop,
+            1,
+            now_ms() - age_ms,
+        )
+    }
+
+    /// Scans a text, and returns the page that follows.
+    fn scan(&self, desk: &Desk, scanned: &str) -> String {
+        match desk.submit(&self.counter, &[("seen", "yes"), ("code", scanned)], &[]) {
+            Ok(next) => desk.get(&next),
+            Err(page) => page,
+        }
+    }
+
+    /// Presses a button below the scan that is not settled.
+    fn settle(&self, desk: &Desk, goods: &str) -> String {
+        let form = forms(&desk.get(&self.counter)).pop().unwrap();
+        let fields = [form.values(), vec![("goods", goods)]].concat();
+        desk.get(&desk.submit(&form.action, &fields, &[]).unwrap())
+    }
+
+    /// Serves a winner who has got nothing yet as the screen says. Returns whether the goods were handed over.
+    fn serve(&self, desk: &Desk, rank: usize) -> bool {
+        let mut page = String::new();
+        for _ in 0..20 {
+            page = match facts(&page, "hand_over")[..] {
+                ["yes"] => return true,
+                ["no"] => return false,
+                ["care"] => self.settle(desk, "due"),
+                _ => self.scan(desk, &self.code(rank, SHOP, 0).to_text()),
+            };
+        }
+        panic!("no answer: {}", text(&page));
+    }
+
+    fn redemptions(&self) -> usize {
+        let kinds = self.live.kinds().into_iter();
+        kinds.filter(|kind| *kind == EntryKind::Redemption).count()
+    }
+}
+
 #[test]
-fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_for_this_shop() {
-    let lottery = Lottery::opened(ledger_since(120_000), |rules| {
-        rules.seed_profile = v1::SeedProfile::Closed.into();
-        rules.redemption_window_ms = 3_600_000;
-    });
-    let mut lottery = lottery.contributed();
-    lottery.publish_all();
-    lottery.ledger.block(Vec::new());
-    lottery.ledger.now = now_ms();
-    lottery.certify();
-    let (id, ranking, live) = (lottery.id, lottery.ranking(), Live::of(lottery.ledger));
-    folder_in("zh", &live, &[&key_file(&live, SHOP)]);
-    let desk = Desk::start(&live, &live.node.url);
-    let (page, counter) = (format!("/lottery/{id}"), format!("/lottery/{id}/counter"));
+fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_or_the_paper_and_its_id() {
+    let shop = Shop::open();
+    let desk = Desk::start(&shop.live, &shop.live.node.url);
+    let page = format!("/lottery/{}", shop.id);
     assert_eq!(lines(&desk.get("/"), "tasks"), [&page[..]]);
     assert!(!desk.get(&page).contains("data-final"));
 
-    let code = |serial: u64, shop: u8, age_ms: u64| {
-        let row = u8::try_from(serial).unwrap();
-        let presented = Presented {
-            chain_id: &live.ledger.chain.id,
-            lottery_id: &id,
-            attempt: 1,
-            serial,
-            shop: &Hash::from_slice(&public(shop)).unwrap().0,
-            signed_at_ms: now_ms() - age_ms,
-        };
-        let identity = identity_hash(&salt(row), identity(row).as_bytes());
-        RedemptionCode::sign(
-            &presented,
-            identity,
-            &SigningKey::from_bytes(&[holder(row); 32]),
-        )
-        .to_text()
+    let code = |rank: usize, at: u8, age_ms: u64| shop.code(rank, at, age_ms).to_text();
+    let paper = |file: ReceiptFile| {
+        let receipt = URL_SAFE_NO_PAD.encode(file.without_proof().unwrap());
+        format!("https://notary.example/#/receipt/{receipt}")
     };
-    let form = forms(&desk.get(&counter)).remove(0);
+    let id_of = |rank: usize| shop.receipt(rank).receipt.identity;
+    let swapped = |c: char| {
+        if c.is_ascii_lowercase() {
+            c.to_ascii_uppercase()
+        } else {
+            c.to_ascii_lowercase()
+        }
+    };
+    let (mut without_key, mut of_other) = (shop.receipt(2), shop.receipt(2));
+    (without_key.receipt.holder_secret, of_other.lottery_id) = (None, Hash([9; 32]));
     for (scanned, answer, words) in [
         ("hello".to_owned(), "no", "这不是领取码"),
-        (code(ranking[7], SHOP, 0), "no", "没有中签"),
-        (code(ranking[0], REGISTRAR, 0), "no", "柜台"),
-        (code(ranking[0], SHOP, 120_000), "no", "已过期"),
+        (code(7, SHOP, 0), "no", "没有中签"),
+        (code(0, REGISTRAR, 0), "no", "柜台"),
+        (code(0, SHOP, 120_000), "no", "已过期"),
         // A scanner with Caps Lock.
-        (code(ranking[0], SHOP, 0).to_lowercase(), "yes", "可以发放"),
-        (code(ranking[0], SHOP, 0), "no", "领取过了"),
+        (code(0, SHOP, 0).to_lowercase(), "yes", "可以发放"),
+        (code(0, SHOP, 0), "no", "领取过了"),
+        (
+            paper(shop.receipt(1)).chars().map(swapped).collect(),
+            "care",
+            "请核对证件",
+        ),
+        (id_of(2), "no", "不符"),
+        (id_of(1), "yes", "可以发放"),
+        (id_of(1), "no", "这不是领取码"),
+        (paper(shop.receipt(0)), "care", "请核对证件"),
+        (id_of(0), "no", "领取过了"),
+        (paper(shop.receipt(7)), "care", "请核对证件"),
+        (id_of(7), "no", "没有中签"),
+        (paper(without_key), "no", "没有领取密钥"),
+        (paper(of_other), "no", "另一次摇号"),
     ] {
-        desk.submit(
-            &counter,
-            &[form.values(), vec![("code", &scanned)]].concat(),
-            &[],
-        )
-        .unwrap();
-        let shown = desk.get(&counter);
+        let shown = shop.scan(&desk, &scanned);
         assert_eq!(facts(&shown, "hand_over"), [answer], "{}", text(&shown));
         assert!(shown.contains(words), "{}", text(&shown));
     }
-    let redemptions = live
-        .kinds()
-        .into_iter()
-        .filter(|kind| *kind == EntryKind::Redemption);
-    assert_eq!(redemptions.count(), 1);
+    assert_eq!(shop.redemptions(), 2);
+}
+
+#[test]
+fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over() {
+    let shop = Shop::open();
+    let (node, second) = (&shop.live.node, Scene::of(shop.live.ledger.clone()));
+    folder_in("zh", &second, &[&key_file(&shop.live, SHOP)]);
+    let (mut desk, other) = (
+        Desk::impatient(&shop.live, &node.url),
+        Desk::start(&second, &node.url),
+    );
+    let faults = Faults::at(node, [&*shop.live, &second], 0);
+    let mut asked = 0;
+    for (rank, fault) in FAULTS.into_iter().enumerate() {
+        let fresh = || shop.code(rank, SHOP, 0).to_text();
+        let (mut page, mut met) = (String::new(), None);
+        // On a slow machine, a scan can give up before it sends anything.
+        while met.is_none() {
+            faults.arm();
+            page = shop.scan(&desk, &fresh());
+            met = faults.end(node, &mut desk, &shop.live, &shop.counter);
+        }
+        let is_told = facts(&page, "hand_over") == ["yes"];
+        let is_recorded = fault != Fault::ProcessBefore;
+        assert!(
+            !is_told || matches!(fault, Fault::Answer | Fault::ProcessAfter),
+            "{fault:?}"
+        );
+        let expected: &[&str] = match fault {
+            Fault::Answer if is_told => &[],
+            Fault::Answer | Fault::Quorum => &["owed"],
+            Fault::ProcessAfter => &["in-doubt"],
+            Fault::ProcessBefore => &["open"],
+        };
+        assert_eq!(
+            facts(&desk.get(&shop.counter), "scan"),
+            expected,
+            "{fault:?}"
+        );
+
+        assert_eq!(shop.serve(&other, rank), !is_recorded, "{fault:?}");
+        assert!(!shop.scan(&other, &fresh()).contains("补发") || !is_recorded);
+        if is_told && fault == Fault::ProcessAfter {
+            shop.settle(&desk, "settled");
+        }
+        assert_eq!(
+            shop.serve(&desk, rank),
+            is_recorded && !is_told,
+            "{fault:?}"
+        );
+        assert!(
+            !shop.serve(&desk, rank) && !shop.serve(&other, rank),
+            "{fault:?}"
+        );
+
+        // The desk does not know what the clerk did after its last "hand over".
+        desk.kill();
+        desk = Desk::impatient(&shop.live, &node.url);
+        if !facts(&desk.get(&shop.counter), "scan").is_empty() {
+            assert_eq!(facts(&desk.get(&shop.counter), "scan"), ["in-doubt"]);
+            assert!(desk.get("/").contains("有领取需要确认"));
+            assert!(facts(&shop.settle(&desk, "settled"), "scan").is_empty());
+            asked += 1;
+        }
+    }
+    assert!(asked > 0);
+    assert_eq!(shop.redemptions(), FAULTS.len());
+    // Only the other counter's last scan is left.
+    assert!(faults.stored() <= 1);
 }

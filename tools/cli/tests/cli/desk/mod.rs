@@ -4,11 +4,13 @@ mod beacons;
 mod codes;
 mod counter;
 mod documents;
+mod faults;
 mod html;
 mod inbox;
 mod lotteries;
 mod model;
 mod nodes;
+mod orders;
 mod outputs;
 mod refusals;
 mod review;
@@ -90,11 +92,21 @@ impl Desk {
 
     /// Like [`Desk::start`], with these variables in its environment.
     fn start_with(scene: &Scene, node: &str, variables: &[(&str, &str)]) -> Desk {
+        Desk::launch(scene, node, variables, &[])
+    }
+
+    /// Like [`Desk::start`], for a desk whose steps soon give up waiting for an outcome.
+    fn impatient(scene: &Scene, node: &str) -> Desk {
+        Desk::launch(scene, node, &[], &["--timeout", "2"])
+    }
+
+    fn launch(scene: &Scene, node: &str, variables: &[(&str, &str)], flags: &[&str]) -> Desk {
         let mut command = Command::new(env!("CARGO_BIN_EXE_cairn"));
         command.env_clear().envs(variables.iter().copied());
         command.env("SOFTHSM2_CONF", scene.path("softhsm2.conf"));
         command.args(["desk", "--no-browser", "--folder", &scene.path("desk")]);
         command.args(["--node", node, "--genesis", &scene.path("genesis.bin")]);
+        command.args(flags);
         let mut desk = Desk {
             program: command.stdout(Stdio::piped()).spawn().unwrap(),
             host: String::new(),
@@ -117,6 +129,12 @@ impl Desk {
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
         folder_in(language, live, &keys);
         Desk::start(live, &live.node.url)
+    }
+
+    /// Ends the program as a power cut does.
+    fn kill(&mut self) {
+        let _ = self.program.kill();
+        let _ = self.program.wait();
     }
 
     /// The answer to a GET, with its head.
@@ -229,7 +247,6 @@ impl Desk {
 
 impl Drop for Desk {
     fn drop(&mut self) {
-        let _ = self.program.kill();
-        let _ = self.program.wait();
+        self.kill();
     }
 }

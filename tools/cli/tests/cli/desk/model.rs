@@ -4,6 +4,9 @@
 //! The model is the ledger in memory: whether a lottery is over is decided from its state, not by the desk's code.
 //! Some lists leave out a person whom nobody has removed, and each choice is clicked again in a second tab.
 //! The ledger's clock is ahead, and moves only when the test moves it, so a seed always takes the same path.
+//!
+//! Some walks lose the answer, the quorum or the desk's process at every submission. `counter` and `orders` play two
+//! counters and overlapping orders with the same faults.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -19,6 +22,7 @@ use cairn_ledger::map;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
 use prost::Message as _;
 
+use super::faults::{Faults, first_faults};
 use super::html::{Form, forms, text};
 use super::review::said;
 use super::{Desk, facts, folder_in};
@@ -92,6 +96,7 @@ struct Walk {
     dice: Dice,
     id: Hash,
     node: Node,
+    faults: Option<Faults>,
     /// By how much the node is to move the ledger's clock.
     jump_ms: Arc<AtomicU64>,
     /// The beacon's round, which the node is to record.
@@ -108,7 +113,7 @@ struct Walk {
 }
 
 impl Walk {
-    fn start(seed: u64) -> Walk {
+    fn start(seed: u64, first_fault: Option<usize>) -> Walk {
         let mut ledger = Ledger::of(chain("model", NEWEST_RULES, now_ms()));
         ledger.block_at(now_ms() + AHEAD_MS, Vec::new());
         let lottery = Lottery::opened(ledger, RULES[usize::try_from(seed % 4).unwrap()]);
@@ -154,11 +159,18 @@ impl Walk {
                 let path = folder.join(format!("keys/{purpose}.key"));
                 cairn_keys::create(&path, purpose, &Secret::new(secret.into())).unwrap();
             }
-            (Desk::start(&scene, &node.url), scene)
+            let start = if first_fault.is_some() {
+                Desk::impatient
+            } else {
+                Desk::start
+            };
+            (start(&scene, &node.url), scene)
         });
         Walk {
             dice: Dice(seed),
             id: lottery.id,
+            faults: first_fault
+                .map(|first| Faults::at(&node, desks.iter().map(|(_, scene)| scene), first)),
             node,
             jump_ms,
             round,
@@ -235,7 +247,8 @@ impl Walk {
             let words = text(page);
             let context = format!("desk {office} after {:?}: {words}", self.taken);
             assert!(
-                page.starts_with("HTTP/1.1 200") && !page.contains("data-failed"),
+                page.starts_with("HTTP/1.1 200")
+                    && (self.faults.is_some() || !page.contains("data-failed")),
                 "{context}"
             );
             let mut runs = words.split(|c: char| !c.is_ascii_hexdigit());
@@ -400,13 +413,29 @@ impl Walk {
             .iter()
             .map(|(name, value)| (&**name, &**value))
             .collect();
-        let (desk, _) = &self.desks[office];
+        self.faults.iter().for_each(Faults::arm);
+        let (desk, scene) = &mut self.desks[office];
         let mut sent = desk.submit(&form.action, &fields, &files.collect::<Vec<_>>());
         if let Some(check) = sent.as_ref().ok().filter(|to| to.starts_with("/check/")) {
             sent = desk.confirm(check);
         }
         let is_unit = name == "choice unit";
         self.taken.push(name);
+        if let Some(faults) = &self.faults {
+            let lottery = format!("/lottery/{}", self.id);
+            let page = form.action.strip_suffix("/sign").unwrap_or(&lottery);
+            let fault = faults.end(&self.node, desk, scene, page);
+            faults.settled();
+            self.taken.extend(fault.map(|fault| format!("{fault:?}")));
+            if fault.is_some()
+                || sent
+                    .as_ref()
+                    .is_err_and(|page| page.contains("notice unknown"))
+            {
+                self.old_tab = None;
+                return;
+            }
+        }
         let next =
             sent.unwrap_or_else(|page| panic!("{:?} was refused: {}", self.taken, text(&page)));
         desk.settled(&next);
@@ -451,8 +480,12 @@ impl Walk {
 
 /// Walks to the end of a lottery, and returns the steps.
 fn walk(seed: u64) -> Vec<String> {
-    let (mut walk, mut branches) = (Walk::start(seed), 0);
-    while let Some(was_branch) = walk.step(branches < BRANCHES) {
+    to_the_end(&mut Walk::start(seed, None), BRANCHES)
+}
+
+fn to_the_end(walk: &mut Walk, most_branches: usize) -> Vec<String> {
+    let mut branches = 0;
+    while let Some(was_branch) = walk.step(branches < most_branches) {
         branches += usize::from(was_branch);
         assert!(
             walk.taken.len() < MAX_STEPS,
@@ -460,7 +493,7 @@ fn walk(seed: u64) -> Vec<String> {
             walk.taken
         );
     }
-    walk.taken
+    walk.taken.clone()
 }
 
 #[test]
@@ -496,4 +529,43 @@ fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
         .filter(|it| !taken.contains(*it))
         .collect();
     assert!(missed.is_empty(), "no seed takes {missed:?}: {walks:?}");
+}
+
+#[test]
+fn a_lottery_ends_and_records_nothing_twice_if_every_submission_meets_a_fault() {
+    let (seeds, branches): (&[u64], usize) = match first_faults().len() {
+        1 => (&[2], 0),
+        _ => (&[4, 13], 3),
+    };
+    let with_faults = move |seed: u64, first: usize| {
+        let mut walk = Walk::start(seed, Some(first));
+        let taken = to_the_end(&mut walk, branches);
+        let (ledger, mut said) = (walk.node.ledger(), BTreeSet::new());
+        for envelope in ledger.envelopes() {
+            let envelope = v1::Envelope::decode(envelope).unwrap();
+            // A list that a correction has not changed is locked again in the same words.
+            let may_repeat = envelope.kind() == EntryKind::RosterFreeze;
+            assert!(
+                said.insert(envelope.body_hash) || may_repeat,
+                "recorded twice after {taken:?}"
+            );
+        }
+        for fault in super::faults::FAULTS {
+            assert!(
+                taken.contains(&format!("{fault:?}")),
+                "no {fault:?} in {taken:?}"
+            );
+        }
+        let inboxes = walk.desks.iter().map(|(desk, _)| desk.get("/"));
+        let inboxes: String = inboxes.collect();
+        let notes = BTreeSet::from_iter(facts(&inboxes, "sent"));
+        assert_eq!(Vec::from_iter(notes), ["recorded"], "{taken:?}");
+    };
+    std::thread::scope(|scope| {
+        for first in first_faults() {
+            for seed in seeds {
+                scope.spawn(move || with_faults(*seed, first));
+            }
+        }
+    });
 }

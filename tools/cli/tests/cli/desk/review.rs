@@ -274,3 +274,43 @@ fn an_erasure_of_a_kind_says_how_many_bodies_it_covers() {
     assert!(effect.contains("have 1 entry of this kind"), "{effect}");
     assert!(!has_signed(&live));
 }
+
+#[test]
+fn the_window_is_announced_and_nobody_is_absent_before_it_has_closed() {
+    let mut lottery = Lottery::opened(Ledger::current(), |rules| {
+        rules.beacon = beacon::chain_hash(&private_beacon()).to_vec().into();
+        (rules.beacon_margin_ms, rules.notice_ms) = (20_000, 3 * DAY);
+    });
+    lottery.fill();
+    let (id, open) = (lottery.id.to_string(), Live::of(lottery.ledger.clone()));
+    let page = format!("/lottery/{id}");
+    let desk = Desk::of(&open, "en", &["registrar", "notary"]);
+    desk.post(&format!("{page}/freeze"), &[], &[]).unwrap();
+    let lock = desk.get(&lines(&desk.get("/"), "sign")[0]);
+    assert!(
+        said(&lock, "window").contains("If the list is locked now"),
+        "{}",
+        text(&lock)
+    );
+
+    lottery.freeze();
+    let close_ms = lottery.state().contributions_close_ms;
+    let live = Live::of(lottery.ledger);
+    let desk = Desk::of(&live, "en", &["government", "government-seed"]);
+    let inbox = desk.get("/");
+    assert_eq!(lines(&inbox, "coming"), [&page[..]]);
+    assert_eq!(facts(&inbox, "window"), [(close_ms - 60_000).to_string()]);
+    assert_eq!(
+        live.run(&["lottery", "show", &id])["contributions_open_ms"],
+        close_ms - 60_000
+    );
+    for (at_ms, absent) in [
+        (close_ms - DAY, None),
+        (close_ms - 1, None),
+        (close_ms + 1, Some("4")),
+    ] {
+        live.node
+            .change(|ledger| ledger.block_at(at_ms, Vec::new()));
+        assert_eq!(facts(&desk.get(&page), "absentees"), Vec::from_iter(absent));
+    }
+}

@@ -20,7 +20,7 @@ mod inbox_service;
 mod index_service;
 mod ledger;
 mod ledger_service;
-mod node;
+pub mod node;
 mod pages;
 mod traffic;
 

@@ -251,6 +251,11 @@ impl Node {
         self.dispatcher.backend.lock().unwrap().submitted()
     }
 
+    /// Changes the node's ledger, between two requests.
+    pub fn change<T>(&self, change: impl FnOnce(&mut Ledger) -> T) -> T {
+        change(&mut self.dispatcher.backend.lock().unwrap().ledger)
+    }
+
     /// The node's ledger as it is now.
     pub fn ledger(&self) -> Ledger {
         self.dispatcher.backend.lock().unwrap().ledger.clone()

@@ -11,13 +11,15 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::authors::{self, Names};
 use cairn_client::entries;
-use cairn_client::session::{Session, connect};
+use cairn_client::session::Session;
 use cairn_keys::Purpose;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::appeal::{self, Filed};
 use cairn_office::code::mandate::region_rule;
+use cairn_office::code::order::effect;
+use cairn_office::code::states;
 use cairn_office::language::Both;
 use cairn_office::scanner::health_code;
 use cairn_office::terms;
@@ -232,6 +234,13 @@ pub async fn find_by_pass(desk: &Desk, form: &Form) -> Result<Reply, DeskError> 
 pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let (code, session) = (scanned_code(form)?, desk.session().await?);
     let order = appeal::contested_order(&session, &code).await?;
+    let contested = states::order(&session, &order)
+        .await?
+        .0
+        .and_then(|it| it.order);
+    if let Some(why) = effect::without_appeal(&session, &contested.unwrap_or_default()).await? {
+        return Err(DeskError::Message(why));
+    }
     let statement = documents::save(&desk.folder, form.file("document")?)?.hash;
     let own = keys::authors(&session, &desk.keys()).await?;
     let author = own.into_iter().next();
@@ -244,11 +253,10 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
     };
     let proposal = Proposal::new(EntryKind::Appeal, canonical::encode(&shown), &author);
     let passphrases = confirmed(desk, &session, form, proposal).await?;
-    let connection = desk.connection()?;
-    let folder = desk.folder.clone();
+    let ours = desk.clone();
     let title = Both::of("正在记录申诉", "Recording the appeal");
     let job = desk.jobs.start(JOB, title, async move |_| {
-        let session = connect(&connection).await?;
+        let session = ours.connect().await?;
         let body = v1::Appeal {
             code: code.to_bytes(),
             ..shown
@@ -259,7 +267,7 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
         // Only an authority needs the code again, to correct it.
         let id = Hash::from_slice(&status.entry_id).filter(|_| author.role == Role::Authority);
         if let Some(id) = id {
-            appellants::keep(&folder, &id, &code)?;
+            appellants::keep(&ours.folder, &id, &code)?;
         }
         Ok(Both::of(
             Messages::CHINESE.appeal_is_filed(status.leaf_index),
@@ -308,10 +316,10 @@ pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
         ..Proposal::new(EntryKind::Decision, canonical::encode(&decision), &decider)
     };
     let passphrases = confirmed(desk, &session, form, proposal).await?;
-    let connection = desk.connection()?;
+    let ours = desk.clone();
     let title = Both::of("正在记录处理结果", "Recording the decision");
     let job = desk.jobs.start(JOB, title, async move |_| {
-        let session = connect(&connection).await?;
+        let session = ours.connect().await?;
         let signer = decider.key.signer(&passphrases)?;
         appeal::decide(&session, &signer, &decision).await?;
         Ok(Both::of(

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress as _;
-use cairn_client::session::connect;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::appeal::{self, Filed};
 use cairn_office::language::Both;
@@ -54,12 +53,11 @@ pub async fn search(desk: &Desk, order_id: &[u8], appeals: &[&Filed]) -> Result<
         return Ok(());
     };
     let codes: Vec<Hash> = list.codes.iter().map(|it| Hash(it.code)).collect();
-    let (connection, folder, order_id) =
-        (desk.connection()?, desk.folder.clone(), order_id.to_vec());
+    let (connector, folder, order_id) = (desk.connector()?, desk.folder.clone(), order_id.to_vec());
     let title = Both::of("正在查找申诉人的健康码", "Looking for the appellant's code");
     let started = desk.jobs.start(&key, title, async move |job| {
         job.stamp(basis);
-        let session = connect(&connection).await?;
+        let session = connector.connect().await?;
         for (at, some) in codes.chunks(STEP).enumerate() {
             job.at((at * STEP) as u64, codes.len() as u64);
             for (appeal, code) in appeal::among(&session, &order_id, some).await? {

@@ -15,8 +15,8 @@ use cairn_office::code::appeal::{self, Filed};
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
-use super::tasks::{self, Task};
-use super::{appeals, appellants, forms};
+use super::tasks::Task;
+use super::{appeals, appellants, forms, orders};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::keys::Author;
@@ -135,7 +135,7 @@ pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     // The page may be old: a correction must not overwrite a later order.
     match code.filter(|_| needs_order(&appeal) && !is_drafted) {
         Some(code) if is_restricted(&session, &appeal, &code).await? => {
-            tasks::correct(desk, form, &appeal, &code).await
+            orders::correct(desk, form, &appeal, &code).await
         }
         _ => Err(DeskError::message(
             "这项申诉现在不需要起草更正。请刷新本页。",

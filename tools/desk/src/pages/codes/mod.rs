@@ -2,6 +2,7 @@
 //! decide them, and each authority sees its own acts.
 //!
 //! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them.
+//! - `orders`: the review of an order, with what it does to its codes. `ending`: giving a task up.
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `people`: the names in a list, for its review.
 //! - `handouts`: the codes, links and sheets of a finished issue.
@@ -12,8 +13,10 @@
 mod appeals;
 mod appellants;
 mod corrections;
+mod ending;
 mod forms;
 mod handouts;
+mod orders;
 mod people;
 mod renewals;
 mod task_list;
@@ -150,8 +153,13 @@ pub async fn waiting(
     let msg = desk.messages();
     let mut all = Vec::new();
     let mut add = |title, address| all.push(Waiting { title, address });
-    for task in Task::all(&desk.folder) {
+    for task in ending::tasks(desk, session).await? {
+        let is_interrupted = !task.is_done() && desk.jobs.ensure_idle(&task.job_key()).is_ok();
         let title = match task.approval(&desk.folder, session).await? {
+            _ if is_interrupted && !task.changed_lines.is_empty() => {
+                msg.order_is_stuck(task.title(msg))
+            }
+            None if is_interrupted => msg.task_is_unfinished(task.title(msg)),
             Some(ApprovalStage::Given) => msg.approved_go_on(task.title(msg)),
             Some(ApprovalStage::Expired) => msg.order_expired_redraft(task.title(msg)),
             Some(ApprovalStage::Awaited) | None => continue,
@@ -250,13 +258,16 @@ async fn handle_step(
             "renew" => renewals::begin(&desk, &form).await?,
             "order" => {
                 forms::check_duration(&desk, &form).await?;
-                tasks::give_order(&desk, &form).await?;
+                orders::give(&desk, &form).await?;
             }
             "continue" => {
                 let task = Task::read(&desk.folder, form.text("task"))?;
                 tasks::start(&desk, task, review::passphrases_on_page(&form)).await?;
             }
-            "remove" => Task::read(&desk.folder, form.text("task"))?.remove(&desk.folder)?,
+            "redraft" => orders::draft_again(&desk, &form).await?,
+            "remove" => {
+                ending::give_up(&desk, Task::read(&desk.folder, form.text("task"))?).await?
+            }
             _ => return Err(DeskError::unknown_step()),
         }
         desk.checks.close(&form);

@@ -1,11 +1,12 @@
 //! The list of an authority's tasks, each with what can be done next.
 
 use cairn_client::session::Session;
+use cairn_client::text::count;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
-use super::renewals;
 use super::tasks::{ApprovalStage, Task};
+use super::{ending, people, renewals};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::review;
@@ -19,7 +20,7 @@ pub async fn section(
     authority: &Author,
 ) -> Result<Markup, DeskError> {
     let msg = desk.messages();
-    let tasks = Task::all(&desk.folder);
+    let tasks = ending::tasks(desk, session).await?;
     Ok(html! {
         @if !tasks.is_empty() {
             section {
@@ -69,14 +70,17 @@ fn unfinished(
         let text = fact("approval", key, &html! { (text) });
         notice("care", &html! { p { strong { (text) } } })
     };
-    // The file with issued codes is the only copy of them, and an approved order is on its way.
-    let may_remove = matches!(approval, None | Some(ApprovalStage::Expired))
-        && !(task.is_issue() && task.codes(&desk.folder).exists());
+    let is_stuck = !task.changed_lines.is_empty();
+    let button = |step: &str, fields: Markup| {
+        let fields = html! { input type="hidden" name="task" value=(task.id); (fields) };
+        widgets::form(&format!("/codes/{step}"), &fields)
+    };
     html! {
         (widgets::job(msg, &format!("task-{}", task.id), job.as_deref()))
         div id={ "approval-" (task.id) } data-live {
             @if !is_running {
                 @match approval {
+                    _ if is_stuck => (changed(desk, task)),
                     None => p { (msg.interrupted()) },
                     Some(ApprovalStage::Awaited) => p {
                         (fact("approval", "awaited", &html! { (msg.order_awaits_approval()) }))
@@ -88,18 +92,37 @@ fn unfinished(
             }
         }
         @if !is_running {
-            (widgets::form("/codes/continue", &html! {
-                input type="hidden" name="task" value=(task.id);
-                (review::on_page(msg, EntryKind::StatusChunk))
-                (passphrase(msg, &[&authority.key]))
-                button.second[approval == Some(ApprovalStage::Awaited)] { (msg.resume_task()) }
-            }))
-            @if may_remove {
-                (widgets::form("/codes/remove", &html! {
-                    input type="hidden" name="task" value=(task.id);
-                    button.second { (msg.remove_task()) }
+            @if !is_stuck {
+                (button("continue", html! {
+                    (review::on_page(msg, EntryKind::StatusChunk))
+                    (passphrase(msg, &[&authority.key]))
+                    button.second[approval == Some(ApprovalStage::Awaited)] { (msg.resume_task()) }
                 }))
+            }
+            @if task.order.is_some() {
+                (button("redraft", html! { button.second[!is_stuck] { (msg.draft_order_again()) } }))
+            }
+            details {
+                summary { (msg.remove_task()) }
+                (button("remove", html! { p { (msg.giving_up_is_final()) } button.second { (msg.remove_task()) } }))
             }
         }
     }
+}
+
+/// Names the people whose codes keep an order from taking effect.
+fn changed(desk: &Desk, task: &Task) -> Markup {
+    let (msg, lines) = (desk.messages(), &task.changed_lines);
+    let named = &lines[..lines.len().min(people::MAX_NAMED)];
+    let mut names = people::in_lines(msg, task.list(&desk.folder), named);
+    names.extend((lines.len() > named.len()).then(|| "…".to_owned()));
+    let why = html! { (msg.codes_have_changed(count(lines.len() as u64))) };
+    notice(
+        "no",
+        &html! {
+            p { strong { (fact("approval", "stuck", &why)) } }
+            p { (names.join(&msg.comma())) }
+            p { (msg.draft_again_hint()) }
+        },
+    )
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::session::{Session, connect, parse_hash};
+use cairn_client::session::{Session, parse_hash};
 use cairn_client::text::count;
 use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
@@ -16,10 +16,9 @@ use cairn_ledger::canonical;
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::kinds::default_visibility;
-use cairn_office::code::appeal::Filed;
 use cairn_office::code::codes_file::{self, List};
 use cairn_office::code::issue::{Issue, People, issue_to};
-use cairn_office::code::order::{Approval, Order, Signers, order};
+use cairn_office::code::order::{Approval, Order, Signers, changed_since, order_as_reviewed};
 use cairn_office::code::states;
 use cairn_office::language::Both;
 use cairn_office::table::{ListSource, Reading, Table};
@@ -44,7 +43,7 @@ use crate::ui::messages::Messages;
 use crate::ui::widgets;
 
 /// The file with the people, or the codes.
-const LIST: &str = "list";
+pub const LIST: &str = "list";
 
 /// Codes that are issued or renewed, or an order.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -57,7 +56,7 @@ pub struct Task {
     /// When it was begun.
     pub at_ms: u64,
     /// Whether a file has the people, or the codes.
-    has_list: bool,
+    pub has_list: bool,
     /// What was decided about that file.
     reading: Reading,
     /// For codes that are issued.
@@ -65,7 +64,11 @@ pub struct Task {
     /// For a renewal: the new end of the codes.
     pub renew_until_ms: Option<u64>,
     /// For an order.
-    order: Option<NewStatus>,
+    pub order: Option<NewStatus>,
+    /// What the review of an order has settled.
+    pub reviewed: Reviewed,
+    /// The lines of the codes that others have changed since the order was signed. With one, it cannot take effect.
+    pub changed_lines: Vec<u64>,
     /// The draft that waits for an approval.
     pub draft: String,
     /// The id of the order in hex, once it is in effect.
@@ -83,8 +86,18 @@ struct NewCodes {
     column: String,
 }
 
+/// The codes of an order, as its review has shown them.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-struct NewStatus {
+pub struct Reviewed {
+    /// The codes of its list that it leaves out, in hex.
+    pub left_out: BTreeSet<String>,
+    /// The root of the changes of the others, in hex. Empty in a task of an earlier release.
+    pub root: String,
+}
+
+/// What the form of an order says.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct NewStatus {
     status: i32,
     reason: String,
     legal_basis: String,
@@ -95,13 +108,14 @@ struct NewStatus {
     operator: String,
     rule_version: String,
     /// The id of the order that it corrects, in hex, or empty.
-    corrects: String,
+    pub corrects: String,
     /// The id of the granted appeal that it follows, in hex, or empty.
-    appeal: String,
+    pub appeal: String,
 }
 
 impl NewStatus {
-    fn of(folder: &Folder, form: &Form) -> Result<NewStatus, DeskError> {
+    /// Reads a form, and keeps its document.
+    pub fn of(folder: &Folder, form: &Form) -> Result<NewStatus, DeskError> {
         let text = |name: &str| form.text(name).to_owned();
         let evidence = match form.files("document").first() {
             Some(file) => documents::save(folder, file)?.hash,
@@ -138,29 +152,16 @@ impl NewStatus {
         }
     }
 
-    /// The passphrases that sign it for so many codes, once the person has confirmed its review.
-    async fn confirmed(
-        &self,
-        desk: &Desk,
-        form: &Form,
-        codes: usize,
-    ) -> Result<Passphrases, DeskError> {
-        let body = v1::StatusOrder {
-            count: u32::try_from(codes).unwrap_or(u32::MAX),
-            lapses_at_ms: self.lapses_days.map_or(0, |days| after_days(form, days)),
-            ..self.body(form.text("region"))
-        };
-        let session = desk.session().await?;
-        let authority = authority(desk, &session).await?;
-        let proposal = Proposal {
-            visibility: order_visibility(),
-            facts: Vec::from_iter(
-                form.list(ListField::Codes)
-                    .map(|list| people::named(desk.messages(), list)),
-            ),
-            ..Proposal::new(EntryKind::StatusOrder, canonical::encode(&body), &authority)
-        };
-        confirmed(desk, &session, form, proposal).await
+    /// The order for these codes, without a resume file.
+    pub fn for_codes(&self, region: &str, codes: List) -> Order {
+        Order {
+            codes,
+            order: self.body(region),
+            lapses_days: self.lapses_days,
+            // An order has the visibility of the entries with its codes.
+            visibility: default_visibility(EntryKind::StatusChunk),
+            receipt: None,
+        }
     }
 }
 
@@ -231,13 +232,14 @@ impl Task {
         task.ok_or_else(|| DeskError::message("找不到这项工作。", "There is no such task."))
     }
 
-    /// Removes a task that was not begun on the ledger.
+    /// Removes it with its files.
     pub fn remove(&self, folder: &Folder) -> Result<(), Failure> {
         let dir = self.dir(folder);
         fs::remove_dir_all(&dir).map_err(|error| file_error(&dir, &error))
     }
 
-    fn write(&self, folder: &Folder) -> Result<(), Failure> {
+    /// Keeps it.
+    pub fn write(&self, folder: &Folder) -> Result<(), Failure> {
         let path = self.dir(folder).join("task.json");
         let text = serde_json::to_vec(self).map_err(|error| file_error(&path, &error))?;
         folder::write(&path, &text)
@@ -321,8 +323,29 @@ impl Task {
     }
 
     /// The order's own copy of its draft.
-    fn own_draft(&self, folder: &Folder) -> PathBuf {
+    pub fn own_draft(&self, folder: &Folder) -> PathBuf {
         self.dir(folder).join("order.draft")
+    }
+
+    /// The signed order with its changes.
+    pub fn resume_file(&self, folder: &Folder) -> PathBuf {
+        self.dir(folder).join("order.json")
+    }
+
+    /// Notes that its order is in effect, and has changed so many codes.
+    pub fn finish_order(&mut self, id: &Hash, changed: u32) -> Both {
+        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(|msg| {
+            let left_out = self.reviewed.left_out.len() as u64;
+            let left_out =
+                (left_out > 0).then(|| format!(" {}", msg.were_left_out(count(left_out))));
+            format!(
+                "{}{}",
+                msg.order_is_in_effect(count(changed.into())),
+                left_out.unwrap_or_default()
+            )
+        });
+        (self.order_id, self.done) = (id.to_string(), (zh.clone(), en.clone()));
+        Both::of(zh, en)
     }
 
     /// The key of its job.
@@ -418,48 +441,8 @@ fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
     (all - without.len()) as u64
 }
 
-/// Gives the order that a form describes.
-pub async fn give_order(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
-    let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
-    let listed = List::of(&codes.as_decided())?.codes.len();
-    let order = NewStatus::of(&desk.folder, form)?;
-    let passphrases = order.confirmed(desk, form, listed).await?;
-    let task = Task {
-        order: Some(order),
-        ..Task::new(&desk.folder, form, Some(codes))?
-    };
-    start(desk, task, passphrases).await
-}
-
-/// Gives the order that corrects one code after its appeal was granted, as a form describes it.
-pub async fn correct(
-    desk: &Arc<Desk>,
-    form: &Form,
-    appeal: &Filed,
-    code: &Hash,
-) -> Result<(), DeskError> {
-    let order = NewStatus {
-        corrects: hex::encode(&appeal.order_id),
-        appeal: appeal.id.to_string(),
-        ..NewStatus::of(&desk.folder, form)?
-    };
-    let passphrases = order.confirmed(desk, form, 1).await?;
-    let task = Task {
-        order: Some(order),
-        has_list: true,
-        ..Task::new(&desk.folder, form, None)?
-    };
-    let list = format!("code\n{code}\n");
-    folder::write(&task.dir(&desk.folder).join(LIST), list.as_bytes())?;
-    start(desk, task, passphrases).await
-}
-
-/// An order has the visibility of the entries with its codes.
-fn order_visibility() -> v1::Visibility {
-    default_visibility(EntryKind::StatusChunk)
-}
-
-fn after_days(form: &Form, days: u64) -> u64 {
+/// The time so many days after a form was filled in.
+pub fn after_days(form: &Form, days: u64) -> u64 {
     form.at_ms.saturating_add(days.saturating_mul(DAY_MS))
 }
 
@@ -498,7 +481,7 @@ async fn run(
     passphrases: &Passphrases,
     job: &Job,
 ) -> Result<Both, DeskError> {
-    let session = connect(&desk.connection()?).await?;
+    let session = desk.connect().await?;
     let signer = authority(desk, &session).await?.key.signer(passphrases)?;
     let done = if let Some(new) = &task.issue {
         let (lines, people) = match task.has_list {
@@ -542,7 +525,8 @@ async fn run(
             authority: signer,
             approval: Approval::Draft(draft.clone()),
         };
-        match order(&session, &signers, &what, job).await {
+        let reviewed = parse_hash(&task.reviewed.root).unwrap_or_default();
+        match order_as_reviewed(&session, &signers, &what, Some(reviewed), job).await {
             Err(failure) if matches!(failure.cause(), Some(Cause::Awaited(_))) => {
                 let entry = drafts::read(&draft)?;
                 let name = format!("{}.draft", desk.messages().order_status());
@@ -555,14 +539,25 @@ async fn run(
                 exchange::send(desk, &session, &*signers.authority).await;
                 return Ok(Both::of("", ""));
             }
+            Err(failure) if failure.refused_for().is_some() => {
+                let changed = changed_since(&session, &task.resume_file(&desk.folder)).await?;
+                if changed.is_empty() {
+                    return Err(failure.into());
+                }
+                let changed = BTreeSet::from_iter(changed);
+                let listed = what
+                    .codes
+                    .codes
+                    .iter()
+                    .filter(|it| changed.contains(&it.code));
+                task.changed_lines = listed.map(|it| it.line).collect();
+                task.write(&desk.folder)?;
+                // The page names them.
+                return Ok(Both::of("", ""));
+            }
             ordered => {
                 let ordered = ordered?;
-                task.order_id = ordered.id.to_string();
-                let codes = count(ordered.outcome.changed.into());
-                Both::of(
-                    format!("赋码决定已生效，改变了 {codes} 个健康码。"),
-                    format!("The order is in effect: {codes} codes changed."),
-                )
+                task.finish_order(&ordered.id, ordered.outcome.changed)
             }
         }
     };
@@ -577,12 +572,12 @@ impl Task {
         let Some(new) = &self.order else {
             return Ok(None);
         };
+        let mut list = List::of(&self.list(folder))?;
+        list.codes
+            .retain(|it| !self.reviewed.left_out.contains(&hex::encode(it.code)));
         Ok(Some(Order {
-            codes: List::of(&self.list(folder))?,
-            order: new.body(&self.region),
-            lapses_days: new.lapses_days,
-            visibility: order_visibility(),
-            receipt: Some(self.dir(folder).join("order.json")),
+            receipt: Some(self.resume_file(folder)),
+            ..new.for_codes(&self.region, list)
         }))
     }
 

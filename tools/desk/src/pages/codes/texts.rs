@@ -36,6 +36,31 @@ messages! {
     code_sheets_hint() "每人一页，顺序与名单相同。打开后按 Ctrl+P 打印。" "One page for each holder, in the order of the list. Open them, and press Ctrl+P.";
     code_sheets_from_to(first, last) "第 {first} 至 {last} 张" "Sheets {first} to {last}";
 
+    // What an order does.
+    statuses_now() "名单上的码现在的状态" "Status of the listed codes now";
+    line_of_list(line) "第 {line} 行" "line {line}";
+    order_eases(people) "这个决定会放宽或缩短名单上 {people} 人现有的限制。" "This order would ease or shorten the present restriction of people on the list: {people}.";
+    eased_are_left_out(people) "{people} 人没有选入，保持现在的状态。" "Left out, so that they keep their status: {people}.";
+    eased_are_included(people) "您已选入 {people} 人。" "Included by you: {people}.";
+    choose_eased() "确实要改变的，请勾选，再点页面下方的按钮。签名之前，会按新的人数再请您核对一次。" "Tick those whose status is to change all the same, and press the button below. You then check the order again before anything is signed.";
+    include_in_order() "选入" "Include";
+    status_now() "现在" "Now";
+    status_with_order() "选入之后" "If included";
+    status_until() "到" "until";
+    stricter_but_shorter() "更严格，但结束得更早" "stricter, but it ends earlier";
+    only_first_are_shown(people) "只列出了前 {people} 人。" "Only the first {people} are shown.";
+    include_all(people) "{people} 人全部选入" "Include all {people}";
+    were_left_out(people) "另有 {people} 人没有选入，状态不变。" "Left out, and not changed: {people}.";
+
+    // Tasks that do not go on.
+    codes_have_changed(people) "这个决定不能生效，没有改变任何健康码：起草之后，其中 {people} 人的状态已经变了。" "This order cannot take effect, and has changed no code. People whose status has changed since it was drafted: {people}.";
+    draft_again_hint() "请重新起草。会被放宽限制的人不选入，除非您勾选。需要批准的，须重新批准。" "Draft it again. Those whose restriction it would ease are then left out, unless you tick them. If it needs an approval, it needs a new one.";
+    draft_order_again() "重新起草" "Draft it again";
+    giving_up_is_final() "还没有办的部分不再办理，草稿随之撤回。已经记入账本的不受影响。" "What is left is not done, and a draft is withdrawn. What the ledger has recorded stays.";
+    issue_was_given_up(issued, all) "已不再办理。文件中的 {all} 个健康码，已发放 {issued} 个；其余的无效。" "It was given up. {issued} of the {all} codes in the file are issued; any others are not valid.";
+    order_is_stuck(order) "不能生效，请重新起草：{order}" "It cannot take effect, draft it again: {order}";
+    task_is_unfinished(task) "还没有完成：{task}" "Not finished: {task}";
+
     // Approvals.
     order_is_approved() "已批准，但健康码还没有改变。请点“继续”。" "It is approved, but no code has changed yet. Choose \"Go on\".";
     order_draft_expired() "草稿已过期，健康码没有改变。点“继续”重新起草，再请对方批准。" "The draft has expired, and no code has changed. \"Go on\" drafts it again for a new approval.";
@@ -62,4 +87,9 @@ messages! {
     correct_after_appeal(number) "更正健康码：申诉 {number} 成立" "Correct a code: appeal {number} was granted";
     basis_of_correction(number) "申诉 {number} 成立" "Appeal {number} was granted";
     correction_needs_pass() "这台电脑还不知道是哪个健康码。请扫描持码人的通行码。" "This desk does not know the code yet. Scan the holder's pass.";
+
+    // Regions.
+    another_region() "列表里没有的地区" "A region that is not listed";
+    name_of_region() "名称" "Its name";
+    name_of_region_hint() "这里填写的是另一个地区：差一个字，就与已有的健康码无关。" "This is another region, even if it differs by one letter. Existing codes do not belong to it.";
 }

@@ -6,14 +6,16 @@
 use cairn_client::text::count;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::others::OtherDraws;
+use cairn_ledger::lottery::schedule::{self, Opener};
 use cairn_office::language::{Both, Language};
 use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_office::lottery::told;
 use cairn_office::terms::{CAVEAT, QUESTION};
+use cairn_proto::v1;
 use maud::{Markup, html};
 
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, fact, notice, untrusted};
+use crate::ui::widgets::{self, appointment, fact, notice, untrusted};
 
 /// What must not be overlooked: attempts that were voided, an institution that could choose the result alone, and
 /// other draws that are not certified.
@@ -27,6 +29,48 @@ pub fn warnings(msg: Messages, facts: &LotteryFacts) -> Markup {
                 (notice("care", &html! { p { strong { (sentence(msg, &told::influence(&facts.influence))) } } }))
             }
             (other_draws(msg, &facts.others))
+        }
+    }
+}
+
+/// When contributors have to act. None once that is over.
+pub fn window(msg: Messages, lottery: &v1::LotteryState, now_ms: u64) -> Option<Markup> {
+    let window = schedule::window(lottery, now_ms)?;
+    // A time that depends on the clock would otherwise change the page at every update.
+    let shown = |ms: u64| match window.after {
+        Some(_) => ms - ms % 60_000,
+        None => ms,
+    };
+    let (from, until) = (shown(window.from_ms), shown(window.until_ms));
+    let words = match window.after {
+        Some(Opener::Dice) => html! {
+            (msg.window_after_digits(msg.duration(window.until_ms - window.from_ms))) " " (appointment(from))
+        },
+        Some(Opener::Freeze) => {
+            html! { (msg.window_if_locked()) " " (appointment(from)) " – " (appointment(until)) }
+        }
+        None => html! { (msg.window_is()) " " (appointment(from)) " – " (appointment(until)) },
+    };
+    Some(fact("window", from, &words))
+}
+
+/// Tells those who lock a list of the appointment that this makes.
+pub fn window_of_lock(msg: Messages, lottery: &v1::LotteryState, now_ms: u64) -> Markup {
+    html! {
+        div #window data-live {
+            @if let Some(window) = window(msg, lottery, now_ms) {
+                (notice("care", &html! { p { strong { (window) } } p { (msg.window_must_suit()) } }))
+            }
+        }
+    }
+}
+
+/// Names the contributors who have let their window pass.
+pub fn absentees(msg: Messages, lottery: &v1::LotteryState, now_ms: u64) -> Markup {
+    let absent = schedule::absentees(lottery, now_ms).len();
+    html! {
+        @if let Some(text) = told::absentees(lottery, now_ms) {
+            (notice("care", &html! { p { strong { (fact("absentees", absent, &sentence(msg, &text))) } } }))
         }
     }
 }

@@ -81,6 +81,7 @@ pub async fn of(
     if rules.redemption_window_ms > 0 {
         let period = msg.duration(rules.redemption_window_ms);
         facts.push((msg.redemption_period(), html! { (period) }));
+        facts.push((msg.how_to_redeem(), html! { (msg.phone_or_paper()) }));
     }
     facts.push((
         msg.identities(),
@@ -100,7 +101,7 @@ pub async fn of(
 }
 
 /// What identifies people: the rule in words, and the description that can follow it.
-fn identity_rule(msg: Messages, rule: &str) -> String {
+pub fn identity_rule(msg: Messages, rule: &str) -> String {
     let (name, description) = rule.split_once(':').unwrap_or((rule, ""));
     let known = identity_rules(msg)
         .into_iter()

@@ -1,5 +1,7 @@
 //! The inputs of a form, for every field of a message, and the fields that somebody filled in.
 
+use std::collections::BTreeSet;
+
 use cairn_client::text;
 use cairn_json::words::word;
 use cairn_ledger::hash::Hash;
@@ -34,6 +36,8 @@ pub struct Inputs<'a> {
     pub offices: &'a [Office],
     /// Lotteries that a field can name.
     pub lotteries: &'a [Proven],
+    /// Regions that have a mandate.
+    pub regions: &'a BTreeSet<String>,
 }
 
 impl Inputs<'_> {
@@ -111,6 +115,19 @@ impl Inputs<'_> {
             (Kind::Bytes, _) if Referent::of(field) == Referent::Document => {
                 widgets::file(msg, path, title, &hint, Need::Optional)
             }
+            _ if Referent::of(field) == Referent::Region && !self.regions.is_empty() => html! {
+                (widgets::field(title, &hint, &html! {
+                    select name=(path) {
+                        option value="" { (msg.not_chosen()) }
+                        @for region in self.regions { option value=(region) { (widgets::untrusted_str(region)) } }
+                    }
+                }))
+                // A new region has no mandate yet.
+                details {
+                    summary { (msg.another_region()) }
+                    (widgets::field(&msg.name_of_region(), &msg.name_of_region_hint(), &html! { input name=(path) autocomplete="off"; }))
+                }
+            },
             _ => widgets::field(title, &hint, &self.input(field, mark, path)),
         }
     }
@@ -118,10 +135,6 @@ impl Inputs<'_> {
     fn input(&self, field: &Field, mark: Option<Mark>, path: &str) -> Markup {
         let msg = self.msg;
         match &field.kind {
-            // A new region has no mandate yet, so other names can be typed.
-            _ if Referent::of(field) == Referent::Region => {
-                html! { input name=(path) list="regions" autocomplete="off"; }
-            }
             _ if Referent::of(field) == Referent::TimeZone => html! {
                 select name=(path) {
                     option value="" { (msg.not_chosen()) }
@@ -242,6 +255,12 @@ fn one(
     let Some(first) = texts.first() else {
         return Ok(None);
     };
+    if Referent::of(field) == Referent::Region && texts.iter().any(|text| text != first) {
+        return Err(DeskError::message(
+            "选了一个地区，又填写了另一个。请只留一个。",
+            "One region is chosen, and another one is typed. Keep only one.",
+        ));
+    }
     let name = || {
         (
             label(Messages::CHINESE, &field.label),
@@ -309,6 +328,7 @@ mod tests {
             msg: Messages::ENGLISH,
             offices: &[],
             lotteries: &[],
+            regions: &BTreeSet::new(),
         };
         inputs.of(schema, schema.name).into_string()
     }

@@ -9,7 +9,6 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::form as forms;
-use cairn_client::session::connect;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
@@ -100,6 +99,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
             msg,
             offices: &offices,
             lotteries: &lotteries,
+            regions: &regions,
         };
         let steps = inputs.steps(schema, BODY);
         let last = html! {
@@ -120,7 +120,6 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
                 h1 { (kind_label(msg, kind)) }
                 p { (help(msg, schema)) }
                 (widgets::form(&format!("/entry/{name}"), &widgets::in_steps(msg, &steps, &last)))
-                datalist #regions { @for region in &regions { option value=(region) {} } }
             }
         };
         Ok(Reply::Page(kind_label(msg, kind), body))
@@ -142,7 +141,7 @@ pub async fn draft(
         let misfilled = |failure| DeskError::about_field((kind.body)(), failure);
         let body = cairn_json::read::body(kind, fields);
         let body = body.map_err(|error| misfilled(Failure::Usage(error)))?;
-        let session = connect(&desk.connection()?).await?;
+        let session = desk.connect().await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let chosen = form.text("key");
         let mut fitting = own

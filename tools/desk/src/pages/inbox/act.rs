@@ -40,6 +40,10 @@ pub async fn handle(
         let id = parse_id(&name)?;
         let session = desk.session().await?;
         let item = StoredDraft::read(&desk.folder, &id)?;
+        let is_unsettled = desk.outbox.unsettled().iter().any(|kept| kept.id == id);
+        if is_unsettled && matches!(action.as_str(), "remove" | "edit") {
+            return Err(refusal(Messages::may_still_be_recorded));
+        }
         let own_page = format!("/draft/{id}");
         let mut next = own_page.clone();
         match action.as_str() {

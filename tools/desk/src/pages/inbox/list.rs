@@ -8,7 +8,7 @@ use cairn_client::session::Session;
 use cairn_client::{authors, drafts};
 use maud::{Markup, html};
 
-use super::{description, uploads};
+use super::{description, sent, uploads};
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
@@ -43,7 +43,9 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
             credentials::of(&desk.folder, &session.chain.id, &author.key).is_none()
         };
         let locked: Vec<&Author> = own.iter().filter(is_locked).collect();
+        let sent = sent::section(&desk);
         let is_empty = groups.to_sign.is_empty()
+            && sent.is_none()
             && groups.for_us.is_empty()
             && tasks.as_ref().is_ok_and(Vec::is_empty);
         let is_known = locked.is_empty() && refreshed.as_ref().err().is_none_or(has_no_inbox);
@@ -60,10 +62,14 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
                 }
                 @for author in locked { (unlock_form(msg, author)) }
                 @if is_empty && is_known { p.hint { (msg.inbox_is_empty()) } }
+                @if let Some(sent) = sent { (sent) }
                 (lines("sign", &msg.waits_for_you(), &groups.to_sign))
                 (lines("own", &msg.inbox_for_us(), &groups.for_us))
                 @match &tasks {
-                    Ok(tasks) => { (lines("tasks", &msg.inbox_tasks(), &Vec::from_iter(tasks.iter().map(task_line)))) }
+                    Ok(tasks) => {
+                        (lines("tasks", &msg.inbox_tasks(), &task_lines(tasks, false)))
+                        (lines("coming", &msg.coming_tasks(), &task_lines(tasks, true)))
+                    }
                     Err(error) => { (unknown(msg, &msg.tasks_are_unknown(), error)) }
                 }
                 (lines("for-others", &msg.inbox_others(), &groups.for_others))
@@ -143,12 +149,21 @@ async fn tasks(desk: &Desk, session: &Session, own: &[Author]) -> Result<Vec<Tas
         title: waiting.title,
         about: desk.messages().codes(),
         address: waiting.address,
+        when: None,
     }));
     Ok(tasks)
 }
 
-fn task_line(task: &Task) -> Markup {
-    line(&task.address, &task.title, &untrusted(&task.about))
+/// The lines of the tasks that `are_coming`, or of those that can be done now.
+fn task_lines(tasks: &[Task], are_coming: bool) -> Vec<Markup> {
+    let tasks = tasks
+        .iter()
+        .filter(|task| task.when.is_some() == are_coming);
+    let lines = tasks.map(|task| {
+        let about = html! { (untrusted(&task.about)) @if let Some(when) = &task.when { br; strong { (when) } } };
+        line(&task.address, &task.title, &about)
+    });
+    lines.collect()
 }
 
 fn line(address: &str, title: &str, about: &Markup) -> Markup {

@@ -4,6 +4,7 @@
 //! - `draft`: the page of one draft. `card`: a draft within another page.
 //! - `act`: signing, refusing, withdrawing, editing, renewing and submitting.
 //! - `description`: keeps what a draft said when the office signed it.
+//! - `sent`: entries whose outcome was unknown.
 //! - `uploads`: sorts the files that other offices send.
 
 mod act;
@@ -11,6 +12,7 @@ mod card;
 mod description;
 mod draft;
 mod list;
+mod sent;
 mod uploads;
 
 use std::sync::Arc;
@@ -31,5 +33,6 @@ pub fn routes() -> Router<Arc<Desk>> {
         .route("/draft/{id}/file", get(draft::download))
         .route("/draft/{id}/answers", get(draft::answers))
         .route("/draft/{id}/{action}", post(act::handle))
+        .route("/sent/{id}/forget", post(sent::forget))
         .route("/document/{hash}", get(uploads::document))
 }

@@ -1,7 +1,7 @@
 //! The steps of a lottery that end with a draft for a second office.
 
 use cairn_client::drafts;
-use cairn_client::session::{Session, connect};
+use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::text::{count, timestamp};
 use cairn_ledger::canonical;
@@ -83,7 +83,7 @@ impl Unsigned {
 /// Drafts the entry of a step after its review, and sends it to those who have to sign it.
 pub async fn draft(desk: &Desk, id: &Hash, step: DraftStep, form: &Form) -> Result<(), DeskError> {
     let _drafting = DRAFTING.lock().await;
-    let session = connect(&desk.connection()?).await?;
+    let session = desk.connect().await?;
     let lottery = Proven::read(&session, id).await?;
     let (rules, roles) = (lottery.rules()?, Roles::read(desk, &session).await?);
     let author = match step {

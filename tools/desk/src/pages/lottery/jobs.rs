@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::session::{Session, connect, parse_hash};
+use cairn_client::session::{Session, parse_hash};
 use cairn_client::system;
 use cairn_client::text::count;
 use cairn_keys::Purpose;
@@ -223,7 +223,7 @@ impl<'a> Context<'a> {
         passphrases: &'a Passphrases,
         job: &'a Job,
     ) -> Result<Context<'a>, DeskError> {
-        let session = connect(&desk.connection()?).await?;
+        let session = desk.connect().await?;
         let roles = Roles::read(desk, &session).await?;
         Ok(Context {
             desk,

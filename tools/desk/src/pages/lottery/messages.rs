@@ -137,4 +137,12 @@ messages! {
     waiting_now(number) "候补名单：{number}" "Waiting list: {number}";
     waiting_list_has_ended(number) "有 {number} 个名额空出，但候补名单已经用完。" "Free prizes for which nobody is left on the waiting list: {number}.";
     too_many_prizes() "中签者太多，办事台没有查看是否有名额空出。递补请由运维人员用命令办理。" "This lottery has so many winners that the desk has not looked for free prizes. The command cairn lottery promote passes them on.";
+
+    // The window for contributions.
+    coming_tasks() "即将要办的事" "Coming tasks";
+    window_is() "提交随机数的时间：" "The time to contribute is";
+    window_if_locked() "现在锁定的话，提交随机数的时间是：" "If the list is locked now, the time to contribute is";
+    window_after_digits(period) "公证处记录数字后，各单位须在 {period}内提交随机数。最早：" "Offices have to contribute within {period} after the notary has recorded the digits. That can be from";
+    window_must_suit() "届时各参与单位须有人在办事台前。时间不合适的，请晚些再锁定。" "Each contributor needs somebody at its desk then. If that does not suit them, lock the list later.";
+    publish_and_hand_out() "公示名单，发放凭证" "Publish the list, and hand out the receipts";
 }

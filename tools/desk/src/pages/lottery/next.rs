@@ -9,8 +9,9 @@ use maud::html;
 
 use super::jobs::{job_key, waiting_job_key};
 use super::view::{Panel, View};
-use super::{counter, disputes, hall, holder_keys, registration, seed};
+use super::{counter, disputes, hall, holder_keys, outputs, registration, seed};
 use crate::error::DeskError;
+use crate::pages::content::about;
 use crate::ui::widgets::{Need, file, form, time};
 
 /// The panels about what happens now, the most urgent first.
@@ -70,12 +71,16 @@ pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {
 }
 
 fn notice_period(view: &View<'_>, until_ms: u64) -> Panel {
-    let msg = view.msg;
+    let (msg, state) = (view.msg, &view.lottery.state);
     let body = html! {
         p { (msg.list_is_public_until()) " " strong { (time(until_ms)) } (msg.full_stop()) (msg.then_seed()) }
+        @if let Some(window) = about::window(msg, state, view.now_ms) { p { strong { (window) } } }
         @if view.roles.is(&view.rules.registrar).is_some() { p { a href="#outputs" { (msg.publish_list_below()) } } }
     };
-    Panel::status(msg.step_notice(), body)
+    match outputs::are_due_in_notice(&view.files, state) {
+        true => Panel::task(msg.publish_and_hand_out(), body),
+        false => Panel::status(msg.step_notice(), body),
+    }
 }
 
 async fn results(view: &View<'_>) -> Result<Panel, DeskError> {

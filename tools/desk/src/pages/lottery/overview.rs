@@ -8,7 +8,7 @@ use cairn_client::authors;
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::lottery::rows::taking_part;
-use cairn_ledger::lottery::schedule::{Wait, is_correctable};
+use cairn_ledger::lottery::schedule::{Wait, absentees, is_correctable};
 use cairn_office::lottery::list::{facts, list as lotteries};
 use cairn_office::lottery::state::Proven;
 use cairn_platform::own_file;
@@ -93,6 +93,7 @@ pub async fn page(view: &View<'_>, cards: &[Markup]) -> Result<Markup, DeskError
             }
             @if view.rules.test_draw { p.test-mark { (msg.test_gives_nothing()) } }
             (progress_list(view))
+            (about::absentees(msg, &lottery.state, view.now_ms))
             (widgets::job(msg, "job", job.as_deref()))
             (widgets::job(msg, "waiting", waiting.as_deref()))
             @if waiting.as_ref().is_some_and(|job| job.may_stop()) {
@@ -199,13 +200,21 @@ fn progress_list(view: &View<'_>) -> Markup {
     if view.lottery.state.stage() == LotteryStage::Voided {
         return html! {};
     }
+    let has_absentees = !absentees(&view.lottery.state, view.now_ms).is_empty();
+    let done = |name: &str| {
+        if has_absentees && name == msg.step_contributions() {
+            "!"
+        } else {
+            "✓"
+        }
+    };
     html! {
         div {
             ol.steps aria-label=(msg.all_steps()) {
                 @for (at, (name, applies)) in steps.iter().enumerate() {
                     @if *applies {
                         li.done[at < here].here[at == here].later[at > here] aria-current=[(at == here).then_some("step")] {
-                            span aria-hidden="true" { @if at < here { "✓" } @else if at == here { "→" } @else { "·" } }
+                            span aria-hidden="true" { @if at < here { (done(name)) } @else if at == here { "→" } @else { "·" } }
                             span { (name) }
                         }
                     }

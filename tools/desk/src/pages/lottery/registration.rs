@@ -11,6 +11,7 @@ use maud::{Markup, html};
 use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::content::about;
 use crate::pages::lottery_files::basis::Basis;
 use crate::pages::lottery_files::files::{
     Comparison, INNER, OPEN_RECEIPTS, OUTER, RECEIVED, RETURNED,
@@ -56,7 +57,7 @@ async fn for_registrar(view: &View<'_>, registrar: &Author) -> Result<Panel, Des
         let fields = html! {
             (review::lock_on_page(msg, view.rules)) (passphrase(msg, &[&registrar.key])) button { (label) }
         };
-        form(&view.address("freeze"), &fields)
+        html! { (about::window_of_lock(msg, state, view.now_ms)) (form(&view.address("freeze"), &fields)) }
     };
     let registered = html! {
         p { (msg.registered_people(view.counted(taking_part(state)))) }

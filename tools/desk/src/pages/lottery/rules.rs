@@ -8,7 +8,7 @@ use axum::extract::{RawQuery, State};
 use axum::response::Response;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
-use cairn_client::session::{Session, connect};
+use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::hash::Hash;
@@ -471,7 +471,7 @@ fn tiers(form: &Form, needs_list: bool) -> Result<Vec<Tier>, DeskError> {
 pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
         let form = desk.form(sent).await?;
-        let session = connect(&desk.connection()?).await?;
+        let session = desk.connect().await?;
         let own_keys = desk.keys();
         let own = keys::authors(&session, &own_keys).await?;
         let organiser = organiser(&own)?;

@@ -2,6 +2,8 @@
 
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::close;
+use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::lottery::list::list;
 use cairn_office::lottery::tag_files::Announced;
 
@@ -12,11 +14,13 @@ use super::view::View;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::content::about;
 use crate::pages::lottery_files::files::{Files, OUTER, RECEIVED, RETURNED};
 use crate::store::folder::Upload;
 use crate::ui::task::Task;
 
-/// The steps that lotteries wait for this office to take: those that their pages mark as tasks.
+/// The steps that lotteries wait for this office to take: those that their pages mark as tasks, and contributions
+/// whose time is to come.
 pub async fn tasks(desk: &Desk, session: &Session) -> Result<Vec<Task>, DeskError> {
     let (msg, roles) = (desk.messages(), Roles::read(desk, session).await?);
     let mut tasks = Vec::new();
@@ -33,7 +37,23 @@ pub async fn tasks(desk: &Desk, session: &Session) -> Result<Vec<Task>, DeskErro
             title: panel.title,
             about: msg.lottery_title(view.rules),
             address: view.page(),
+            when: None,
         }));
+        let is_coming = matches!(view.pending.wait, Wait::Notice { .. } | Wait::Dice);
+        if is_coming
+            && roles
+                .contributes(close::expected(view.rules, &lottery.state))
+                .is_some()
+        {
+            tasks.extend(
+                about::window(msg, &lottery.state, view.now_ms).map(|when| Task {
+                    title: msg.step_contributions(),
+                    about: msg.lottery_title(view.rules),
+                    address: view.page(),
+                    when: Some(when),
+                }),
+            );
+        }
     }
     Ok(tasks)
 }

@@ -1,19 +1,24 @@
 //! What an order for health codes says beyond its fields.
 
+use cairn_client::drafts;
 use cairn_client::session::Session;
 use cairn_client::text::count;
+use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
+use cairn_office::code::order::effect;
 use cairn_office::code::{appeal, states};
 use cairn_office::terms;
 use cairn_proto::schema::Described as _;
-use cairn_proto::v1;
-use maud::html;
+use cairn_proto::v1::{self, EntryKind};
+use maud::{Markup, html};
 
 use super::Explanation;
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::pages::content::about::sentence;
 use crate::pages::content::fields::label;
 use crate::ui::messages::Messages;
+use crate::ui::widgets::{fact, notice};
 
 /// Gives the explanation of an order its title and, if it corrects another one, the appeals that were granted.
 pub async fn complete(
@@ -63,4 +68,30 @@ pub async fn complete(
         .facts
         .insert(0, (msg.why_corrected(), html! { strong { (why) } }));
     Ok(())
+}
+
+/// What those who sign an order have to know, as far as the entry shows it. The drafter's desk has its codes, and says
+/// more.
+pub async fn warnings(
+    desk: &Desk,
+    session: &Session,
+    entry: &v1::SignedEntry,
+) -> Result<Markup, DeskError> {
+    let (msg, order): (_, v1::StatusOrder) = (
+        desk.messages(),
+        drafts::body_of(entry, EntryKind::StatusOrder)?,
+    );
+    let author = drafts::envelope(entry)?.author;
+    let is_own = desk.keys().with(Purpose::Author, &author).is_some();
+    let replaces = effect::for_approver(&order).filter(|_| !is_own);
+    let without_appeal = effect::without_appeal(session, &order).await?;
+    Ok(html! {
+        @if let Some(text) = replaces { (notice("care", &html! { p { (fact("may_ease", "", &sentence(msg, &text))) } })) }
+        @if let Some(text) = without_appeal {
+            (notice("care", &html! {
+                p { strong { (fact("without_appeal", "", &sentence(msg, &text))) } }
+                p { a href="/entry/region-rule" target="_blank" { (msg.form_of_region_rule()) } }
+            }))
+        }
+    })
 }

@@ -36,6 +36,8 @@ pub struct Proposal<'a> {
     pub author: &'a Author,
     /// What the form says beside the body.
     pub facts: Vec<(String, Markup)>,
+    /// Boxes with which the person can change it on the page of its review.
+    pub choice: Markup,
 }
 
 impl<'a> Proposal<'a> {
@@ -47,6 +49,7 @@ impl<'a> Proposal<'a> {
             body,
             author,
             facts: Vec::new(),
+            choice: html! {},
         }
     }
 }
@@ -78,6 +81,7 @@ pub async fn confirmed(
         body,
         author,
         facts,
+        choice,
     } = proposal;
     let digest = hash::plain(&[kind.as_str_name().as_bytes(), &body].concat());
     let key = Unsigned(Hash::from_slice(&author.key.public).unwrap_or_default().0);
@@ -98,6 +102,7 @@ pub async fn confirmed(
         digest,
         author: author.clone(),
         facts,
+        choice,
     });
     Err(DeskError::Ask(format!("/check/{id}")))
 }
@@ -145,15 +150,20 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
             warnings,
         } = Review::of(&desk, &session, &check.entry).await?;
         explanation.facts.extend(check.facts);
+        let review = html! {
+            (facts(&explanation.facts))
+            h2 { (msg.consequences()) }
+            (consequences(msg, &explanation))
+        };
+        let has_choice = !check.choice.0.is_empty();
         let body = html! {
             div.page data-check {
                 h1 { small { (msg.check_your_answers()) } (explanation.title) }
                 (warnings)
-                (facts(&explanation.facts))
-                h2 { (msg.consequences()) }
-                (consequences(msg, &explanation))
+                @if !has_choice { (review) }
                 (widgets::form(&check.form.address, &html! {
                     input type="hidden" name=(CHECK) value=(id);
+                    @if has_choice { (check.choice) (review) }
                     p { (msg.nothing_is_signed_yet(widgets::untrusted_str(&check.author.name))) }
                     (passphrase(msg, &[&check.author.key]))
                     div.actions {

@@ -60,4 +60,5 @@ messages! {
     no_granted_appeal() "账本上没有针对它的申诉成立" "no appeal against it was granted on the ledger";
     reason_of_corrected() "理由（沿用原决定）" "Reason, as in the corrected order";
     appeal_named(number) "申诉 {number}" "Appeal {number}";
+    form_of_region_rule() "授权单位填写的表格：地区规则" "The form for the granters: a region's rule";
 }

@@ -15,6 +15,7 @@ use cairn_office::members::losses;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 use maud::{Markup, html};
 
+use super::orders;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange::{self, OpenDraft};
@@ -46,9 +47,16 @@ pub async fn of(
             let is_void = |it: &OpenDraft| it.kind == EntryKind::LotteryVoid && it.is_pending();
             Ok(html! {
                 @if open.iter().any(is_void) { (warning(&msg.void_is_drafted())) }
+                (about::absentees(msg, &lottery.state, system::now_ms()))
                 (about::warnings(msg, &facts))
             })
         }
+        kind @ EntryKind::RosterFreeze => {
+            let body: v1::RosterFreeze = drafts::body_of(entry, kind)?;
+            let lottery = lottery(session, &body.lottery_id).await?;
+            Ok(about::window_of_lock(msg, &lottery.state, system::now_ms()))
+        }
+        EntryKind::StatusOrder => orders::warnings(desk, session, entry).await,
         kind @ EntryKind::LotteryVoid => {
             known_result(msg, session, &drafts::body_of(entry, kind)?).await
         }

@@ -9,6 +9,8 @@
 mod changes;
 mod chunks;
 pub mod dry_run;
+#[doc(hidden)]
+pub mod effect;
 mod outcome;
 mod resume_file;
 
@@ -39,6 +41,7 @@ use crate::files::problems::Problems;
 use crate::text::language::Both;
 use changes::{Change, Code, before_newest_order, current_changes};
 use chunks::Chunks;
+use effect::Effect;
 use resume_file::{OrderRequest, SignedOrder};
 
 pub use outcome::{Outcome, Rejection};
@@ -104,17 +107,32 @@ pub struct Ordered {
     pub certified_after: Option<Duration>,
 }
 
-/// Submits an order with all of its changes, or the missing part of it. The progress counts codes.
+/// Submits an order with all of its changes, or the missing part of it. The progress counts codes, and is
+/// told whose restriction the order eases.
 pub async fn order(
     session: &Session,
     signers: &Signers,
     what: &Order,
     progress: &dyn Progress,
 ) -> Result<Ordered, Failure> {
+    order_as_reviewed(session, signers, what, None, progress).await
+}
+
+/// Like [`order`]. With the root from [`Effect::changes_without`], nothing is signed if a code has changed since.
+#[doc(hidden)]
+pub async fn order_as_reviewed(
+    session: &Session,
+    signers: &Signers,
+    what: &Order,
+    reviewed: Option<Hash>,
+    progress: &dyn Progress,
+) -> Result<Ordered, Failure> {
     let job = Job {
         session,
         signers,
         what,
+        reviewed,
+        progress,
     };
     let (signed_order, submitted_at) = job.begin().await?;
     let mut chunks = Chunks::new(
@@ -153,6 +171,8 @@ struct Job<'a> {
     session: &'a Session,
     signers: &'a Signers,
     what: &'a Order,
+    reviewed: Option<Hash>,
+    progress: &'a dyn Progress,
 }
 
 impl Job<'_> {
@@ -249,10 +269,21 @@ impl Job<'_> {
             .what
             .states(self.session, self.signers, &mut problems)
             .await?;
-        match problems.is_empty() {
-            true => Ok(codes),
-            false => Err(problems.into_failure(&self.what.codes.file)),
+        if !problems.is_empty() {
+            return Err(problems.into_failure(&self.what.codes.file));
         }
+        if self
+            .reviewed
+            .is_some_and(|root| root != changes_root(current_changes(&codes)))
+        {
+            let message = "nothing was signed, because codes may have changed since the order's review; draft it again";
+            return Err(Failure::Failed(message.to_owned())
+                .in_chinese("核对之后，健康码可能有变化，所以没有签名。请重新起草。"));
+        }
+        if let Some(warning) = self.what.effect_on(&codes).warning(&self.what.codes) {
+            self.progress.note(&warning);
+        }
+        Ok(codes)
     }
 
     /// Signs a new order, or finds the equal one that was submitted a short time ago. Returns
@@ -342,7 +373,55 @@ impl Job<'_> {
     }
 }
 
+/// The id of the order in a resume file. None if there is no such file.
+#[doc(hidden)]
+pub fn signed_id(resume_file: &Path) -> Result<Option<Hash>, Failure> {
+    Ok(SignedOrder::read(&file::lock(resume_file)?)?.map(|it| it.id()))
+}
+
+/// The codes of the order in a resume file that something else has changed since it was signed. While there is one,
+/// an order for all codes or none cannot take effect.
+#[doc(hidden)]
+pub async fn changed_since(
+    session: &Session,
+    resume_file: &Path,
+) -> Result<Vec<[u8; 32]>, Failure> {
+    let signed = SignedOrder::read(&file::lock(resume_file)?)?;
+    let Some(signed) = signed else {
+        return Ok(Vec::new());
+    };
+    let codes = Vec::from_iter(signed.changes.iter().map(|(code, _)| *code));
+    let (id, states) = (signed.id(), states::proven(session, &codes, 0).await?);
+    let changed = signed
+        .changes
+        .iter()
+        .zip(states)
+        .filter_map(|((code, expected), state)| {
+            let state = state?;
+            (state.sequence != *expected && state.order_id != id.0[..]).then_some(*code)
+        });
+    Ok(changed.collect())
+}
+
 impl Order {
+    /// What it would do now. Codes that were never issued, or are of another region, are added to the problems.
+    #[doc(hidden)]
+    pub async fn effect(
+        &self,
+        session: &Session,
+        problems: &mut Problems,
+    ) -> Result<Effect, Failure> {
+        let mut codes =
+            states::of_region(session, &self.order.region, &self.codes, problems).await?;
+        codes.sort_unstable_by_key(|(code, _)| *code);
+        Ok(self.effect_on(&codes))
+    }
+
+    fn effect_on(&self, codes: &[Code]) -> Effect {
+        let now_ms = system::now_ms();
+        Effect::of(&self.compose(&[], now_ms), &self.codes, codes, now_ms)
+    }
+
     /// The codes that can be changed, in ascending order. The others are added to the problems.
     async fn states(
         &self,

@@ -285,6 +285,7 @@ impl<'a> Lists<'a> {
         let contact = &self.rules.contact;
         let contact = (!contact.is_empty())
             .then(|| Both::of(format!("咨询：{contact}"), format!("Contact: {contact}")));
+        let contact = told::where_to_redeem(self.rules).or(contact);
         // An organiser can have several lotteries with one title.
         let id = self.lottery.id;
         let id = Both::of(format!("摇号 ID：{id}"), format!("Lottery id: {id}"));

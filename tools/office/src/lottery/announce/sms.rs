@@ -22,6 +22,7 @@ use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::own_list;
 use crate::lottery::queries::standings::{self, Reach, Standing};
 use crate::lottery::state::Proven;
+use crate::lottery::told::where_to_redeem;
 use crate::print::paper::minute;
 use crate::text::language::{Both, Language};
 
@@ -261,6 +262,9 @@ fn result(state: &v1::LotteryState, standing: Option<&Standing>) -> Both {
                 &format!("领取期限至{zh}。"),
                 &format!("The period to redeem it ends at {en}."),
             );
+            if let Some(Both { zh, en }) = state.rules.as_ref().and_then(where_to_redeem) {
+                add(&zh, &en);
+            }
         }
         if place.objections_open > 0 {
             add(

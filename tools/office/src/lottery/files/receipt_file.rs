@@ -9,6 +9,8 @@
 use std::io::{Read as _, Write as _};
 use std::path::Path;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::failure::Failure;
 use cairn_client::session::parse_hash;
 use cairn_ledger::canonical;
@@ -74,6 +76,21 @@ impl ReceiptFile {
                  receipt"
             ))
         })
+    }
+
+    /// The receipt in the link that the QR code of its sheet has. None for any other text.
+    #[doc(hidden)]
+    pub fn in_link(link: &str) -> Option<ReceiptFile> {
+        let read = |link: &str| {
+            let (_, receipt) = link.trim().rsplit_once("#/receipt/")?;
+            ReceiptFile::parse(&URL_SAFE_NO_PAD.decode(receipt).ok()?).ok()
+        };
+        // A scanner with Caps Lock swaps small and capital letters.
+        let swapped = |c: char| match c.is_ascii_lowercase() {
+            true => c.to_ascii_uppercase(),
+            false => c.to_ascii_lowercase(),
+        };
+        read(link).or_else(|| read(&String::from_iter(link.chars().map(swapped))))
     }
 
     fn parse(text: &[u8]) -> Result<ReceiptFile, String> {

@@ -212,8 +212,8 @@ impl Counter {
         } else {
             // This may be the same code: the shop may not have seen the result of an earlier scan.
             format!(
-                "by this shop, at leaf {leaf}, after this code was made: if it was scanned before \
-                 and no goods were handed over for it, hand them over now"
+                "by this shop, at leaf {leaf}, after this code was made: if this till scanned it \
+                 before without an answer, and no till of this shop handed over the goods, hand them over now"
             )
         };
         Rejection::Twice {

@@ -6,6 +6,7 @@
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
@@ -15,6 +16,7 @@ use super::close::{self, Closed};
 use super::round::Source;
 use super::step::{Recorded, Step};
 use crate::lottery::state::{Proven, has_passed};
+use crate::lottery::told;
 use crate::wait;
 
 /// A lottery that was drawn.
@@ -54,6 +56,9 @@ pub async fn draw(
     source.check(&lottery)?;
 
     let Closed { lottery, notes } = close::prove(session, &lottery, author, progress).await?;
+    if let Some(absent) = told::absentees(&lottery.state, system::now_ms()) {
+        progress.note(&format!("warning: {}", absent.en));
+    }
     // The round may have moved with the close.
     source.check(&lottery)?;
     let round_time_ms = lottery.round_time_ms()?;

@@ -10,6 +10,7 @@ use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::holder::Presented;
+use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::roster::identity_hash;
 use cairn_ledger::lottery::rows::RowName;
@@ -20,6 +21,7 @@ use crate::lottery::files::receipt_file::ReceiptFile;
 use crate::lottery::files::receipts::Receipt;
 use crate::lottery::queries::applicant;
 use crate::lottery::state::Proven;
+use crate::text::language::Both;
 
 /// Why no key can sign a redemption code.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -86,6 +88,32 @@ pub fn proven_attempt(chain: &Chain, file: &ReceiptFile) -> Result<Option<Certif
     clock::now_after(checkpoint.latest_as_of_ms(), "the receipt")?;
     let certified = checked.lottery.stage() == LotteryStage::Certified;
     Ok(certified.then(|| Certified::of(&checked.lottery, file)))
+}
+
+/// The holder key of a paper receipt that a counter has scanned. Fails if it redeems no prize of this lottery.
+#[doc(hidden)]
+pub fn holder_of_paper(file: &ReceiptFile, lottery: &Proven) -> Result<SigningKey, Both> {
+    if file.lottery_id != lottery.id {
+        return Err(Both::of(
+            "这是另一次摇号的凭证。",
+            "This is the receipt of another lottery.",
+        ));
+    }
+    holder(&file.receipt, None).map_err(|_| {
+        Both::of(
+            "这张凭证里没有领取密钥，不能凭它领取。请中签者出示最初拿到的凭证，或用自己的密钥生成领取码。",
+            "This receipt has no holder key, so it redeems nothing. Ask for the receipt that the winner got first, or \
+             for a code from the winner's own key.",
+        )
+    })
+}
+
+/// Whether what an identity document says is the identity in a receipt, as the lottery's rules spell it.
+#[doc(hidden)]
+pub fn is_identity_of(file: &ReceiptFile, rules: &v1::LotteryOpen, shown: &str) -> bool {
+    let rule = IdentityRule::named(&rules.identity_rule).unwrap_or(IdentityRule::Text);
+    rule.spell(shown)
+        .is_ok_and(|shown| shown == file.receipt.identity)
 }
 
 /// Signs a code for one shop and one moment.

@@ -66,6 +66,12 @@ const STEPS: [Both<'static>; 2] = [
     ),
 ];
 
+/// In place of the last of the [`STEPS`], for which a sheet has no room then.
+const REDEEM_STEP: Both<'static> = (
+    "中签后，带此凭证和本人证件到柜台领取。没有手机也可以。",
+    "If you win, take this sheet and your ID to the counter. You need no phone for that.",
+);
+
 const TEST_STEP: Both<'static> = (
     "这是测试摇号，结果无效，任何人都不会因此获得名额或房源。",
     "This is a test draw. Its result does not count, and nobody gets a prize or a home by it.",
@@ -196,7 +202,16 @@ fn content_for(
         notice.is_some().then_some(NOTICE_STEP),
         Some(keep),
     ];
-    let steps: Vec<Both<'_>> = steps.into_iter().flatten().chain(STEPS).collect();
+    let rules = lottery.and_then(|lottery| lottery.rules.as_ref());
+    let redeems = rules.filter(|it| {
+        it.redemption_window_ms > 0 && !is_test && file.receipt.holder_secret.is_some()
+    });
+    let last = [STEPS[0], redeems.map_or(STEPS[1], |_| REDEEM_STEP)];
+    let steps: Vec<Both<'_>> = steps.into_iter().flatten().chain(last).collect();
+    // In the notice period, the sheet has the contact already.
+    let counter = redeems
+        .filter(|_| notice.is_none())
+        .map(|it| it.contact.clone());
     let (objections_to, objections_until) = notice.unwrap_or_default();
     let (tier, tickets) = match listed {
         None => Default::default(),
@@ -213,6 +228,7 @@ fn content_for(
         (("登记日期", "Date"), about.date.clone()),
         (("异议受理", "Objections to"), objections_to),
         (("异议截止", "Objections until"), objections_until),
+        (("领取咨询", "Where to redeem"), counter.unwrap_or_default()),
         (("摇号 ID", "Lottery"), file.lottery_id.to_string()),
         (("账本编号", "Ledger"), file.chain_id.to_string()),
         (("网址", "Address"), node.to_owned()),

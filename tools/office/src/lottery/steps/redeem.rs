@@ -5,11 +5,11 @@
 //! the certified map contains the redemption by this shop. Who shows the code cannot be verified.
 
 use cairn_client::authors;
-use cairn_client::clock;
 use cairn_client::failure::Failure;
-use cairn_client::session::{Patience, Session, rejected};
-use cairn_client::submit::sign_entry;
+use cairn_client::session::{EntryKey, Patience, Session, rejected};
+use cairn_client::submit::{entry_id, sign_entry};
 use cairn_client::system;
+use cairn_client::{clock, drafts};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Checked;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
@@ -97,6 +97,37 @@ pub async fn redeem(till: &Till, code: &str) -> Result<Redeemed, Failure> {
         row: RowName::of(&checked.lottery, code.serial),
         rank,
         status,
+    })
+}
+
+/// What has become of a redemption that a till has sent.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Fate {
+    /// This very entry has redeemed the prize. No other till can say so, even if it has the same key.
+    Certified,
+    /// It may still be recorded.
+    Open,
+    /// Another entry has redeemed the prize, or no block can contain this one any more.
+    Lost,
+}
+
+/// Finds out from proofs alone what has become of a redemption.
+#[doc(hidden)]
+pub async fn fate(session: &Session, entry: &v1::SignedEntry) -> Result<Fate, Failure> {
+    let body: v1::Redemption = drafts::body_of(entry, EntryKind::Redemption)?;
+    let lottery_id = Hash::from_slice(&body.lottery_id).unwrap_or_default();
+    let key = place_key(&lottery_id, body.attempt, body.serial);
+    let found = session.proven_message::<v1::PlaceState>(PLACE_NAMESPACE, &key);
+    let (place, checkpoint) = found.await?;
+    let Some(place) = place.filter(|place| place.status() == PlaceStatus::Redeemed) else {
+        let has_expired = checkpoint.header().timestamp_ms > drafts::envelope(entry)?.not_after_ms;
+        return Ok(if has_expired { Fate::Lost } else { Fate::Open });
+    };
+    let (_, recorded) = session.receipt(EntryKey::Leaf(place.leaf_index)).await?;
+    Ok(match recorded.id == entry_id(entry) {
+        true => Fate::Certified,
+        false => Fate::Lost,
     })
 }
 

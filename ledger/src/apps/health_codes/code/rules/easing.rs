@@ -25,20 +25,50 @@ pub fn ends_early(
     if has(CodeStatus::Green) {
         return None;
     }
+    // Otherwise an order could let a status lapse at the code's end, and a renewal make use of that.
+    let counts = |it: &Easing| it.at_ms < code.valid_until_ms || RENEWALS.is_in(edition);
+    let mut easings = easings(order, code, now_ms).filter(counts);
+    let early = easings.find(|it| !(has(it.before) && has(it.after)));
+    early.map(|it| it.before)
+}
+
+/// A time at which an order leaves a code with a milder status than it would have without the order.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Easing {
+    /// The time.
+    pub at_ms: u64,
+    /// The status without the order.
+    pub before: CodeStatus,
+    /// The status with it.
+    pub after: CodeStatus,
+}
+
+/// When `order` would first ease or shorten the restriction of `code`, if it took effect at `now_ms`.
+#[doc(hidden)]
+pub fn eases(order: &v1::StatusOrder, code: &v1::CodeState, now_ms: u64) -> Option<Easing> {
+    easings(order, code, now_ms).min_by_key(|it| it.at_ms)
+}
+
+fn easings(
+    order: &v1::StatusOrder,
+    code: &v1::CodeState,
+    now_ms: u64,
+) -> impl Iterator<Item = Easing> {
     // Statuses change only at these times.
     let times = [now_ms, code.lapses_at_ms, order.lapses_at_ms];
-    times.into_iter().find_map(|time| {
-        let time = time.max(now_ms).max(code.valid_from_ms);
-        // Otherwise an order could let a status lapse at the code's end, and a renewal make use of that.
-        if time >= code.valid_until_ms && !RENEWALS.is_in(edition) {
-            return None;
-        }
-        let before = status_if_valid(code, time);
-        let after = match (1..=time).contains(&order.lapses_at_ms) {
+    times.into_iter().filter_map(move |time| {
+        let at_ms = time.max(now_ms).max(code.valid_from_ms);
+        let before = status_if_valid(code, at_ms);
+        let after = match (1..=at_ms).contains(&order.lapses_at_ms) {
             true => order.on_lapse(),
             false => order.status(),
         };
-        (after < before && !(has(before) && has(after))).then_some(before)
+        (after < before).then_some(Easing {
+            at_ms,
+            before,
+            after,
+        })
     })
 }
 

@@ -34,7 +34,7 @@ use crate::runtime::rule::{Kind, decode_body, kind, no_approvals};
 #[doc(hidden)]
 pub use check_ins::keeps_lapse;
 #[doc(hidden)]
-pub use easing::ends_early;
+pub use easing::{Easing, eases, ends_early};
 pub use effects::{changeable, first_rejected};
 pub use erasure::MAX_ERASED;
 pub(crate) use mandates::problem as mandate_problem;

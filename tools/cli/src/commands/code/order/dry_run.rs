@@ -9,7 +9,7 @@ use cairn_office::problems::Problems;
 use cairn_proto::v1::RejectReason;
 use serde::Serialize;
 
-use super::Order;
+use super::{Order, warn_without_appeal};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
@@ -24,6 +24,11 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     let what = args.to_order(listed)?;
     let session = session::connect(&global.settings()?).await?;
     let expected = dry_run(&session, signers, &what, &mut problems).await?;
+    let effect = what.effect(&session, &mut Problems::default()).await?;
+    if let Some(warning) = effect.warning(&what.codes) {
+        output::note(warning);
+    }
+    warn_without_appeal(&session, &what).await?;
     let rules = &expected.rules;
     let mut objections = Vec::new();
     if rules.reason() != RejectReason::Unspecified {
@@ -35,6 +40,8 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     let report = DryRunReport {
         would_be_accepted: objections.is_empty() && problems.is_empty(),
         codes: expected.codes,
+        eased: effect.eased.len(),
+        statuses: effect.statuses().en,
         objections,
         bad_lines: problems.count() as u64,
         problems: problems.shown().iter().map(Problem::of).collect(),
@@ -61,6 +68,10 @@ struct DryRunReport {
     would_be_accepted: bool,
     /// Number of codes that would change.
     codes: u64,
+    /// Number of codes whose restriction it would ease or shorten.
+    eased: usize,
+    #[serde(skip)]
+    statuses: String,
     objections: Vec<String>,
     bad_lines: u64,
     /// The first problems.
@@ -91,6 +102,8 @@ impl DryRunReport {
         let mut lines = vec![
             line("this order would be", verdict),
             line("codes that would change", count(self.codes)),
+            line("their status now", &self.statuses),
+            line("eased or shortened", count(self.eased as u64)),
         ];
         lines.extend(self.objections.iter().map(|what| line("objection", what)));
         let problems = self.problems.iter();

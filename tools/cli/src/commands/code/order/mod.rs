@@ -6,12 +6,12 @@ mod view;
 use std::path::PathBuf;
 use std::time::Instant;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session::{self, Session, parse_hash};
 use cairn_client::text::many;
 use cairn_ledger::code::rules::MAX_ORDER_CODES;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::codes_file::List;
-use cairn_office::code::order::{self, Approval, Signers};
+use cairn_office::code::order::{self, Approval, Signers, effect};
 use cairn_office::evidence::document_hash;
 use cairn_office::key_file;
 use cairn_proto::v1::{self, CodeStatus, OrderMode};
@@ -118,11 +118,19 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     let what = args.to_order(List::of(&args.workbook.of(&args.from))?)?;
     let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, v1::EntryKind::StatusOrder, what.visibility);
+    warn_without_appeal(&session, &what).await?;
     let bar = progress::bar(global, 0, "changes");
     let ordered = order::order(&session, &signers, &what, &bar).await;
     bar.finish();
     let ordered = OrderedView::of(ordered?, args.status, args.receipt, started.elapsed());
     output::print(global, &ordered, OrderedView::table);
+    Ok(())
+}
+
+async fn warn_without_appeal(session: &Session, what: &order::Order) -> Result<(), Failure> {
+    if let Some(warning) = effect::without_appeal(session, &what.order).await? {
+        output::note(format_args!("warning: {}", warning.en));
+    }
     Ok(())
 }
 

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use cairn_client::failure::Failure;
-use cairn_client::session::{Session, connect};
+use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_office::language::{Both, Language};
 use cairn_office::lottery::announce::lists::{Kind, Lists, TitledList, write_workbook};
@@ -92,7 +92,7 @@ pub fn start(desk: &Arc<Desk>, id: Hash, order: Order) -> Result<Arc<Job>, DeskE
     let (ours, files) = (desk.clone(), Files::of(desk, &id)?);
     desk.jobs
         .start(&export_job_key(&id), order.title(), async move |job| {
-            let session = connect(&ours.connection()?).await?;
+            let session = ours.connect().await?;
             let lottery = Proven::read(&session, &id).await?;
             job.stamp(Basis::State.of(&lottery.state));
             let writer = Writer {

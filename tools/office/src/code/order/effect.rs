@@ -1,0 +1,255 @@
+//! What an order would do to its codes, for those who sign it.
+//!
+//! An order replaces the status of each code, whatever that was. Lists of cases and of contacts overlap in any
+//! household, so an order for contacts can end a red status that nobody meant to end.
+
+use std::collections::BTreeMap;
+
+use cairn_client::authors;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_client::text::{count, ledger_time, many};
+use cairn_ledger::code::rules::{Easing, eases};
+use cairn_ledger::code::{changes_root, effective_status};
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1::{self, CodeStatus, Role};
+
+use super::changes::{Change, Code, current_changes};
+use crate::code::codes_file::{List, Listed};
+use crate::code::mandate::region_rule;
+use crate::text::language::Both;
+use crate::text::terms;
+
+/// So many codes are named in a command's warning.
+const MAX_NAMED: usize = 20;
+
+/// The present statuses of an order's codes, and the restrictions that it would ease or shorten.
+#[derive(Debug)]
+pub struct Effect {
+    /// How many codes have each status now. None: they have expired.
+    statuses: BTreeMap<Option<CodeStatus>, u64>,
+    /// The codes that it would ease, in the order of their list.
+    pub eased: Vec<Eased>,
+    changes: Vec<Change>,
+}
+
+/// A code whose restriction an order would ease or shorten.
+#[derive(Debug)]
+pub struct Eased {
+    /// The code, and its line.
+    pub listed: Listed,
+    /// Its present state.
+    pub state: v1::CodeState,
+    /// When it would first be milder than without the order.
+    pub easing: Easing,
+    /// Whether that is at once. Otherwise its restriction only ends earlier.
+    pub is_at_once: bool,
+}
+
+impl Effect {
+    /// `codes` are those of `list`, in ascending order.
+    pub(super) fn of(order: &v1::StatusOrder, list: &List, codes: &[Code], now_ms: u64) -> Effect {
+        // A clock that is behind must not make a state seem not valid yet.
+        let now = |state: &v1::CodeState| now_ms.max(state.valid_from_ms);
+        let mut statuses = BTreeMap::<Option<CodeStatus>, u64>::new();
+        let mut easings = BTreeMap::<[u8; 32], (&v1::CodeState, Easing)>::new();
+        for (code, state) in codes {
+            *statuses
+                .entry(effective_status(state, now(state)))
+                .or_default() += 1;
+            easings.extend(eases(order, state, now_ms).map(|easing| (*code, (state, easing))));
+        }
+        let eased = list.codes.iter().filter_map(|listed| {
+            let (state, easing) = *easings.get(&listed.code)?;
+            Some(Eased {
+                listed: *listed,
+                state: state.clone(),
+                easing,
+                is_at_once: easing.at_ms <= now(state),
+            })
+        });
+        Effect {
+            statuses,
+            eased: eased.collect(),
+            changes: current_changes(codes),
+        }
+    }
+
+    /// The number of the codes that are not left out, and the root of their changes. The root is another one as soon
+    /// as one of them changes.
+    pub fn changes_without(&self, is_left_out: impl Fn(&[u8; 32]) -> bool) -> (usize, Hash) {
+        let mut changes = self.changes.clone();
+        changes.retain(|(code, _)| !is_left_out(code));
+        (changes.len(), changes_root(changes))
+    }
+
+    /// How many codes have which status now, the strictest first.
+    pub fn statuses(&self) -> Both {
+        let each = self.statuses.iter().rev().map(|(status, codes)| {
+            let status = status.map_or_else(
+                || Both::of("已过期", "expired"),
+                |it| terms::code_status(it).into(),
+            );
+            let codes = count(*codes);
+            (
+                format!("{} {codes} 个", status.zh),
+                format!("{codes} {}", status.en.to_lowercase()),
+            )
+        });
+        let (zh, en): (Vec<String>, Vec<String>) = each.unzip();
+        Both::of(zh.join("，"), en.join(", "))
+    }
+
+    /// What a command says before the order is submitted. None if it eases nothing.
+    pub fn warning(&self, list: &List) -> Option<String> {
+        let more = self.eased.len().saturating_sub(MAX_NAMED);
+        let mut lines = Vec::from_iter(self.eased.iter().take(MAX_NAMED).map(Eased::told));
+        lines.extend((more > 0).then(|| format!("and {} more", count(more as u64))));
+        (!lines.is_empty()).then(|| {
+            format!(
+                "warning: this order eases or shortens the restriction of {} in {}; if that is not meant, \
+                 leave these lines out or, once it is in effect, order their status again. Now: {}\n  {}",
+                many(self.eased.len() as u64, "code"),
+                list.file.display(),
+                self.statuses().en,
+                lines.join("\n  ")
+            )
+        })
+    }
+}
+
+impl Eased {
+    fn told(&self) -> String {
+        let [before, after] = [self.easing.before, self.easing.after]
+            .map(|it| terms::code_status(it).en.to_lowercase());
+        let when = match self.is_at_once {
+            true => "at once".to_owned(),
+            false => format!("from {}", ledger_time(self.easing.at_ms)),
+        };
+        format!(
+            "line {}: {after} instead of {before}, {when}",
+            self.listed.line
+        )
+    }
+}
+
+/// What an approver has to know, who sees only the number of the codes. None if the order can ease nothing.
+pub fn for_approver(order: &v1::StatusOrder) -> Option<Both> {
+    let strictest = v1::CodeState {
+        status: CodeStatus::Red.into(),
+        ..Default::default()
+    };
+    eases(order, &strictest, 0).map(|_| {
+        Both::of(
+            "这个决定会取代每个码现在的状态，包括更严格或更长的限制。草稿里没有名单，看不出是否有这样的码：\
+             请向发码部门核实，对方起草时看到了人数和名单。",
+            "this order replaces the present status of each of its codes, also a stricter or a longer one. The \
+             draft does not name the codes: ask the issuing authority, which was told whose restriction it eases",
+        )
+    })
+}
+
+/// Says that nobody can appeal against an order, and who can change that. None if holders can, or need not.
+pub async fn without_appeal(
+    session: &Session,
+    order: &v1::StatusOrder,
+) -> Result<Option<Both>, Failure> {
+    if order.status().max(order.on_lapse()) <= CodeStatus::Green {
+        return Ok(None);
+    }
+    let region = &order.region;
+    let rule = region_rule(session, region).await?.unwrap_or_default();
+    if rule.appeals_role() != Role::Unspecified {
+        return Ok(None);
+    }
+    let (zh, en) = match &session.chain.genesis.mandate_policy {
+        None => (
+            "这个账本没有授权单位，所以无法补上。".to_owned(),
+            "This ledger has no granters who could give it one".to_owned(),
+        ),
+        Some(policy) => {
+            let mut names = Vec::new();
+            for granter in &policy.granters {
+                names.push(authors::name(session, granter).await?);
+            }
+            let required = policy.required;
+            (
+                format!(
+                    "须由以下授权单位中的 {required} 家签署地区规则，写明由谁处理申诉：{}。",
+                    names.join("、")
+                ),
+                format!(
+                    "{required} of the granters have to sign a region-rule that says who decides appeals: {}",
+                    names.join(", ")
+                ),
+            )
+        }
+    };
+    Ok(Some(Both::of(
+        format!("现在没有人能申诉：地区“{region}”没有规定由谁处理申诉。{zh}"),
+        format!("nobody can appeal now: the region \"{region}\" has no rule for appeals. {en}"),
+    )))
+}
+
+#[cfg(test)]
+mod tests {
+    use CodeStatus::{Green, Red, Yellow};
+    use cairn_ledger::code::DAY_MS;
+
+    use super::*;
+
+    /// A status for so many days from the time 0. 0 days: for ever.
+    fn order((status, days): (CodeStatus, u64)) -> v1::StatusOrder {
+        v1::StatusOrder {
+            status: status.into(),
+            lapses_at_ms: days * DAY_MS,
+            on_lapse: if days == 0 { 0 } else { Green.into() },
+            ..Default::default()
+        }
+    }
+
+    #[test]
+    fn a_code_is_eased_if_it_is_milder_on_any_day_than_without_the_order() {
+        let all = [
+            (Green, 0),
+            (Yellow, 1),
+            (Yellow, 7),
+            (Yellow, 0),
+            (Red, 1),
+            (Red, 7),
+            (Red, 0),
+        ];
+        let state = |given: (CodeStatus, u64)| {
+            let order = order(given);
+            v1::CodeState {
+                status: order.status,
+                lapses_at_ms: order.lapses_at_ms,
+                on_lapse: order.on_lapse,
+                valid_until_ms: 30 * DAY_MS,
+                ..Default::default()
+            }
+        };
+        let codes: Vec<Code> = (0_u8..)
+            .zip(all)
+            .map(|(n, it)| ([n; 32], state(it)))
+            .collect();
+        let list = List::given(&Vec::from_iter(codes.iter().map(|(code, _)| Hash(*code))));
+        for given in all {
+            let effect = Effect::of(&order(given), &list, &codes, 0);
+            let first_milder = |before: &v1::CodeState| {
+                let mut days = (0..10).map(|day| day * DAY_MS);
+                days.find(|ms| effective_status(&state(given), *ms) < effective_status(before, *ms))
+            };
+            let expected = codes
+                .iter()
+                .filter_map(|(code, state)| Some((*code, first_milder(state)?)));
+            let found = effect
+                .eased
+                .iter()
+                .map(|it| (it.listed.code, it.easing.at_ms));
+            assert_eq!(Vec::from_iter(found), Vec::from_iter(expected), "{given:?}");
+            assert_eq!(effect.statuses().en, "3 red, 3 yellow, 1 green");
+            assert_eq!(for_approver(&order(given)).is_none(), given == (Red, 0));
+        }
+    }
+}
