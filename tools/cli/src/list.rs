@@ -152,7 +152,6 @@ mod tests {
 
     use clap::{Command, CommandFactory as _};
 
-    use super::*;
     use crate::cli::Cli;
 
     /// Removes the files of `command` and its subcommands from `unused`, or adds them to `new`.

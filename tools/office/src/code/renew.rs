@@ -4,7 +4,6 @@
 //! file of its own. Codes that were never issued, or belong to another region, are reported before anything is
 //! submitted. The result is what the map proves afterwards.
 
-use std::io::Write as _;
 use std::path::Path;
 
 use cairn_client::clock;
@@ -25,6 +24,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility, WaitFor};
 use super::codes_file::{List, Listed};
 use super::days::Days;
 use super::{edition, states};
+use crate::files::csv_writer::CsvWriter;
 use crate::files::private_file;
 use crate::files::problems::Problems;
 
@@ -203,11 +203,14 @@ impl Renewed {
     /// Writes the codes that were not renewed, as a list that a later renewal can read.
     pub fn write_held_back(&self, path: &Path) -> Result<(), Failure> {
         let written = private_file::update(&file::lock(path)?, |file| {
-            writeln!(file, "code,list_line,status")?;
-            self.held_back.iter().try_for_each(|it| {
-                let (code, line) = (hex::encode(it.listed.code), it.listed.line);
-                writeln!(file, "{code},{line},{}", it.status_key())
-            })
+            let mut lines = CsvWriter::for_programs(file);
+            lines.row(["code", "list_line", "status"])?;
+            for it in &self.held_back {
+                lines.push(&hex::encode(it.listed.code));
+                lines.push(&it.listed.line.to_string());
+                lines.row([it.status_key()])?;
+            }
+            lines.finish().map(drop)
         });
         written.map_err(|error| {
             Failure::Failed(format!("cannot write {}: {error}", path.display()))

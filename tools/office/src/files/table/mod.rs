@@ -67,8 +67,6 @@ pub struct Table {
     wanted: Vec<usize>,
     /// Whether a row may end behind those columns.
     has_short_rows: bool,
-    /// The line of a quotation mark that kept the header from being found.
-    unclosed: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -111,8 +109,8 @@ impl Table {
             reading,
             wanted: Vec::new(),
             has_short_rows: false,
-            unclosed: None,
         };
+        table.check_text()?;
         let first = table.first_rows()?;
         if first.is_empty() {
             // All of it may be formulas without results.
@@ -143,14 +141,9 @@ impl Table {
         self.wanted.clear();
         for layout in [before].into_iter().chain(others) {
             self.lay_out(layout);
-            // With another delimiter, a quotation mark may seem to be open.
-            let rows = self.first_rows();
-            if let Err(TableError::NotClosed(line)) = rows {
-                self.unclosed = Some(line);
-            }
-            if let Some(header) = Header::naming(&rows.unwrap_or_default(), wanted) {
+            let rows = self.first_rows().unwrap_or_default();
+            if let Some(header) = Header::naming(&rows, wanted) {
                 self.wanted = wanted.iter().flat_map(|it| header.places(it)).collect();
-                self.unclosed = None;
                 self.header = header;
                 // A Chinese name confirms a guessed encoding: in any other one, its bytes would be other
                 // characters.
@@ -193,11 +186,15 @@ impl Table {
         }
     }
 
+    fn check_text(&self) -> Result<(), TableError> {
+        match &self.source {
+            Source::Text(text) => text.check(),
+            Source::Sheet(_) => Ok(()),
+        }
+    }
+
     /// The rows among which the header is.
     fn first_rows(&self) -> Result<Vec<First>, TableError> {
-        if let Source::Text(text) = &self.source {
-            text.check()?;
-        }
         let mut rows = self.rows();
         let mut row = StringRecord::new();
         let mut first = Vec::new();
@@ -294,11 +291,9 @@ impl Table {
             // The reason may be a part that is hidden.
             _ => self.expect_decided()?,
         }
-        Err(match (self.has(wanted), self.unclosed) {
-            (true, _) => TableError::ColumnTwice(wanted.to_owned()),
-            // With its own delimiter, the header would have several names.
-            (false, Some(line)) if self.header.named() < 2 => TableError::NotClosed(line),
-            (false, _) => TableError::ColumnMissing {
+        Err(match self.has(wanted) {
+            true => TableError::ColumnTwice(wanted.to_owned()),
+            false => TableError::ColumnMissing {
                 wanted: wanted.to_owned(),
                 read_as: if self.is_guessed() {
                     ", read as GB18030,"
@@ -399,7 +394,7 @@ impl Table {
             count += 1;
             // A header or a note can swallow people, too.
             let doubt = match count <= self.header.rows || self.reading.skipped().contains(&line) {
-                true => habits.swallows(&row).then_some(Doubt::Swallowed),
+                true => habits.joined(&rows, &row),
                 false => habits.doubt(&rows, &row),
             };
             if let Some(doubt) = doubt.filter(|_| !self.reading.confirmed().contains(&line)) {
@@ -412,6 +407,8 @@ impl Table {
 
     fn unchecked_body(&self) -> Result<Rows<'_>, TableError> {
         self.expect_decided()?;
+        // The header may have shown another delimiter than the first line.
+        self.check_text()?;
         let most_rows = match &self.source {
             Source::Text(text) => text.most_rows(),
             Source::Sheet(workbook) => workbook.sheet().rows().count(),

@@ -91,6 +91,20 @@ impl<'a> Rows<'a> {
         }
     }
 
+    /// Whether a stray quotation mark has joined cells or lines in the `row` that was read last.
+    pub(super) fn has_stray_quote(&self, row: &StringRecord) -> bool {
+        // A spreadsheet program has removed the stray mark, and the one that it took for the end.
+        let is_left = |field: &str, joints: &[char]| {
+            field.matches('"').count() % 2 == 1 && field.contains(joints)
+        };
+        let has_one = |joints: &[char]| row.iter().any(|field| is_left(field, joints));
+        let has_marks = row.as_slice().contains('"');
+        match &self.origin {
+            Origin::Text(rows) => rows.has_stray_quote() || has_marks && has_one(&['\n']),
+            Origin::Sheet(_) => has_marks && has_one(&['\n', ',', ';', '\t']),
+        }
+    }
+
     fn has(&self, column: usize, marks: Marks) -> bool {
         self.marks.get(column).is_some_and(|it| it.has(marks))
     }

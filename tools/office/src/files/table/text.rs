@@ -78,14 +78,14 @@ impl Text {
     }
 
     pub fn rows(&self) -> TextRows<'_> {
-        let text = self.text.as_bytes();
         let mut rows = TextRows {
-            text,
+            text: &self.text,
+            delimiter: self.delimiter,
             reader: csv::ReaderBuilder::new()
                 .has_headers(false)
                 .flexible(true)
                 .delimiter(self.delimiter)
-                .from_reader(text),
+                .from_reader(self.text.as_bytes()),
             counted: 0,
             line: 1,
         };
@@ -102,7 +102,8 @@ const MAX_LINE: usize = 4 << 20;
 
 #[derive(Debug)]
 pub(super) struct TextRows<'a> {
-    text: &'a [u8],
+    text: &'a str,
+    delimiter: u8,
     reader: csv::Reader<&'a [u8]>,
     /// Byte offset up to which lines were counted, and the line number there.
     counted: usize,
@@ -124,14 +125,22 @@ impl TextRows<'_> {
             let from = row.position().map_or(0, csv::Position::byte);
             let from = usize::try_from(from).unwrap_or(usize::MAX);
             // The CSV parser skips blank lines before a row.
-            let blank = self.text[from..].iter().take_while(|byte| **byte == b'\n');
+            let bytes = self.text.as_bytes();
+            let blank = bytes[from..].iter().take_while(|byte| **byte == b'\n');
             let start = from + blank.count();
-            let passed = self.text[self.counted..start].iter();
+            let passed = bytes[self.counted..start].iter();
             self.line += passed.filter(|byte| **byte == b'\n').count() as u64;
             self.counted = start;
             return Ok(Some(self.line));
         }
         Ok(None)
+    }
+
+    /// Whether a stray quotation mark joins cells or lines in the row that was read last.
+    pub fn has_stray_quote(&self) -> bool {
+        let end = usize::try_from(self.reader.position().byte()).unwrap_or(usize::MAX);
+        let row = self.text.get(self.counted..end).unwrap_or_default();
+        stray_quote(row, self.delimiter).is_some()
     }
 }
 
@@ -143,23 +152,38 @@ fn stated_delimiter(first_line: &str) -> Option<u8> {
     stated.first().copied().filter(u8::is_ascii)
 }
 
-/// The line of a quotation mark that is never closed, if there is one.
-pub(super) fn unclosed_quote(text: &str, delimiter: u8) -> Option<u64> {
+/// Where quotation marks open a field, and where each is closed.
+fn quotations(text: &str, delimiter: u8) -> impl Iterator<Item = (usize, Option<usize>)> {
     let bytes = text.as_bytes();
-    let mut opened = None;
-    let mut escaped = None;
-    for (at, _) in text.match_indices('"') {
-        if escaped == Some(at) {
-            continue;
+    let mut marks = text.match_indices('"').map(|(at, _)| at).peekable();
+    std::iter::from_fn(move || {
+        let opened = marks.find(|at| *at == 0 || [b'\n', delimiter].contains(&bytes[at - 1]))?;
+        loop {
+            let closed = marks.next();
+            // Two marks stand for one.
+            if closed.and_then(|at| marks.next_if_eq(&(at + 1))).is_none() {
+                return Some((opened, closed));
+            }
         }
-        let begins_field = at == 0 || [b'\n', delimiter].contains(&bytes[at - 1]);
-        match opened {
-            None if begins_field => opened = Some(at),
-            None => {}
-            Some(_) if bytes.get(at + 1) == Some(&b'"') => escaped = Some(at + 1),
-            Some(_) => opened = None,
-        }
-    }
-    let lines = |at: usize| text[..at].matches('\n').count() as u64;
-    opened.map(|at| lines(at) + 1)
+    })
+}
+
+/// The first quotation mark that joins cells or lines, and is closed within a field. No program writes that.
+fn stray_quote(text: &str, delimiter: u8) -> Option<usize> {
+    let ends = |byte: &u8| [b'\n', delimiter].contains(byte);
+    let bytes = text.as_bytes();
+    quotations(text, delimiter).find_map(|(opened, closed)| {
+        let closed = closed?;
+        let is_stray =
+            !bytes.get(closed + 1).is_none_or(ends) && bytes[opened..closed].iter().any(ends);
+        is_stray.then_some(opened)
+    })
+}
+
+/// The line of a quotation mark that is never closed, if there is one. If an earlier one has taken the mark of
+/// another field for its end, that is the one to correct.
+pub(super) fn unclosed_quote(text: &str, delimiter: u8) -> Option<u64> {
+    let (opened, _) = quotations(text, delimiter).find(|(_, closed)| closed.is_none())?;
+    let opened = stray_quote(text, delimiter).unwrap_or(opened);
+    Some(text[..opened].matches('\n').count() as u64 + 1)
 }

@@ -32,8 +32,12 @@ const DELIMITER: &str = "look for a delimiter too many or too few";
 pub(super) enum Doubt {
     /// A cell contains further rows.
     Swallowed,
+    /// A quotation mark joins cells or lines.
+    Stray,
     /// The number of its fields, of the header's, and of those of other rows.
     Width(usize, usize, usize),
+    /// There is a value behind the last column that has a name.
+    Beyond,
     /// The value of the main column stands in another one.
     Shifted,
     /// The main column has several values.
@@ -60,6 +64,14 @@ impl Doubt {
                 let en = format!("{en}; {DELIMITER}");
                 Both::of(format!("{zh}，检查是否多了或少了分隔符"), en)
             }
+            Doubt::Stray => Both::of(
+                "有一个引号没有配对，把几个单元格或几行并在了一起；请删掉这个引号",
+                "a stray quotation mark joins several cells or lines; remove it",
+            ),
+            Doubt::Beyond => Both::of(
+                "最后一列之后还有内容，这一行可能错了列；请把各项移到对应的列，或给这一列起个名称",
+                "there is a value behind the last column, so others may have moved; put each below its name",
+            ),
             Doubt::Shifted => Both::of(
                 "这一行的内容像是错了列；请把各项移到对应的列",
                 "the values seem to have moved to other columns; put each below its name",
@@ -85,6 +97,8 @@ pub(super) struct Habits {
     named: usize,
     /// Number of fields of a row.
     width: usize,
+    /// Whether most rows have values behind the last name.
+    has_unnamed: bool,
     /// In a list whose rows may end early, how many fields they need.
     least: Option<usize>,
     /// The column that says who a row is about.
@@ -120,6 +134,8 @@ impl Habits {
             header,
             named,
             width: usual_width(&sample, header, named),
+            has_unnamed: majority(sample.iter().map(|row| has_value_from(row, named)))
+                == Some(true),
             least,
             main,
             usual,
@@ -129,11 +145,10 @@ impl Habits {
 
     /// What may be wrong with the `row` that `rows` returned last.
     pub fn doubt(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
-        if self.swallows(row) {
-            return Some(Doubt::Swallowed);
+        if let Some(doubt) = self.joined(rows, row) {
+            return Some(doubt);
         }
-        let mut beyond = row.iter().skip(self.header);
-        if row.len() > self.width || beyond.any(|field| !field.trim().is_empty()) {
+        if row.len() > self.width || has_value_from(row, self.header) {
             return Some(Doubt::Width(row.len(), self.header, self.width));
         }
         let main = self.main.unwrap_or(0);
@@ -142,6 +157,9 @@ impl Habits {
         let names_nobody = || totals::is_total(row, main) || cell.is_title;
         if self.is_narrow(row) && !names_nobody() {
             return Some(Doubt::Width(row.len(), self.header, self.width));
+        }
+        if !self.has_unnamed && has_value_from(row, self.named) && !names_nobody() {
+            return Some(Doubt::Beyond);
         }
         let doubt = self.main.and_then(|_| self.about_value(row, cell))?;
         let is_known = Instead::of(cell).is_some() || spreadsheet::corruption(cell.text).is_some();
@@ -170,21 +188,29 @@ impl Habits {
         }
     }
 
+    /// Whether the `row` that `rows` returned last has taken in what belongs to others.
+    pub fn joined(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
+        let swallowed = self.swallows(row).then_some(Doubt::Swallowed);
+        swallowed.or_else(|| rows.has_stray_quote(row).then_some(Doubt::Stray))
+    }
+
     /// Whether a row is several that a stray quotation mark has joined. A spreadsheet program keeps them so in
     /// a workbook, and in a file with another delimiter.
-    pub fn swallows(&self, row: &StringRecord) -> bool {
+    fn swallows(&self, row: &StringRecord) -> bool {
         if !row.as_slice().contains('\n') {
             return false;
         }
         let fields: Vec<&str> = row.iter().collect();
-        // This is left where a stray mark was closed by one that opens a quotation.
-        let has_odd_marks = |field: &&str| field.matches('"').count() % 2 == 1;
-        let has_rows = |delimiter: char| {
+        let cells = fields.iter().filter(|field| field.contains('\n'));
+        let within: Vec<&str> = cells.flat_map(|cell| cell.lines()).collect();
+        DELIMITERS.map(char::from).into_iter().any(|delimiter| {
+            let is_row = |line: &&str| self.is_like_row(line, delimiter);
+            let is_whole = |line: &&str| line.split(delimiter).count() >= self.named;
+            // The lines of the file, of which the first and the last are partly in other cells.
             let text = fields.join(&delimiter.to_string());
-            let rows = text.lines().filter(|it| self.is_like_row(it, delimiter));
-            rows.count() > 1
-        };
-        fields.iter().any(has_odd_marks) || DELIMITERS.map(char::from).into_iter().any(has_rows)
+            let rows = text.lines().filter(is_row).count();
+            rows > 1 || within.iter().any(|line| is_whole(line) && is_row(line))
+        })
     }
 
     /// Whether a line reads like a row of this list, and not like a sentence of a remark.
@@ -213,6 +239,10 @@ fn shape_at(row: &StringRecord, column: usize) -> Shape {
     Shape::of(row.get(column).unwrap_or_default())
 }
 
+fn has_value_from(row: &StringRecord, column: usize) -> bool {
+    row.iter().skip(column).any(|it| !it.trim().is_empty())
+}
+
 fn begins_with_blank(field: &str) -> bool {
     field.starts_with(' ') && !field.trim().is_empty()
 }
@@ -231,10 +261,9 @@ fn majority<T: Ord>(all: impl ExactSizeIterator<Item = T>) -> Option<T> {
 /// or the other way round. "Doe, Ann" in every row is no such habit.
 fn usual_width(sample: &[StringRecord], header: usize, named: usize) -> usize {
     let is_padded = |width: usize| {
-        let fits = |row: &StringRecord| {
-            row.len() < named || row.len() >= width && !row.iter().any(begins_with_blank)
-        };
-        sample.len() >= LEAST_PADDED && sample.iter().all(fits)
+        let fits = |row: &&StringRecord| row.len() == width && !row.iter().any(begins_with_blank);
+        let padded = sample.iter().filter(fits).count();
+        padded >= LEAST_PADDED && 4 * padded >= 3 * sample.len()
     };
     let usual = majority(sample.iter().map(StringRecord::len));
     let usual = usual.filter(|width| *width >= named && (*width <= header || is_padded(*width)));

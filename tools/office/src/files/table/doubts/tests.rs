@@ -15,20 +15,25 @@ fn people(
     named: Option<Encoding>,
     reading: Reading,
 ) -> Result<Vec<String>, Vec<u64>> {
-    let read = || -> Result<Vec<String>, TableError> {
+    let read = || -> Result<Vec<(u64, String)>, TableError> {
         let table = Table::new(bytes.to_vec(), named, reading)?.headed(&["id"]);
         let column = table.column("id")?;
         let (mut rows, mut row, mut all) = (table.body()?, StringRecord::new(), Vec::new());
-        while rows.next_row(&mut row)?.is_some() {
-            all.push(row.get(column).unwrap_or_default().to_owned());
+        while let Some(line) = rows.next_row(&mut row)? {
+            all.push((line, row.get(column).unwrap_or_default().to_owned()));
         }
         Ok(all)
     };
-    read().map_err(|error| match error {
+    let all = read().map_err(|error| match error {
         TableError::NotClosed(line) => vec![line],
         TableError::Workbook(WorkbookError::Doubtful(_, lines)) => lines,
         error => panic!("{error}"),
-    })
+    })?;
+    // Every reader of people refuses an empty identity.
+    match all.iter().find(|(_, id)| id.is_empty()) {
+        Some((line, _)) => Err(vec![*line]),
+        None => Ok(all.into_iter().map(|(_, id)| id).collect()),
+    }
 }
 
 fn read(text: &str) -> Result<Vec<String>, Vec<u64>> {
@@ -123,9 +128,9 @@ proptest! {
         damage in damage(),
         (row, later, column, other) in (any::<Index>(), any::<Index>(), 0..3_usize, 0..3_usize),
     ) {
-        // A workbook has no widths, so only the look of its identities shows that a row has moved.
-        let moves = matches!(damage, Damage::Split | Damage::Missing | Damage::Glued);
-        let saved = if saved == Saved::Workbook && moves && kind == 3 { Saved::Utf8 } else { saved };
+        // A workbook has neither widths nor the stray marks, so only the look of identities shows damage there.
+        let is_hidden = kind == 3 && !matches!(damage, Damage::None | Damage::Second(_));
+        let saved = if saved == Saved::Workbook && is_hidden { Saved::Utf8 } else { saved };
         let ids: Vec<String> = (0..remarks.len()).map(IDENTITIES[kind]).collect();
         let fields = |id: &str, name: &str, remark: &str| {
             let mut fields = vec![name.to_owned(), remark.to_owned()];
@@ -136,6 +141,12 @@ proptest! {
             ids.iter().zip(&remarks).map(|(id, remark)| fields(id, "Ann Doe", remark)).collect();
         let row = row.index(rows.len() - 1);
         let later = row + 1 + later.index(rows.len() - row - 1);
+        if matches!(damage, Damage::Quote { .. } | Damage::Quotes { .. }) {
+            // One mark more beside a field's own can make a well-formed file with another meaning.
+            for at in [row, later] {
+                rows[at] = fields(&ids[at], "Ann Doe", if remarks[at].is_empty() { "" } else { "急需" });
+            }
+        }
         match damage {
             Damage::None => {}
             Damage::Quotes { within } => {
@@ -172,7 +183,7 @@ proptest! {
             Err(refused) => {
                 prop_assert_ne!(damage, Damage::None, "{}", text);
                 let (first, next) = match saved {
-                    Saved::Workbook => (lines[0] + row as u64, lines[0] + row as u64 + 1),
+                    Saved::Workbook => (lines[0] + row as u64, lines[0] + row as u64 + 2),
                     _ => (lines[row], lines.get(row + 1).copied().unwrap_or(u64::MAX)),
                 };
                 // A mark that is closed where it stands does no harm, but the later one may.
@@ -192,6 +203,8 @@ fn a_confirmed_line_is_read_as_it_stands() {
         ("x,id,y\na,A1,\nb,c,A2,\n", 3, &["A1", "c"]),
         ("x,id,y,\na,A1,\nb,c,A2,\nd,A3,\n", 3, &["A1", "c", "A3"]),
         ("x,id,y\na,A1,\nb,c,A2\nd,A3,\n", 3, &["A1", "c", "A3"]),
+        ("x,id,\na,b,c\nd,e,\nf,g,\n", 2, &["b", "e", "g"]),
+        ("id,x,y\n\"a,\"b,c\",d\n", 2, &["a,b"]),
         ("x,id,y\nA1,a\n", 2, &["a"]),
         ("id\nA1\nA2;A3\nA4\n", 3, &["A1", "A2;A3", "A4"]),
         ("id\n\"Ann\nBob\"\n", 2, &["Ann\nBob"]),
