@@ -231,8 +231,8 @@ function request(from: number, reason: string): HTMLElement {
     "gate",
     t("请先出示成员变更", "Show the change of members first"),
     t(
-      `请在手机上点开通行码下方的“查验点要求出示成员变更”，起始编号 ${from}。`,
-      `On the phone, open "The gate asks for a change of members" below the pass, from number ${from}.`,
+      `请在手机上点开通行码下方的“查验点要求出示成员变更”，起始编号 ${from}。如果手机上没有，本设备需要联网。`,
+      `On the phone, open "The gate asks for a change of members" below the pass, from number ${from}. If it has none, this device needs a network.`,
     ),
   );
 }
@@ -255,7 +255,7 @@ function progress({ name, missing }: ScanResult, isDone: boolean): HTMLElement {
     name === "PART"
       ? [`这项变更还差 ${missing} 个码。`, `Codes missing of this change: ${missing}.`]
       : name === "WAITING"
-        ? ["还需要更早的变更。请选择更小的起始编号。", "An earlier change is needed, too. Choose a lower number."]
+        ? ["还需要更早的变更。请选择更小的起始编号；如果没有，本设备需要联网。", "An earlier change is needed, too. Choose a lower number; if there is none, this device needs a network."]
         : ["本设备已有这项变更。", "This device has this change."];
   return asking(name, "gate", t("请继续出示", "Go on showing"), t(zh, en));
 }

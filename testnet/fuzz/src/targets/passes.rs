@@ -1,7 +1,7 @@
-//! Passes and trust files as read by gates.
+//! Passes, trust files and changes of members as read by gates.
 //!
 //! The valid data are those of a small city whose keys the fuzzer does not have. A gate must accept
-//! only its passes and its trust file.
+//! only its passes, its trust file and its change.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{cosign, header_hash};
 use cairn_ledger::hash::{self, Domain, Hash};
 use cairn_ledger::map::MapCache;
-use cairn_ledger::pass::gate::{Gate, GatePolicy, Verdict};
+use cairn_ledger::pass::gate::{Gate, GatePolicy, Scan, Verdict};
 use cairn_ledger::pass::{PREFIX, Pass};
 use cairn_ledger::state::MemoryState;
 use cairn_ledger::trust::Trust;
@@ -72,12 +72,13 @@ fn chain() -> anyhow::Result<Chain> {
     Ok(Chain::from_bytes(&canonical::encode(&genesis))?)
 }
 
-fn checkpoint(chain: &Chain, map_root: &Hash) -> v1::Checkpoint {
+/// A block after which `next` are the members.
+fn checkpoint(chain: &Chain, map_root: &Hash, next: &v1::MemberSet) -> v1::Checkpoint {
     let members_hash = chain::members_hash(&chain.members).to_bytes();
     let other = hash::plain(b"another root").to_bytes();
     let header = canonical::encode(&v1::Header {
         chain_id: chain.id.to_bytes(),
-        height: 9,
+        height: 9 + next.epoch,
         parent_hash: other.clone(),
         timestamp_ms: NOW,
         term: 1,
@@ -87,8 +88,8 @@ fn checkpoint(chain: &Chain, map_root: &Hash) -> v1::Checkpoint {
         log_root: other.clone(),
         map_root: map_root.to_bytes(),
         outcomes_root: other,
-        members_hash: members_hash.clone(),
-        next_members_hash: members_hash,
+        members_hash,
+        next_members_hash: chain::members_hash(next).to_bytes(),
         checkpoint: true,
         ..v1::Header::default()
     });
@@ -123,7 +124,7 @@ impl City {
         let mut state = MemoryState::default();
         let (root, writes) = map::update(&state, &MapCache::new(0), &Hash::ZERO, pairs.collect())?;
         state.commit(writes);
-        let checkpoint = checkpoint(&chain, &root);
+        let checkpoint = checkpoint(&chain, &root, &chain.members);
         let pass = |code: &Hash| {
             let receipt = v1::MapReceipt {
                 namespace: code::NAMESPACE.to_owned(),
@@ -190,6 +191,7 @@ pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
                 format!("{PREFIX}{}", base45::encode(&bytes))
             },
         ),
+        scanned_changes(gate()),
         trust_files(trust),
     ])
 }
@@ -214,6 +216,42 @@ fn passes(
             }
             Verdict::Rejected { why, .. } => Ok(why.to_string()),
         }
+    })
+}
+
+/// The input is shown as the bytes of one part, and then cut into parts whose hashes fit.
+fn scanned_changes(gate: Gate) -> Box<dyn Target> {
+    let chain = gate.trust().own().chain().clone();
+    let next = v1::MemberSet {
+        epoch: 1,
+        ..chain.members.clone()
+    };
+    let change = v1::EpochChange {
+        checkpoint: Some(checkpoint(&chain, &Hash::ZERO, &next)),
+        next_members: Some(next),
+        ..Default::default()
+    };
+    let seeds = vec![canonical::encode(&change).to_vec()];
+    let domain = Domain::new("cairn v1 scanned change");
+    fn_target("scanned_changes", seeds, move |input| {
+        let mut gate = gate.clone();
+        let tag = &chain.id.0[..4];
+        let mut show = |part: &[u8]| {
+            let seal = domain.hash(&[tag, part].concat());
+            let bytes = [tag, part, &seal.0[..SEAL]].concat();
+            gate.scan(&format!("CAIRNM1:{}", base45::encode(&bytes)))
+        };
+        let mut last = show(input);
+        let (id, count) = (domain.hash(input), input.len().div_ceil(900).min(255) as u8);
+        for (data, number) in input.chunks(900).zip(1..=count) {
+            last = show(&[&id.0[..8], &[number, count][..], data].concat());
+        }
+        let scan = last.unwrap_or(Scan::Damaged);
+        if matches!(scan, Scan::Learnt { .. }) {
+            let read: v1::EpochChange = canonical::decode(input).unwrap_or_default();
+            require(read.next_members == change.next_members, "forged members")?;
+        }
+        Ok(scan.to_string())
     })
 }
 

@@ -51,21 +51,18 @@ impl Shared {
     pub fn lock(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
-}
 
-impl State {
-    /// The warnings at `now_ms`. Prints each when it is new, and again every day.
-    pub fn warn(&mut self, now_ms: u64) -> Vec<Warning> {
-        let warnings = self.gate.warnings(now_ms);
-        self.told
-            .retain(|(told, at_ms)| warnings.contains(told) && now_ms.abs_diff(*at_ms) < DAY_MS);
-        for warning in &warnings {
-            if self.told.iter().all(|(told, _)| told != warning) {
-                print(warning);
-                self.told.push((warning.clone(), now_ms));
-            }
-        }
-        warnings
+    /// Prints the warnings that are new at `now_ms`, or were printed a day ago.
+    pub fn warn(&self, now_ms: u64) {
+        let mut state = self.lock();
+        let mut due = state.gate.warnings(now_ms);
+        let told = &mut state.told;
+        told.retain(|(it, at_ms)| due.contains(it) && now_ms.abs_diff(*at_ms) < DAY_MS);
+        due.retain(|warning| told.iter().all(|(it, _)| it != warning));
+        told.extend(due.iter().map(|warning| (warning.clone(), now_ms)));
+        // Passes must not wait if nobody reads stderr.
+        drop(state);
+        due.iter().for_each(print);
     }
 }
 
@@ -78,9 +75,8 @@ pub fn print(warning: &Warning) {
 pub async fn watch(shared: &Shared, now_ms: impl Fn() -> u64) -> Infallible {
     loop {
         tokio::time::sleep(TICK).await;
-        let mut state = shared.lock();
-        state.gate.refresh();
-        state.warn(now_ms());
+        shared.lock().gate.refresh();
+        shared.warn(now_ms());
     }
 }
 

@@ -74,6 +74,9 @@ pub async fn run(global: &Global, args: &Verify) -> Result<(), Failure> {
         never = upkeep::watch(&shared, now_ms), if is_gate => match never {},
         never = upkeep::renew(global, &shared, &args.trust), if is_gate => match never {},
     };
+    if global.output == Format::Table {
+        shared.warn(now_ms());
+    }
     ended.map_err(|error| Failure::Failed(format!("cannot verify the passes: {error}")))?
 }
 
@@ -176,7 +179,7 @@ fn verify_all(
         }
         let outcome = Outcome::of(&mut state.gate, &text, now_ms, id_card);
         state.lacks_members |= outcome.needed().is_some();
-        let warnings = state.warn(now_ms);
+        let warnings = state.gate.warnings(now_ms);
         drop(state);
         match &outcome {
             Outcome::Change(_) => totals.has_change = true,
