@@ -28,7 +28,7 @@ use cairn_client::cause::Cause;
 use cairn_client::progress::Progress;
 use csv::StringRecord;
 
-use self::doubts::{Doubt, Habits};
+use self::doubts::Habits;
 use self::header::{First, Header};
 use self::rows::Origin;
 use self::sheet::Workbook;

@@ -57,7 +57,10 @@ impl Applicants {
         reason = "this released struct has no field for them"
     )]
     pub fn of_list(list: &ListSource, identity_column: &str) -> Applicants {
-        Applicants::new(list.reading.of(&list.path), identity_column)
+        Applicants {
+            confirmed_lines: list.reading.confirmed().iter().copied().collect(),
+            ..Applicants::new(list.reading.of(&list.path), identity_column)
+        }
     }
 
     /// The file, and all that a person has decided about it.
@@ -157,8 +160,8 @@ impl Applicants {
         let cohort = Cohort::read(table, columns, &row_rules, registrar_tag_key, problems);
         let cohort = cohort.map_err(|error| self.read_error(&error))?;
         let settled = settled(&lottery.state, cohort.len());
-        let confirmed = Vec::from_iter(self.source().reading.confirmed().clone());
-        cohort.note_doubts(row_rules.identity, settled, &confirmed, problems);
+        let confirmed = &self.confirmed_lines;
+        cohort.note_doubts(row_rules.identity, settled, confirmed, problems);
         let path = self.name();
         if let Some((line, what)) = cohort.first_flawed(settled) {
             let what = what.en;
