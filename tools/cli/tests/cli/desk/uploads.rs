@@ -105,7 +105,8 @@ impl<'a> Upload<'a> {
         }
     }
 
-    /// Sends a list in each encoding and as each workbook, and leaves out whatever that hides.
+    /// Sends a list in each encoding and as each workbook, and leaves out whatever that hides. Then confirms
+    /// a line that is too wide.
     fn lists(&self, csv: &str, check: impl Fn(&str, &str)) {
         for (how, bytes, _) in texts(csv) {
             let sent = self.send("list.csv", &bytes);
@@ -137,6 +138,18 @@ impl<'a> Upload<'a> {
                 }
             }
             check(how, &sent.unwrap_or_else(|page| panic!("{how}: {page}")));
+        }
+        // Applicants are checked later, once their columns are chosen.
+        if self.field != "list" {
+            let wide = csv.replacen('\n', "\r", 1).replacen('\n', ",\n", 1);
+            let question = self.send("list.csv", wide.as_bytes()).unwrap();
+            shows(&self.desk.get(&question), "line 2: 3 fields", "too wide");
+            let id = question.strip_prefix("/question/").unwrap();
+            let button = [("question", id), ("answer", "0")];
+            check(
+                "confirmed",
+                &self.desk.post(self.action, &button, &[]).unwrap(),
+            );
         }
     }
 }
@@ -187,6 +200,64 @@ fn the_list_of_applicants_is_registered_and_compared() {
     let differs = step("compare");
     shows(&differs, "核对不一致：1 处", "another list");
     shows(&differs, "第 3 行，1 号：这一编号的凭证", "another list");
+}
+
+#[test]
+fn registrar_and_notary_each_confirm_a_doubtful_line() {
+    const LIST: &[u8] = b"id,remark\nA1,\"late\nA2,soon\"\nA3,\n";
+    let lottery = Lottery::open(Ledger::current());
+    let (id, live) = (lottery.id, Live::of(lottery.ledger));
+    let keys = ["registrar", "registrar-tag", "notary", "notary-tag"];
+    let desk = Desk::of(&live, "en", &keys);
+    let page = format!("/lottery/{id}");
+    let step = |name: &str, more: &[(&str, &str)]| {
+        let fields = [&[("identity", "id")], more].concat();
+        desk.post(&format!("{page}/{name}"), &fields, &[]).unwrap();
+        desk.settled(&page)
+    };
+    let path = |name: &str| live.path(&format!("desk/lotteries/{id}/{name}"));
+    let asks = |page: &str| {
+        shows(page, "further rows of the list", "doubt");
+        shows(page, "Lines 2 are right", "choice");
+    };
+
+    let action = format!("{page}/list");
+    Upload::at(&desk, &action, "list")
+        .send("a.csv", LIST)
+        .unwrap();
+    asks(&step("columns", &[]));
+    shows(
+        &step("confirm", &[]),
+        "The list is valid: 2 people.",
+        "confirmed",
+    );
+    // Earlier releases accepted this list without a confirmation.
+    let about = fs::read_to_string(path("list.json")).unwrap();
+    let earlier = about.replace("\"confirmed\":[2]", "\"confirmed\":[]");
+    assert_ne!(about, earlier);
+    fs::write(path("list.json"), earlier).unwrap();
+    for (name, made) in [("tags", "inner.tags"), ("blind", "outer.tags")] {
+        step(name, &[]);
+        let tags = fs::read(path(made)).unwrap();
+        Upload::at(&desk, "/", "files").send(made, &tags).unwrap();
+    }
+    shows(
+        &step("register", &[]),
+        "2 people are registered.",
+        "register",
+    );
+
+    let action = format!("{page}/compared");
+    let receipts = fs::read(path("open-receipts.csv")).unwrap();
+    let compared = Upload {
+        others: &[("receipts", "receipts.csv", &receipts)],
+        ..Upload::at(&desk, &action, "list")
+    };
+    compared.send("a.csv", LIST).unwrap();
+    desk.settled(&page);
+    asks(&step("compare", &[]));
+    let confirmed = step("compare", &[("confirm", "yes")]);
+    shows(&confirmed, "Every row agrees", "compared");
 }
 
 #[test]
@@ -277,6 +348,13 @@ fn holders_and_codes() {
             );
         },
     );
+    let list = "=name,id_card\n@SUM(1),110105194912310038\n";
+    let task = newest(&desk.settled(&holders.send("a.csv", list.as_bytes()).unwrap()));
+    let (_, link) = task.split_once("/codes/file/").unwrap();
+    let file = desk.get(&format!("/codes/file/{}", &link[..16]));
+    for fields in ["'=name,id_card,code,", "'@SUM(1),'110105194912310038,"] {
+        shows(&file, fields, "for a spreadsheet program");
+    }
 
     let yellow = (CodeStatus::Yellow as i32).to_string();
     let order = Upload {
