@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from typing import IO
 
 from support import attempts
 
@@ -65,12 +66,12 @@ def free_port() -> int:
         return server.getsockname()[1]
 
 
-def serve(test: unittest.TestCase, port: int, name: str, *arguments: object) -> None:
+def serve(test: unittest.TestCase, port: int, name: str, *arguments: object, output: IO[str] | None = None) -> None:
     """Runs a server until the end of the test, and waits until it listens on `port`."""
-    process = subprocess.Popen([*command(name), *map(str, arguments)])
+    process = subprocess.Popen([*command(name), *map(str, arguments)], stdout=output, stderr=output)
     test.addCleanup(process.wait)
     test.addCleanup(process.terminate)
     for _ in attempts(f"the start of {name}"):
-        test.assertIsNone(process.poll(), f"{name} did not start")
+        test.assertIsNone(process.poll(), f"{name} did not start: {Path(output.name).read_text() if output else ''}")
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
             return

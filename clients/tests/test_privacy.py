@@ -19,8 +19,10 @@ from unittest import mock
 from urllib.request import ProxyHandler, build_opener
 
 import cairn
+import debian
 from front_ends import AUTHOR, Command, Desk, JavaScript, Python
 from protos import KINDS, MESSAGES, Kind
+from proxies import ReverseProxy
 from stranger import Seen, Stranger, find, values_of
 from support import ROOT, LedgerTest, attempts
 
@@ -293,6 +295,19 @@ class NewestEdition(Scene):
     def test_a_stranger_finds_nothing_personal(self) -> None:
         published = self.published.values()
         self.assert_nothing({secret: places for secret, places in self.found.items() if secret not in published})
+
+    def test_proxies_log_neither_codes_nor_clients_also_while_the_node_is_down(self) -> None:
+        code, client = new_value(), "127.0.0.77"
+        for name, status_if_down in [("nginx", 502), ("haproxy", 503)]:
+            for node, status in [(self.nodes[0], 200), (f"127.0.0.1:{debian.free_port()}", status_if_down)]:
+                proxy = ReverseProxy(self, name, node)
+                for _ in attempts(f"status {status} from {name}"):
+                    if proxy.request("GET", f"/api/v1/codes/{code}", client=client).status == status:
+                        break
+                # A request is logged after its answer, so before the next one is answered.
+                proxy.request("GET", "/healthz")
+                found = find([bytes.fromhex(code), client.encode()], [Seen(name, proxy.logs())])
+                self.assertEqual([where for _, where in found], [])
 
     def test_a_stranger_finds_what_was_published_on_purpose(self) -> None:
         for entry, code in self.published.items():

@@ -2,25 +2,26 @@
 
 import base64
 import hashlib
-import http.client
 import json
+import os
 import re
 import socket
 import ssl
 import subprocess
+import sys
 import threading
 from datetime import datetime
+from pathlib import Path
 
 import cairn
 import debian
-from support import CLOCK, PROGRAMS, ROOT, LedgerTest, attempts
+from proxies import NEW_KEY, ReverseProxy, self_signed
+from support import CLOCK, PROGRAMS, ROOT, LedgerTest, attempts, get
 
 #: The limit of streams of checkpoints for one address.
 WATCHES = 128
-NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
-NGINX = """daemon off; master_process off; pid nginx.pid; error_log nginx.log; events {}
-http { client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
-access_log off; include site.conf; }"""
+#: What the packaged files allow one address.
+CONNECTIONS = 200
 
 
 class ProxyTest(LedgerTest):
@@ -42,11 +43,6 @@ class ProxyTest(LedgerTest):
     def shell(self, script):
         return self.run_program("bash", "-euc", script)
 
-    def self_signed(self, name):
-        names = "-addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1"
-        self.shell(f"openssl req -x509 {NEW_KEY} -subj /CN={name} {names} -keyout {name}.key -out {name}.pem")
-        return self.folder / f"{name}.pem"
-
     def cairn(self, *words, **variables):
         environment = {"CAIRN_NODE": self.nodes[0], "CAIRN_CHAIN_ID": self.chain_id, **CLOCK, **variables}
         line = [PROGRAMS / "cairn", *map(str, words)]
@@ -62,25 +58,26 @@ class ProxyTest(LedgerTest):
                 break
         return done
 
-    def start_proxy(self, name):
-        """Starts a proxy before node 2, with the packaged file. Only addresses and folders are replaced."""
-        self.ca, self.port = self.self_signed("node"), debian.free_port()
-        (self.folder / "node.pem.key").symlink_to("node.key")
-        text = next((ROOT / "packaging/proxies").glob(f"{name}.*")).read_text()
-        text = re.sub(r"(listen|bind) :?443", rf"\1 127.0.0.1:{self.port}", text)
-        site = self.folder / "site.conf"
-        site.write_text(text.replace("127.0.0.1:7401", self.nodes[1]).replace("/etc/ssl/cairn", str(self.folder)))
-        (self.folder / "nginx.conf").write_text(NGINX)
-        flags = ["-e", "stderr", "-p", self.folder, "-c", "nginx.conf"] if name == "nginx" else ["-q", "-f", site]
-        debian.serve(self, self.port, name, *flags)
-        return f"https://127.0.0.1:{self.port}"
+    def start_proxy(self, name, **more):
+        """Starts a proxy before node 2."""
+        self.proxy = ReverseProxy(self, name, self.nodes[1], **more)
+        self.ca, self.request = self.proxy.ca, self.proxy.request
+        return self.proxy.url
 
-    def request(self, method, path, body=None, client="127.0.0.2", **headers):
-        context = ssl.create_default_context(cafile=self.ca)
-        connection = http.client.HTTPSConnection("127.0.0.1", self.port, source_address=(client, 0), context=context)
-        self.addCleanup(connection.close)
-        connection.request(method, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
-        return connection.getresponse()
+    def hold(self, client):
+        """Begins a call that does not end, and that the node allows 256 times. Returns whether the proxy passes it on."""
+        path, kind = "/grpc.health.v1.Health/Watch", "application/grpc-web+proto"
+        try:
+            answer = self.request("POST", path, bytes(5), client, content_type=kind)
+        except (ConnectionError, ssl.SSLError):
+            return False
+        self.assertIn(answer.status, (200, 429))
+        return answer.status == 200
+
+    def check_connections(self):
+        """Together, these are more calls than nginx takes with Debian's settings."""
+        for client in ("127.0.0.4", "127.0.0.5"):
+            self.assertEqual([self.hold(client) for _ in range(CONNECTIONS + 1)], [True] * CONNECTIONS + [False])
 
     def watch(self, client, **headers):
         """Opens a stream of checkpoints, as a browser does. Returns whether it is served."""
@@ -143,6 +140,10 @@ class Nginx(ProxyTest):
     def test_a_node_behind_it(self):
         self.check(self.start_proxy("nginx"), stopped=502)
 
+    def test_one_address_cannot_take_all_connections(self):
+        self.start_proxy("nginx")
+        self.check_connections()
+
     def test_below_a_path(self):
         url = self.start_proxy("nginx")
         mirror = ["tlog", "mirror", "mirror", "--ca", self.ca, "--node"]
@@ -159,6 +160,73 @@ class Nginx(ProxyTest):
 
 
 class Haproxy(ProxyTest):
+    up_flags = ("--replicas", "1")
+
+    def setUp(self):
+        super().setUp()
+        (self.replica,) = set(self.awaited) - set(self.nodes)
+
+    def calls_with_bodies(self):
+        """How many of them the replica has received."""
+        settings = (self.data / "local/nodes/101/node.toml").read_text()
+        metrics = get(re.search(r'^metrics = "(.+)"', settings, re.MULTILINE)[1], "/metrics")[1].decode()
+        return sum(map(int, re.findall(r"^cairn_rpc_calls_total.*(?:SubmitEntr|CheckEntry).* (\d+)$", metrics, re.MULTILINE)))
+
+    def issue_codes(self, *flags):
+        issue = ["code", "issue", "--key", self.key("authority"), "--region", "lakeside", "--valid-days", 30]
+        return self.cairn(*issue, "--count", 20, "--out", "codes.csv", "--ca", self.ca, *flags)
+
+    def test_replicas_have_an_address_of_their_own_and_get_no_bodies(self):
+        url, before = self.start_proxy("haproxy", replica=self.replica), self.calls_with_bodies()
+        done = self.issue_codes("--node", url, "--replica", f"https://127.0.0.1:{self.proxy.replicas_port}")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(self.calls_with_bodies(), before)
+        self.assertIn(b"MEMBERS_ONLY", self.request("GET", "/api/v1/entries", port=self.proxy.replicas_port).read())
+
+    def test_a_client_sends_no_second_body_to_an_address_at_which_a_replica_has_answered(self):
+        # The worst mixture: every probe reaches the member, and every body the replica.
+        port = debian.free_port()
+        mixed = f"""frontend mixed
+            bind 127.0.0.1:{port}
+            use_backend cairn-replicas if {{ method POST }} {{ path_reg SubmitEntr|CheckEntry|^/api/ }}
+            default_backend cairn
+        """
+        self.start_proxy("haproxy", replica=self.replica, more=mixed.rstrip() + "\n")
+        key, fields = json.dumps(str(self.key())), json.dumps({"hash": "e1" * 32})
+        python = f"""import cairn
+try: cairn.connect(timeout=3).record("evidence", {fields}, cairn.Key.read({key}))
+except cairn.CairnError as error: print(error)"""
+        javascript = f"""const {{ cairn }} = await import("{ROOT}/clients/tests/testnet.mjs");
+            const key = cairn.Key.parse((await import("node:fs")).readFileSync({key}, "utf8"));
+            const ledger = await cairn.connect(undefined, undefined, {{ timeoutMs: 3000 }});
+            await ledger.record("evidence", {fields}, key).catch((error) => console.log(error.message));"""
+        for program in [("python3", "-c", python), ("node", "--input-type=module", "--eval", javascript)]:
+            before = self.calls_with_bodies()
+            for _ in attempts("a refusal within the timeout"):
+                said = self.run_program("env", f"CAIRN_NODE=127.0.0.1:{port}", *program)
+                if self.calls_with_bodies() > before:
+                    break
+            self.assertEqual(self.calls_with_bodies(), before + 1, said)
+
+    def test_replicas_that_are_not_ready_still_answer(self):
+        self.addCleanup(self.start_nodes)
+        for node in self.nodes[2:]:
+            self.stop_node(node)
+        # `advance_to` would wait for a certificate.
+        with Path(CLOCK["CAIRN_TESTNET_CLOCK"]).open("r+b", buffering=0) as clock:
+            ahead_s = int.from_bytes(clock.read(), sys.byteorder) + 60
+            os.pwrite(clock.fileno(), ahead_s.to_bytes(8, sys.byteorder), 0)
+        self.start_proxy("haproxy", replica=self.replica)
+        for _ in attempts("HAProxy's check of the replica"):
+            if b"replica-1 is DOWN" in self.proxy.logs():
+                break
+        for port in (self.proxy.port, self.proxy.replicas_port):
+            self.assertEqual(self.request("GET", f"/api/v1/codes/{'17' * 32}", port=port).status, 200)
+
+    def test_one_address_cannot_take_all_connections(self):
+        self.start_proxy("haproxy")
+        self.check_connections()
+
     def test_a_node_behind_it(self):
         self.check(self.start_proxy("haproxy"), stopped=503)
 
@@ -171,7 +239,7 @@ class Haproxy(ProxyTest):
         self.assertNotIn("TLS", done.stderr)
 
     def test_client_certificates_mean_the_same_to_node_and_client(self):
-        server, port = self.self_signed("server"), debian.free_port()
+        server, port = self_signed(self.folder, "server"), debian.free_port()
         self.shell(f"""
             openssl req -x509 {NEW_KEY} -subj /CN=authority -keyout authority.key -out authority.pem
             openssl req {NEW_KEY} -subj /CN=auditor -keyout auditor.key -out auditor.csr
