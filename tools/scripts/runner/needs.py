@@ -63,6 +63,16 @@ PYTHON_GRPC = debian(
     "python3-grpcio python3-grpc-tools",
     "for python in python3 /usr/bin/python3; do $python -c 'import grpc, grpc_tools.protoc' && exit; done",
 )
+JAVA_PACKAGES = (
+    "default-jdk-headless maven protobuf-compiler protobuf-compiler-grpc-java-plugin "
+    # What clients/java/pom.xml names.
+    "libgrpc-java libprotobuf-java libbcprov-java libgeronimo-annotation-1.3-spec-java libexec-maven-plugin-java "
+    "libmaven-compiler-plugin-java libmaven-dependency-plugin-java libmaven-resources-plugin-java "
+    # What these need, but do not declare to apt.
+    "junit5 libanimal-sniffer-java liberror-prone-java libgoogle-gson-java libguava-java libjsr305-java "
+    "libnetty-java libperfmark-java"
+)
+JAVA = debian(JAVA_PACKAGES, f"dpkg-query --status {JAVA_PACKAGES}")
 LINTERS = debian("shellcheck python3-venv", "command -v shellcheck && python3 -c 'import ensurepip'")
 NODE = debian("nodejs npm", has_node(18))
 CLANG = debian("clang", "command -v clang")

@@ -9,7 +9,7 @@ from __future__ import annotations
 import subprocess
 
 import rust
-from needs import CHROMIUM, CLANG, CURL, LINTERS, NODE, NODE_20, SOFTHSM, WASM32, Need
+from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, WASM32, Need
 from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
@@ -41,7 +41,9 @@ def suites(run: Run, script: str, *needs: Need) -> None:
 
 
 def packages(run: Run) -> None:
-    # Only one test uses these, and its suite reports it as skipped without them.
+    # Few tests use these, and their suites report them as skipped without them.
+    JAVA.provide()
+    GRPCURL.provide()
     NODE_20.provide()
     CHROMIUM.provide()
     suites(run, "clients/test", *WASM, CURL)

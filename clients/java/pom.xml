@@ -1,0 +1,123 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- An example to copy: see docs/clients.md, "Java". -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>example</groupId>
+  <artifactId>portal</artifactId>
+  <version>1</version>
+
+  <properties>
+    <maven.compiler.release>11</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <proto.folder>${project.basedir}/../../proto</proto.folder>
+    <!-- The versions of Debian 12. Raise them in your copy, together with protoc and its plugin. -->
+    <grpc.version>1.41.3</grpc.version>
+    <grpc.plugin>/usr/bin/grpc_java_plugin</grpc.plugin>
+    <protobuf.version>3.21.12</protobuf.version>
+    <bouncycastle.version>1.72</bouncycastle.version>
+    <bouncycastle.name>bcprov-jdk18on</bouncycastle.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
+      <version>${grpc.version}</version>
+      <exclusions>
+        <!-- Debian lacks it. Only a program that reads the details of errors needs it. -->
+        <exclusion>
+          <groupId>com.google.api.grpc</groupId>
+          <artifactId>proto-google-common-protos</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>${bouncycastle.name}</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
+    <dependency>
+      <!-- For @Generated in the generated classes. -->
+      <groupId>org.apache.geronimo.specs</groupId>
+      <artifactId>geronimo-annotation_1.3_spec</artifactId>
+      <version>1.3</version>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <phase>generate-sources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>protoc</executable>
+              <workingDirectory>${project.build.directory}/generated-sources/proto</workingDirectory>
+              <sourceRoot>${project.build.directory}/generated-sources/proto</sourceRoot>
+              <arguments>
+                <argument>--proto_path=${proto.folder}</argument>
+                <argument>--plugin=protoc-gen-grpc-java=${grpc.plugin}</argument>
+                <argument>--java_out=.</argument>
+                <argument>--grpc-java_out=.</argument>
+                <argument>cairn/v1/block.proto</argument>
+                <argument>cairn/v1/code_status.proto</argument>
+                <argument>cairn/v1/entry.proto</argument>
+                <argument>cairn/v1/ledger_service.proto</argument>
+                <argument>cairn/v1/peer.proto</argument>
+                <argument>cairn/v1/proof.proto</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.3.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.10.1</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <phase>compile</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- With Debian's libraries, in /usr/share/maven-repo. -->
+      <id>debian</id>
+      <properties>
+        <bouncycastle.name>bcprov</bouncycastle.name>
+      </properties>
+    </profile>
+  </profiles>
+</project>
