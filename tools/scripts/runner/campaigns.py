@@ -65,6 +65,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "install": command("clients/test --install", *stages.WASM),
         "windows": command("tools/windows --test", *stages.PAGES),
         "packaging": command("packaging/test", MOUNTS),
+        "containers": command("packaging/containers/test", MOUNTS, NAMESPACES, *stages.WASM),
     }
 
 
