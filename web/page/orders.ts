@@ -183,6 +183,11 @@ const KINDS: { [kind: string]: [string, string] } = {
   "codes issued": ["发码", "Codes issued"],
   "mandate granted": ["获得授权", "Mandate granted"],
   "mandate revoked": ["授权被撤销", "Mandate revoked"],
+  "codes renewed": ["续期", "Codes renewed"],
+  "ledger recognised": ["承认其他账本", "Ledger recognised"],
+  "recognition revoked": ["撤销承认", "Recognition ended"],
+  "order rejected": ["拒绝其他地区的决定", "Rejected another region's order"],
+  "rejection revoked": ["撤回拒绝", "Rejection ended"],
 };
 
 function columns(): Column<Line>[] {

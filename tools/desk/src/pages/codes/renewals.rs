@@ -1,5 +1,6 @@
 //! The task that gives codes a later end, and the list of those that it leaves out.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -92,6 +93,23 @@ pub async fn run(
     };
     let (zh, en) = (told(Messages::CHINESE), told(Messages::ENGLISH));
     Ok(Both::of(zh.concat(), en.join(" ")))
+}
+
+/// The codes that these tasks have renewed beyond `at_ms`.
+pub fn valid_at(folder: &Folder, tasks: &[Task], at_ms: u64) -> BTreeSet<[u8; 32]> {
+    let codes = |list: Option<List>| -> BTreeSet<[u8; 32]> {
+        let listed = list.into_iter().flat_map(|list| list.codes);
+        listed.map(|listed| listed.code).collect()
+    };
+    let mut valid = BTreeSet::new();
+    for task in tasks {
+        if task.is_done() && task.renew_until_ms.is_some_and(|until_ms| at_ms < until_ms) {
+            let listed = codes(List::of(&task.list(folder)).ok());
+            let left_out = codes(List::read(&held_back_file(folder, task)).ok());
+            valid.extend(listed.difference(&left_out));
+        }
+    }
+    valid
 }
 
 /// The list of the codes that a task has not renewed. It exists only if there are some.

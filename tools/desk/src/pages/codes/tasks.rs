@@ -427,15 +427,22 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
 fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
     let mut without = BTreeSet::from_iter(holders);
     let all = without.len();
-    for task in Task::all(folder) {
+    let tasks = Task::all(folder);
+    let renewed = renewals::valid_at(folder, &tasks, form.at_ms);
+    for task in &tasks {
         let days = task.issue.as_ref().map_or(0, |issue| issue.days);
         let is_valid = form.at_ms < task.at_ms.saturating_add(days.saturating_mul(DAY_MS));
-        let counts = is_valid && task.is_done() && task.region == form.text("region");
+        let is_ours = task.is_done() && task.region == form.text("region");
+        let counts = is_ours && (is_valid || !renewed.is_empty());
         let Some((list, column)) = task.people(folder).filter(|_| counts) else {
             continue;
         };
-        for holder in codes_file::holders(&list, column).unwrap_or_default().1 {
-            without.remove(&holder);
+        let codes = codes_file::read_new(&task.codes(folder)).unwrap_or_default();
+        let holders = codes_file::holders(&list, column).unwrap_or_default().1;
+        for (at, holder) in holders.iter().enumerate() {
+            if is_valid || codes.get(at).is_some_and(|it| renewed.contains(&it.code)) {
+                without.remove(holder);
+            }
         }
     }
     (all - without.len()) as u64
