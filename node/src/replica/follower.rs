@@ -53,18 +53,21 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
     let replica = mirror.replica.clone();
     // The sources that have failed since the replica last caught up, and whether a copy would help.
     let (mut failed, mut needs_copy) = (0, false);
+    // The source with which it caught up has to be asked for changes again, or one false answer would cause a copy.
+    let mut to_ask_again = 0;
     for (index, source) in sources.iter().enumerate().cycle() {
         if replica.stopped().borrow().is_some() {
             return;
         }
-        let request = mirror.begin_stream(needs_copy && failed >= sources.len());
+        let request = mirror.begin_stream(needs_copy && failed >= sources.len() + to_ask_again);
         let mut stream = Stream {
             mirror,
             index,
             caught_up: false,
         };
         let Err(mut end) = stream.follow(source, request).await;
-        if stream.caught_up {
+        let has_caught_up = stream.caught_up;
+        if has_caught_up {
             (failed, needs_copy) = (0, false);
         }
         mirror.end_stream();
@@ -82,6 +85,9 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
             )
         );
         needs_copy |= matches!(end, End::Step(StepError::NeedsCopy(_)));
+        if has_caught_up {
+            to_ask_again = usize::from(!needs_copy);
+        }
         let trouble = match end {
             End::Step(StepError::Fatal(reason)) => {
                 replica.progress().sources[index].in_use = false;

@@ -75,7 +75,13 @@ async fn a_replica_reaches_the_true_state_beside_a_dishonest_source() {
         for copies in [1, 0] {
             member.block(20);
             let liar = TestSource(Box::new(|request| tell(lie, &member, &past, request)));
-            let replica = machine.run(&member, &[liar, honest(&member)], 12_000).await;
+            // Long enough for the liar's second turn. Padding is tolerated for ten seconds.
+            let ms = if matches!(lie, Padding) {
+                12_000
+            } else {
+                6_000
+            };
+            let replica = machine.run(&member, &[liar, honest(&member)], ms).await;
             assert_same(&replica, &member.view());
             let status = replica.status();
             let blamed = status.sources[1].invalid_steps;
