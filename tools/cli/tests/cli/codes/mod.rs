@@ -147,8 +147,8 @@ fn what_the_rules_would_reject_is_not_submitted() {
             ..Default::default()
         })
     });
-    let key = city.key("authority");
-    let common = node.args(&["--key", &key, "--region", REGION]);
+    let (key, health) = (city.key("authority"), city.key("health"));
+    let common = node.args(&["--key", &key, "--approver-key", &health, "--region", REGION]);
     let order = hex::encode([7; 32]);
     let reject = ["code", "reject-order", "--order", &order];
     let reject = [&reject[..], &["--reason", "no ground"], &common].concat();
