@@ -177,7 +177,7 @@ async function nameOrKey(session: Session, id: string): Promise<Office> {
   return { id, name: (await names(session)(id)) ?? id };
 }
 
-const KINDS: { [kind: string]: [string, string] } = {
+export const ACTS: { [kind: string]: [string, string] } = {
   ordered: ["作出决定", "Ordered"],
   "took effect": ["生效", "Took effect"],
   "codes issued": ["发码", "Codes issued"],
@@ -202,7 +202,7 @@ function columns(): Column<Line>[] {
     { name: "when", head: t(`时间（${zone()}）`, `When (${zone()})`), text: ({ act }) => stamp(act.timeMs) },
     { name: "by", head: t("部门", "Authority"), text: ({ authority }) => authority.name, show: ({ authority }) => officeLink(authority) },
     { name: "region", head: t("地区", "Region"), text: ({ act }) => act.region },
-    { name: "what", head: t("内容", "What"), text: ({ act }) => t(...(KINDS[act.kind] ?? [act.kind, act.kind])) },
+    { name: "what", head: t("内容", "What"), text: ({ act }) => t(...(ACTS[act.kind] ?? [act.kind, act.kind])) },
     { name: "codes", head: t("码", "Codes"), text: ({ act }) => codes(act) },
     { name: "reason", head: t("理由", "Reason"), text: ({ act }) => act.reason },
     ofOrder("status", t("新状态", "New status"), colour, (about) => badge(about.order.status, colour(about))),

@@ -131,8 +131,8 @@ export function explorer(world) {
     await page.locator("h1", { hasText: "City Archive" }).waitFor();
     await page.locator(".entries").waitFor();
     assert.deepEqual(await page.locator(".entries .leaf").allTextContents(), [String(leaf_index)]);
-    await search(page, entry_id.slice(0, 8));
-    await page.locator("h1", { hasText: entry_id.slice(0, 8) }).waitFor();
+    await search(page, entry_id.slice(0, 20));
+    await page.locator("h1", { hasText: entry_id.slice(0, 20) }).waitFor();
     await page.locator(".entries").getByRole("link", { name: "City Archive" }).click();
     await page.locator(".sheet", { hasText: `RoleRegistrarId${public_key}` }).waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);

@@ -166,6 +166,8 @@ test("each sheet of the desk has its holder's name, and its QR code is that hold
   const sheets = (await answer.text()).split("<h1>").slice(1);
   assert.deepEqual(sheets.map(scanned), holders.map(({ link }) => link));
   holders.forEach(({ name }, at) => assert.ok(sheets[at].includes(`<td>${name}</td>`), name));
+  // A desk stops after five minutes without one of its own pages, which a slow machine needs for the next tests.
+  await authority.go("/codes");
 });
 
 for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {

@@ -13,7 +13,7 @@ const TEST = "测试摇号 TEST DRAW";
 let browser, script, style;
 
 before(async () => {
-  script = await bundled("board", "facts", "files", "standing", "steps", "parts", "terms", "way", "words");
+  script = await bundled("board", "facts", "files", "orders", "standing", "steps", "parts", "terms", "way", "words");
   style = ["style", "frame"].map((name) => readFileSync(`page/${name}.css`, "utf8")).join("");
   browser = await launch();
 });
@@ -333,6 +333,12 @@ test("whatever a proof does not show is a question, which nobody reads as a clai
     assert.ok(all.length > 20);
     for (const limit of all) assert.match(limit, asks);
   }
+});
+
+test("every kind of an authority's acts has a name", async () => {
+  const schema = readFileSync("../proto/cairn/v1/code_status.proto", "utf8");
+  const kinds = [...schema.matchAll(/ACT_KIND_(\w+) = [1-9]/g)].map(([, kind]) => kind.toLowerCase().replaceAll("_", " "));
+  assert.deepEqual(await (await open("zh")).evaluate(() => Object.keys(globalThis.cairn.ACTS)), kinds);
 });
 
 test("a file for spreadsheets has a byte order mark, and no text in it becomes a formula", async () => {
