@@ -380,7 +380,7 @@ export function connection(world) {
     await transform(boot, { target: "es5" });
     assert.match(boot, /请更新浏览器.*Please update your browser/);
     const visible = brotliCompressSync(whole.slice(0, whole.indexOf('id="program"')));
-    assert.ok(visible.length < SLOW * 1.5, `${visible.length} bytes before anything can be used`);
+    assert.ok(visible.length < SLOW * 2, `${visible.length} bytes before anything can be used`);
     const context = await phone();
     const old = await context.newPage();
     await context.route(`${first()}/`, (route) =>

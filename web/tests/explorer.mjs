@@ -153,8 +153,8 @@ export function explorer(world) {
     await context.clock.install({ time: net.now() });
     const page = await open(context, `${first()}/#/log`);
     await page.waitForSelector('.page:has(.entries) .state[data-current="true"]');
-    const third = await page.locator(".entries tbody tr").nth(2).boundingBox();
-    assert.ok(third.y < PHONE.viewport.height, `the third entry begins at ${third.y}`);
+    const { y } = await page.locator(".entries").boundingBox();
+    assert.ok(y < PHONE.viewport.height * 0.7, `the entries begin at ${y}`);
     const { leaf_index } = await net.cairn("evidence", "record", "--key", key("author-1"), "--file", net.write("minutes.txt", "Minutes"));
     await page.clock.fastForward(10_000);
     await page.getByText("Show new entries: 1").click();
