@@ -68,7 +68,10 @@ fn sheet() -> impl Strategy<Value = Sheet> {
 type Lines = BTreeMap<u64, Vec<String>>;
 
 fn read(path: &Path) -> Result<Lines, TableError> {
-    let table = Table::read(path, None)?.headed(&["a"]);
+    // Random texts have separators and quotation marks.
+    let (file, reading) = Reading::split(path);
+    let path = reading.leave_out(Part::LineChecks).of(&file);
+    let table = Table::read(&path, None)?.headed(&["a"]);
     let (mut rows, mut row, mut lines) = (table.body()?, StringRecord::new(), Lines::new());
     while let Some(line) = rows.next_row(&mut row)? {
         lines.insert(line, row.iter().map(str::to_owned).collect());
@@ -126,6 +129,22 @@ fn hidden(sheet: &Sheet, extension: &str) -> Vec<(&'static str, String)> {
         }
     }
     found
+}
+
+#[test]
+fn rows_within_a_cell_are_found_in_each_format_and_a_remark_is_read_as_one_line() {
+    for (extension, save) in KINDS {
+        let read = |remark: &'static str| {
+            let rows = [["id", "remark"], ["A001", remark], ["A003", "x"]];
+            let table = Table::from_bytes(&save(&[Sheet::of("list", &rows)]), None)?;
+            let (table, mut row) = (table.headed(&["id"]), StringRecord::new());
+            table.body()?.next_row(&mut row)?;
+            Ok::<_, TableError>(row[1].to_owned())
+        };
+        assert_eq!(read("late\ncall, please").unwrap(), "late call, please");
+        let refusal = read("late\nA002,soon").unwrap_err().to_string();
+        assert!(refusal.contains("line 2: a cell"), "{extension}: {refusal}");
+    }
 }
 
 proptest! {

@@ -389,7 +389,7 @@ impl Table {
         let last = self.wanted.iter().max().filter(|_| self.has_short_rows);
         let least = last.map(|last| last + 1);
         let habits = Habits::of(self.rows_below_header()?, &self.header, main, least)?;
-        let (mut rows, mut row, mut count) = (self.rows(), StringRecord::new(), 0);
+        let (mut rows, mut row, mut count) = (self.rows().with_breaks(), StringRecord::new(), 0);
         while let Some(line) = rows.next_row(&mut row)? {
             count += 1;
             // A header or a note can swallow people, too.

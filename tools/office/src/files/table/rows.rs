@@ -55,6 +55,14 @@ impl<'a> Rows<'a> {
         self
     }
 
+    /// Keeps the line breaks in the cells of a workbook, as a text file does.
+    pub(super) fn with_breaks(mut self) -> Rows<'a> {
+        if let Origin::Sheet(rows) = &mut self.origin {
+            rows.keeps_breaks = true;
+        }
+        self
+    }
+
     /// Reads the next non-empty row, and returns its first line number, starting from 1.
     pub fn next_row(&mut self, row: &mut StringRecord) -> Result<Option<u64>, TableError> {
         loop {

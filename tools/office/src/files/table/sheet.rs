@@ -72,6 +72,7 @@ impl Workbook {
             workbook: self,
             rest: self.sheet().cells(),
             line: 0,
+            keeps_breaks: false,
         }
     }
 }
@@ -82,6 +83,8 @@ pub(super) struct SheetRows<'a> {
     rest: &'a [Cell],
     /// The last line that was passed.
     line: u64,
+    /// Whether line breaks within cells stay. Otherwise they are blanks.
+    pub keeps_breaks: bool,
 }
 
 impl SheetRows<'_> {
@@ -111,7 +114,13 @@ impl SheetRows<'_> {
             for column in &workbook.columns {
                 while cells.next_if(|cell| cell.column < *column).is_some() {}
                 let cell = cells.next_if(|cell| cell.column == *column);
-                row.push_field(cell.map_or("", |cell| workbook.book.text(cell)));
+                match cell {
+                    // The lines of a merged cell count once.
+                    Some(cell) if self.keeps_breaks && !cell.marks.has(Marks::CONTINUED) => {
+                        row.push_field(&workbook.book.lines(cell));
+                    }
+                    _ => row.push_field(cell.map_or("", |cell| workbook.book.text(cell))),
+                }
                 marks.push(cell.map_or(Marks::NONE, |cell| cell.marks));
             }
             if !row.as_slice().is_empty() {

@@ -1,5 +1,6 @@
 //! The content of a workbook, whatever its file format. Memory is taken for cells with content only.
 
+use std::borrow::Cow;
 use std::ops::{BitOr, BitOrAssign, RangeInclusive};
 
 use super::error::{Result, WorkbookError};
@@ -192,6 +193,8 @@ pub(crate) struct Book {
     current: Sheet,
     /// All texts, one after another.
     text: String,
+    /// Where a blank in it stands for a line break, in ascending order.
+    breaks: Vec<u32>,
     memory: usize,
 }
 
@@ -199,6 +202,21 @@ impl Book {
     /// The text of a cell.
     pub fn text(&self, cell: &Cell) -> &str {
         self.get(cell.text)
+    }
+
+    /// The text of a cell, with its line breaks.
+    pub fn lines(&self, cell: &Cell) -> Cow<'_, str> {
+        self.with_breaks(cell.text)
+    }
+
+    pub(super) fn with_breaks(&self, stored: Stored) -> Cow<'_, str> {
+        let mut text = Cow::Borrowed(self.get(stored));
+        let first = self.breaks.partition_point(|at| *at < stored.start);
+        let places = self.breaks[first..].iter().map(|at| at - stored.start);
+        for at in places.take_while(|at| *at < stored.len) {
+            text.to_mut().replace_range(at as usize..=at as usize, "\n");
+        }
+        text
     }
 
     pub(super) fn get(&self, Stored { start, len }: Stored) -> &str {
@@ -222,7 +240,12 @@ impl Book {
         reserved.map_err(|_| WorkbookError::TooLarge)?;
         // Both are below the maximum memory.
         let (start, len) = (self.text.len() as u32, text.len() as u32);
-        match text.contains(['\r', '\n']) {
+        let before = self.breaks.len();
+        for (at, _) in text.match_indices(['\r', '\n']) {
+            self.charge(size_of::<u32>())?;
+            self.breaks.push(start + at as u32);
+        }
+        match self.breaks.len() > before {
             // A value stays in one line of whatever is written from it.
             true => self.text.push_str(&text.replace(['\r', '\n'], " ")),
             false => self.text.push_str(text),

@@ -88,7 +88,7 @@ impl Looks {
     ) -> Result<()> {
         let (format, font) = self.styles.get(style).unwrap_or(&self.general);
         let formatted = |book: &mut Book, (stored, marks): (Stored, Marks)| {
-            let (shown, more) = format.text(book.get(stored));
+            let (shown, more) = format.text(&book.with_breaks(stored));
             let shown = shown.map_or(Ok(stored), |shown| book.store(&shown));
             shown.map(|shown| (shown, marks | more))
         };

@@ -301,7 +301,7 @@ impl OpenCell {
     fn take(&mut self, node: Node<'_>, styles: &Styles) -> Result<()> {
         match node {
             Node::Open("p", _) => {
-                append(&mut self.text, if self.paragraphs > 0 { " " } else { "" })?;
+                append(&mut self.text, if self.paragraphs > 0 { "\n" } else { "" })?;
                 self.paragraphs += 1;
                 self.is_in_paragraph = true;
             }
@@ -310,7 +310,8 @@ impl OpenCell {
                 let blanks = tag.number("c").unwrap_or(1).min(MAX_PIECE);
                 append(&mut self.text, &" ".repeat(blanks))?;
             }
-            Node::Open("tab" | "line-break", _) => append(&mut self.text, " ")?,
+            Node::Open("tab", _) => append(&mut self.text, " ")?,
+            Node::Open("line-break", _) => append(&mut self.text, "\n")?,
             Node::Open("span", tag) => {
                 let style = tag.get("style-name").unwrap_or_default();
                 self.marks |= Marks::STRUCK.when(styles.says(&style, |it| it.is_struck));

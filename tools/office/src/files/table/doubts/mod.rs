@@ -42,7 +42,7 @@ pub(super) enum Doubt {
     Shifted,
     /// The main column has several values.
     Several,
-    /// The main column has a quotation mark.
+    /// The main column has a quotation mark that was not meant for it.
     Quote,
 }
 
@@ -158,12 +158,24 @@ impl Habits {
         if self.is_narrow(row) && !names_nobody() {
             return Some(Doubt::Width(row.len(), self.header, self.width));
         }
-        if !self.has_unnamed && has_value_from(row, self.named) && !names_nobody() {
+        if self.is_widened(row) && !names_nobody() {
             return Some(Doubt::Beyond);
         }
         let doubt = self.main.and_then(|_| self.about_value(row, cell))?;
         let is_known = Instead::of(cell).is_some() || spreadsheet::corruption(cell.text).is_some();
         (!is_known && !names_nobody()).then_some(doubt)
+    }
+
+    /// Whether values may have been pushed behind the last name. Beside an ordinary number, they are notes.
+    fn is_widened(&self, row: &StringRecord) -> bool {
+        if self.has_unnamed || !has_value_from(row, self.named) {
+            return false;
+        }
+        let known = self.main.zip(self.usual.filter(|it| it.has_digits));
+        known.is_none_or(|(main, usual)| {
+            let mut beyond = row.iter().skip(self.named);
+            shape_at(row, main) != usual || beyond.any(|field| Shape::of(field) == usual)
+        })
     }
 
     fn is_narrow(&self, row: &StringRecord) -> bool {
@@ -176,7 +188,8 @@ impl Habits {
 
     fn about_value(&self, row: &StringRecord, cell: Cell<'_>) -> Option<Doubt> {
         let has_usual = |at: &usize| Some(shape_at(row, *at)) == self.usual;
-        if cell.text.contains('"') {
+        // A pair of marks may stand around a nickname.
+        if cell.text.matches('"').count() % 2 == 1 || cell.text.trim_start().starts_with('"') {
             Some(Doubt::Quote)
         } else if shape::is_several(cell.text, self.usual) {
             // A pass and a link have all kinds of separators.
