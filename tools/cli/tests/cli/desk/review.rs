@@ -263,7 +263,7 @@ fn an_erasure_of_a_kind_says_how_many_bodies_it_covers() {
     let live = Live::of(ledger);
     let desk = Desk::of(&live, "en", &["notary"]);
     let fields = [
-        ("body.kind", "20"),
+        ("body.kind", "evidence"),
         ("body.through_height", "1"),
         ("body.before_ms", "2999-01-01T00:00"),
         ("body.legal_basis", "article 47"),
