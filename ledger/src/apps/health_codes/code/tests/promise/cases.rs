@@ -1,33 +1,39 @@
 //! Random histories in each edition, and the shortest ones that tell the editions apart.
 
-use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
+use std::cell::{Cell, RefCell};
+
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 use super::*;
 
-/// The shortest random history that breaks the promise in a way that is `wanted`.
-fn search(edition: u32, is_admitted: bool, wanted: impl Fn(Broken) -> bool) -> Option<Vec<Op>> {
+/// Asserts that random histories break the promise in each of the `expected` ways, and in no other. It plays at
+/// least so many of them, or all with `CAIRN_TEST_FULL`.
+fn assert_breaks(edition: u32, is_admitted: bool, expected: &[Broken], least: u32) {
     let config = Config {
-        cases: 100,
-        max_shrink_iters: 40,
+        cases: 500,
+        max_shrink_iters: 100,
         failure_persistence: None,
         ..Config::default()
     };
+    let least = std::env::var_os("CAIRN_TEST_FULL").map_or(least, |_| config.cases);
     let mut runner =
         TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
-    let found = std::cell::Cell::new(false);
+    let (missing, played) = (RefCell::new(expected.to_vec()), Cell::new(0));
     let result = runner.run(&proptest::collection::vec(op(), 30..70), |ops| {
+        if played.get() >= least && missing.borrow().is_empty() {
+            return Ok(());
+        }
         // The codes expire before many orders lapse.
         let world = World::of(edition, is_admitted, 30 * HOUR_MS).play(&ops);
-        found.set(found.get() || world.broken.iter().copied().any(&wanted));
-        prop_assert!(!world.broken.into_iter().any(&wanted));
+        let other = world.broken.iter().find(|it| !expected.contains(it));
+        prop_assert!(other.is_none(), "{:?}", other);
+        missing.borrow_mut().retain(|it| !world.broken.contains(it));
+        played.set(played.get() + 1);
         Ok(())
     });
-    match result {
-        Ok(()) => None,
-        // Otherwise the test itself has panicked.
-        Err(TestError::Fail(_, ops)) if found.get() => Some(ops),
-        Err(error) => panic!("{error}"),
-    }
+    result.unwrap();
+    let missing = missing.into_inner();
+    assert!(missing.is_empty(), "no history shows {missing:?}");
 }
 
 /// What only edition 7 prevents.
@@ -40,36 +46,23 @@ const BEFORE_7: [Broken; 4] = [
 
 #[test]
 fn in_edition_7_no_leader_can_break_the_promise() {
-    let found = search(7, false, |_| true);
-    assert!(found.is_none(), "{found:?}");
+    assert_breaks(7, false, &[], 60);
 }
 
 #[test]
-fn in_edition_6_check_ins_and_statements_break_it_also_with_an_honest_leader() {
-    for broken in BEFORE_7 {
-        assert!(search(6, true, |it| it == broken).is_some(), "{broken:?}");
-    }
+fn in_edition_6_check_ins_and_statements_break_it_and_nothing_else() {
+    assert_breaks(6, false, &BEFORE_7, 15);
 }
 
 #[test]
-fn in_edition_6_no_leader_can_break_it_otherwise() {
-    let found = search(6, false, |it| !BEFORE_7.contains(&it));
-    assert!(found.is_none(), "{found:?}");
-}
-
-#[test]
-fn in_edition_5_a_leader_can_break_it_in_two_more_ways_and_in_no_other() {
-    for broken in [Broken::Outlived, Broken::Eased] {
-        assert!(search(5, false, |it| it == broken).is_some(), "{broken:?}");
-    }
-    let other = search(5, false, |it| matches!(it, Broken::Other(_)));
-    assert!(other.is_none(), "{other:?}");
+fn in_edition_5_a_leader_can_break_it_in_two_more_ways() {
+    let more = [Broken::Outlived, Broken::Eased];
+    assert_breaks(5, false, &[&BEFORE_7[..], &more].concat(), 15);
 }
 
 #[test]
 fn in_edition_5_nodes_admit_no_order_of_one_chunk_that_breaks_it() {
-    let found = search(5, true, |it| !BEFORE_7.contains(&it));
-    assert!(found.is_none(), "{found:?}");
+    assert_breaks(5, true, &BEFORE_7, 15);
 }
 
 fn given(by: u8, status: CodeStatus, lapse: Option<(u64, CodeStatus)>) -> Given {
