@@ -87,8 +87,9 @@ fn signatures_and_a_refusal_come_back_and_the_last_click_records() {
     assert_eq!(facts(&first.desk.get(&page), "delivery"), ["sent"]);
     Office::of(&live, ORGANISER, &[]).sees("/", "No drafts and no tasks");
 
-    assert!(text(&second.open("/")).contains("Institution 4 is final"));
-    second.sees("/", "gates reject new passes until they learn it");
+    let review = text(&second.open("/"));
+    assert!(review.contains("Institution 4 is final"));
+    assert!(review.contains("gates reject new passes until they learn it"));
     second.sees(&second.click("/", "sign"), "Waits for");
     for office in [&third, &fourth] {
         assert!(office.offers("/", "sign"));
