@@ -231,8 +231,8 @@ function request(from: number, reason: string): HTMLElement {
     "gate",
     t("请先出示成员变更", "Show the change of members first"),
     t(
-      `请在手机上点开通行码下方的“查验点要求出示成员变更”，起始编号 ${from}。如果手机上没有，本设备需要联网。`,
-      `On the phone, open "The gate asks for a change of members" below the pass, from number ${from}. If it has none, this device needs a network.`,
+      `请在手机上点开通行码下方的“如果查验点要求出示成员变更”，起始编号 ${from}。如果手机上没有，本设备需要联网。`,
+      `On the phone, open "If the gate asks for a change of members" below the pass, from number ${from}. If it has none, this device needs a network.`,
     ),
   );
 }

@@ -25,7 +25,7 @@ export class Changes {
   readonly element = h(
     "details",
     { id: "changes", hidden: true, on: { toggle: () => this.begin() } },
-    h("summary", null, t("查验点要求出示成员变更", "The gate asks for a change of members")),
+    h("summary", null, t("如果查验点要求出示成员变更", "If the gate asks for a change of members")),
     this.code,
     this.caption,
     h("div", { class: "field" }, h("label", { for: "changes-from" }, t("起始编号", "From number")), this.from),
