@@ -354,6 +354,7 @@ mod tests {
         assert_eq!(
             inputs_with("type=\"datetime-local\" step=\"1\"", ""),
             [
+                "BodyErasure.before_ms",
                 "CheckIn.observed_at_ms",
                 "CodeIssue.valid_until_ms",
                 "MembershipRestart.base_timestamp_ms",
