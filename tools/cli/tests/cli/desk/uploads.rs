@@ -21,6 +21,8 @@ use crate::scene::lottery::Lottery;
 
 /// The fields for files that the tests below fill, by the source of their form.
 const WALKED: &[(&str, &str)] = &[
+    // An order, and a renewal.
+    ("codes/forms.rs", "ListField::Codes"),
     ("codes/forms.rs", "ListField::Codes"),
     ("codes/forms.rs", "ListField::Holders"),
     ("inbox/list.rs", "\"files\""),
@@ -375,6 +377,27 @@ fn holders_and_codes() {
         let (_, link) = task.split_once("/draft/").expect(&task);
         let draft = desk.get(&format!("/draft/{}", &link[..64]));
         shows(&draft, "Set 2 health codes to: Yellow", how);
+    });
+}
+
+#[test]
+fn the_codes_of_a_renewal() {
+    let mut ledger = Ledger::current();
+    let until_ms = ledger.now + 30 * DAY;
+    issue(&mut ledger, REGION, 1..=3, until_ms);
+    let live = Live::of(ledger);
+    let desk = Desk::of(&live, "en", &["authority"]);
+    let renewal = Upload {
+        fields: &[("region", REGION), ("days", "60")],
+        ..Upload::at(&desk, "/codes/renew", "codes")
+    };
+    let list = format!("姓名,code\n甲,{}\n乙,{}\n", code(2), code(3));
+    renewal.lists(&list, |how, _| {
+        let page = desk.settled("/codes");
+        let newest = page.split("<h3>").nth(1).unwrap_or(&page);
+        // After the first time, both are valid already.
+        shows(newest, "Renewed: ", how);
+        shows(newest, ": 2.", how);
     });
 }
 
