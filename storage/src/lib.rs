@@ -19,7 +19,7 @@
 //! - **The database `raft/` of a data folder.** `raft_log`: the Raft log and the vote. `guard`: the sign guard,
 //!   which permits one cosigned header per height.
 //! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
-//!   `erased`: removing erased bodies from its files.
+//!   `erased`: removing erased bodies from its files. `sweeps`: finding those of an erased kind.
 //!   `evidence`: proofs of equivocation. `view`: a certified state, from which reads are answered.
 //!
 //! Key files (`keys/`) and file operations that differ between systems (`platform/`) are crates of
@@ -39,6 +39,7 @@ pub mod rocks;
 pub mod seal;
 pub mod sim;
 pub mod state_store;
+mod sweeps;
 pub mod view;
 
 pub use database_versions::{DatabaseVersions, SnapshotFile};
