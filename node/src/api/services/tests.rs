@@ -181,6 +181,8 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("ActRange.after", Bytes(PATH)),
     ("AuthorityAct.region", Bytes(200)),
     ("AuthorityAct.reason", Bytes(200)),
+    ("AuthorityAct.genesis_hash", Bytes(HASH)),
+    ("AuthorityAct.rejected_order_id", Bytes(HASH)),
     ("GetNodeStatusResponse.institution", Bytes(200)),
     ("GetNodeStatusResponse.version", Bytes(KEY)),
     ("GetNodeStatusResponse.raft_state", Bytes(KEY)),

@@ -6,7 +6,7 @@
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `people`: the names in a list, for its review.
 //! - `handouts`: the codes, links and sheets of a finished issue.
-//! - `renewals`: the task that gives codes a later end.
+//! - `renewals`: the task that gives codes a later end. `renewal_job` does its work.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
 //!   `appellants` finds the code for it.
 
@@ -18,6 +18,7 @@ mod forms;
 mod handouts;
 mod orders;
 mod people;
+mod renewal_job;
 mod renewals;
 mod task_list;
 mod tasks;

@@ -6,7 +6,7 @@ use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
 use super::tasks::{ApprovalStage, Task};
-use super::{ending, people, renewals};
+use super::{ending, people};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::review;
@@ -43,7 +43,7 @@ fn finished(desk: &Desk, task: &Task) -> Markup {
     let has_page = !desk.settings().page.is_empty();
     html! {
         (notice("yes", &html! { p { strong { (msg.pick(&task.done.0, &task.done.1)) } } }))
-        @if renewals::held_back_file(&desk.folder, task).exists() {
+        @if task.held_back_file(&desk.folder).exists() {
             p.actions { a.button.second href={ "/codes/not-renewed/" (task.id) } download { (msg.save_not_renewed()) } }
         }
         @if task.is_issue() {

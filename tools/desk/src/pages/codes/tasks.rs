@@ -19,6 +19,7 @@ use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::codes_file::{self, List};
 use cairn_office::code::issue::{Issue, People, issue_to};
 use cairn_office::code::order::{Approval, Order, Signers, changed_since, order_as_reviewed};
+use cairn_office::code::renew::Renew;
 use cairn_office::code::states;
 use cairn_office::language::Both;
 use cairn_office::table::{ListSource, Reading, Table};
@@ -28,7 +29,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
 use maud::html;
 use serde::{Deserialize, Serialize};
 
-use super::{people, renewals};
+use super::{people, renewal_job};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
@@ -255,6 +256,11 @@ impl Task {
         ListSource::new(self.dir(folder).join(LIST), self.reading.clone()).unchecked()
     }
 
+    /// The list of the codes that were not renewed. It exists only if there are some.
+    pub fn held_back_file(&self, folder: &Folder) -> PathBuf {
+        self.dir(folder).join("not-renewed.csv")
+    }
+
     /// The file with the codes that were issued.
     pub fn codes(&self, folder: &Folder) -> PathBuf {
         self.dir(folder).join("codes.csv")
@@ -423,12 +429,29 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     start(desk, task, passphrases).await
 }
 
+/// The codes that these tasks have renewed beyond `at_ms`.
+fn renewed_beyond(folder: &Folder, tasks: &[Task], at_ms: u64) -> BTreeSet<[u8; 32]> {
+    let codes = |list: Option<List>| -> BTreeSet<[u8; 32]> {
+        let listed = list.into_iter().flat_map(|list| list.codes);
+        listed.map(|listed| listed.code).collect()
+    };
+    let mut valid = BTreeSet::new();
+    for task in tasks {
+        if task.is_done() && task.renew_until_ms.is_some_and(|until_ms| at_ms < until_ms) {
+            let listed = codes(List::of(&task.list(folder)).ok());
+            let left_out = codes(List::read(&task.held_back_file(folder)).ok());
+            valid.extend(listed.difference(&left_out));
+        }
+    }
+    valid
+}
+
 /// How many of these people have a code of the form's region that this desk has issued, and that has not expired.
 fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
     let mut without = BTreeSet::from_iter(holders);
     let all = without.len();
     let tasks = Task::all(folder);
-    let renewed = renewals::valid_at(folder, &tasks, form.at_ms);
+    let renewed = renewed_beyond(folder, &tasks, form.at_ms);
     for task in &tasks {
         let days = task.issue.as_ref().map_or(0, |issue| issue.days);
         let is_valid = form.at_ms < task.at_ms.saturating_add(days.saturating_mul(DAY_MS));
@@ -512,7 +535,14 @@ async fn run(
             format!("{codes} codes are issued, all green."),
         )
     } else if let Some(until_ms) = task.renew_until_ms {
-        renewals::run(&desk.folder, &session, &signer, (&task, until_ms), job).await?
+        let what = Renew {
+            region: task.region.clone(),
+            codes: List::of(&task.list(&desk.folder))?,
+            valid_until_ms: until_ms,
+            visibility: default_visibility(EntryKind::CodeIssue),
+        };
+        let held_back = task.held_back_file(&desk.folder);
+        renewal_job::run(&session, &signer, what, &held_back, job).await?
     } else {
         let Some(what) = task.to_order(&desk.folder)? else {
             return Err(DeskError::message(
