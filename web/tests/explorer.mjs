@@ -37,6 +37,8 @@ export function explorer(world) {
     const page = await visit(t, `${first()}/#/log`, "zh-CN");
     await page.waitForSelector(".progress .shape");
     const newest = Number(await page.locator(".entries .leaf").first().textContent());
+    await page.waitForSelector(".state");
+    await world.picture(page, "explorer");
     await page.getByText("各服务器是否一致").click();
     await page.getByText(`一致，到第 ${newest} 条`).first().waitFor();
     const overview = await page.locator(".overview").textContent();
@@ -44,7 +46,6 @@ export function explorer(world) {
     await shot(page, "log-hall-zh", true);
 
     assert.ok((await page.locator(".entries tbody tr").first().boundingBox()).y < 768, "the entries begin on the first screen");
-    await world.picture(page, "explorer");
     await search(page, "masks FOR");
     await page.locator(".list a", { hasText: "Masks for" }).waitFor();
     await page.selectOption("#kind", "batch-result");
