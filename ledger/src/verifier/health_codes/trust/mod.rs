@@ -23,6 +23,7 @@ use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
 use crate::encoding::file::{self, FileError};
 use crate::engine::genesis::GenesisError;
 use crate::governance::epochs::{EpochError, Epochs};
+use crate::verifier::rollback::TOLERANCE_MS;
 
 #[doc(hidden)]
 pub use rejections::ProvenRecognition;
@@ -215,7 +216,10 @@ impl TrustedLedger {
         ledger.epochs.extend(change)?;
         let next = ledger.epochs.newest().epoch;
         let end = EpochEnd::of(&ledger.epochs, next - 1, change);
-        let end = end.map_err(|error| EpochError::Certificate { next, error })?;
+        let mut end = end.map_err(|error| EpochError::Certificate { next, error })?;
+        // Former keys can cosign the true block again with any time. They cannot change the block's own.
+        let latest_ms = end.position.timestamp_ms.saturating_add(TOLERANCE_MS);
+        end.latest_as_of_ms = end.latest_as_of_ms.min(latest_ms);
         ledger.ends.push(end);
         Ok((ledger, end))
     }

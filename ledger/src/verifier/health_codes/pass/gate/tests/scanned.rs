@@ -62,6 +62,19 @@ fn a_gate_asks_for_a_change_learns_it_and_then_rejects_the_former_members() {
 }
 
 #[test]
+fn the_true_change_with_later_cosignatures_gives_former_keys_no_more_time() {
+    let (mut former, mut gate) = before_a_change();
+    let mut city = rotated(&former, 120, NOW - MINUTE);
+    let checkpoint = city.changes[0].checkpoint.clone().unwrap();
+    let header = crate::encoding::canonical::decode(&checkpoint.header).unwrap();
+    let signers = Vec::from_iter(former.keys.iter().map(|key| (*key, NOW + 20 * DAY)));
+    city.changes[0].checkpoint = Some(former.certify(&header, &signers));
+    assert_eq!(scan(&mut gate, &parts(&city, 0)).name(), "LEARNT");
+    let why = rejection_of(&mut gate, &former.pass_of(green(), NOW), NOW);
+    assert_eq!(why.reason(), "REMOVED_MEMBERS");
+}
+
+#[test]
 fn a_false_change_raises_an_alarm_and_keeps_no_true_pass_out() {
     let (former, gate) = before_a_change();
     let mut city = rotated(&former, 120, NOW - MINUTE);
