@@ -6,9 +6,10 @@ use cairn_json::words;
 use cairn_ledger::blocks::{BlockEntry, Cursor};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{apply, map};
+use cairn_ledger::{apply, kinds, map};
 use cairn_proto::v1;
 use rusqlite::{Connection, Row};
+use serde_json::Value;
 
 use super::error::{CopyError, Result};
 use super::read::{Tip, decode};
@@ -95,7 +96,13 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
                 .advance(&block)
                 .map_err(|it| CopyError::damaged(&at, it))?;
             for (entry, shown) in verified.iter().zip(shown) {
-                require(shown == columns(db, entry)?, || {
+                let (mut shown, mut expected) = (shown, columns(db, entry)?);
+                let bodies = (shown.pop().flatten(), expected.pop().flatten());
+                let is_same_body = match &bodies {
+                    (Some(stored), Some(now)) => is_same_body(entry.envelope.kind(), stored, now),
+                    (stored, now) => stored == now,
+                };
+                require(shown == expected && is_same_body, || {
                     format!("the row of entry {} is not what the entry says", entry.id)
                 })?;
             }
@@ -138,4 +145,47 @@ fn columns(db: &Connection, entry: &BlockEntry) -> Result<Vec<Option<String>>> {
         rows::hex_or_null(&envelope.subject),
         body_json(envelope.kind(), &entry.signed.body),
     ])
+}
+
+/// Whether the JSON of a body is what this program writes, or what a release wrote that knew fewer fields.
+fn is_same_body(kind: v1::EntryKind, stored: &str, now: &str) -> bool {
+    let with_later_fields = || {
+        let mut fields = cairn_json::write::message((kinds::of(kind)?.body)(), &[])?;
+        let known: Value = serde_json::from_str(stored).ok()?;
+        // SQLite could read another spelling differently, such as a key that appears twice.
+        let written = known.to_string();
+        let known = known.as_object().filter(|_| written == stored)?;
+        fields.as_object_mut()?.extend(known.clone());
+        Some(fields == serde_json::from_str::<Value>(now).ok()?)
+    };
+    stored == now || with_later_fields() == Some(true)
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_ledger::canonical;
+
+    use super::*;
+
+    #[test]
+    fn a_stored_body_may_lack_only_fields_that_are_empty() {
+        let kind = v1::EntryKind::CodeIssue;
+        let json = |renew| {
+            let body = v1::CodeIssue {
+                region: "lakeside".to_owned(),
+                renew,
+                ..Default::default()
+            };
+            body_json(kind, &canonical::encode(&body)).unwrap()
+        };
+        let mut released: Value = serde_json::from_str(&json(false)).unwrap();
+        released.as_object_mut().unwrap().remove("renew").unwrap();
+        let released = released.to_string();
+        assert!(is_same_body(kind, &released, &json(false)));
+        assert!(!is_same_body(kind, &released, &json(true)));
+        let twice = released.replacen('{', r#"{"region":"hillside","#, 1);
+        for edited in [released.replace("lakeside", "hillside"), twice] {
+            assert!(!is_same_body(kind, &edited, &json(false)));
+        }
+    }
 }
