@@ -6,6 +6,7 @@
 //! and is not a failure.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::net::{TcpStream, ToSocketAddrs as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
@@ -93,10 +94,31 @@ fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
             note("check", "certificate", &warning);
         }
     }
+    for key in tls_keys(&config) {
+        if std::fs::metadata(key).is_ok_and(|found| found.permissions().mode() & 0o004 != 0) {
+            let at = key.display();
+            let warning = format!(
+                "the mode of {at} lets everybody read it: let only the node's user or group do so"
+            );
+            note("check", "TLS key", &warning);
+        }
+    }
     match &config.role {
         Role::Member(member) => check_member(&config, member, note),
         Role::Replica(follow) => process::runtime()?.block_on(check_replica(&config, follow, note)),
     }
+}
+
+/// The files of the node's TLS keys. The start accepts them with any mode.
+fn tls_keys(config: &Config) -> BTreeSet<&Path> {
+    let listeners = config.restricted_listeners();
+    let own = listeners.filter_map(|(_, listener)| listener.tls.as_ref());
+    let identity = match &config.role {
+        Role::Member(_) => None,
+        Role::Replica(follow) => Some(&follow.identity),
+    };
+    let all = config.tls.iter().chain(own).chain(identity);
+    all.map(|files| files.key.as_path()).collect()
 }
 
 /// Asks a replica that runs, and tries each source as the replica would.

@@ -6,8 +6,10 @@ use std::os::unix::fs::FileTypeExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::{Context as _, anyhow, bail, ensure};
 use cairn_ledger::hash::Hash;
+use rustix::fs::{Access, access};
+use rustix::io::Errno;
 use rustix::process::{Resource, getrlimit};
 use socket2::{Domain, Socket, Type};
 
@@ -23,6 +25,18 @@ use crate::tls::{ClientCertificates, Tls};
 const MIN_OPEN_FILES: u64 = 8_192;
 /// The folder that systemd makes for the time that the service runs.
 const RUNTIME_FOLDER: &str = "/run/cairn";
+/// The folders without which a member cannot start, and the files that it opens for writing. RocksDB only reads
+/// or replaces its other files, so they may be read-only.
+const MEMBER_PARTS: [&str; 6] = [
+    "lock",
+    "raft",
+    "raft/LOCK",
+    "raft/TAIL-MARKER",
+    "ledger",
+    "inbox",
+];
+/// The same for a replica.
+const REPLICA_PARTS: [&str; 2] = ["lock", "map"];
 
 /// Something that may come late at boot: a disk, an address or a name. A starting node waits for it.
 #[derive(Debug, thiserror::Error)]
@@ -100,7 +114,12 @@ fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
     let (data, raft_id) = (&config.data, config.member().ok().map(|it| it.raft_id));
     mount::check(data).map_err(|error| Late(error.to_string()))?;
     let wanted = chain_id.map(|chain_id| data_folder::identity(chain_id, raft_id));
-    Ok(match data_folder::check(data, wanted.as_deref())? {
+    let owner = data_folder::check(data, wanted.as_deref())?;
+    match &config.role {
+        Role::Member(_) => parts(data, &MEMBER_PARTS)?,
+        Role::Replica(_) => parts(data, &REPLICA_PARTS)?,
+    }
+    Ok(match owner {
         Some(owner) => format!("{}, owned by {owner}", data.display()),
         None if mount::is_unused(data) => {
             format!(
@@ -110,6 +129,33 @@ fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
         }
         None => format!("{}, owned by nobody yet", data.display()),
     })
+}
+
+/// Fails if one of these parts of the data folder is there, and the start could not open it.
+fn parts(data: &Path, names: &[&str]) -> anyhow::Result<()> {
+    for name in names {
+        let path = data.join(name);
+        let (at, found) = (
+            path.display(),
+            access(&path, Access::READ_OK | Access::WRITE_OK),
+        );
+        ensure!(
+            found != Err(Errno::ACCESS),
+            "the node cannot read and write {at}: Permission denied. As its owner, run chmod u+rw {at}"
+        );
+        // Opening a file creates the target of its link. Making a folder does not.
+        let is_folder = ["raft", "ledger", "inbox", "map"].contains(name);
+        if is_folder
+            && found == Err(Errno::NOENT)
+            && let Ok(target) = path.read_link()
+        {
+            bail!(
+                "{at} is a link to {}, which is missing. Perhaps its disk is not mounted: mount it, or correct the link",
+                target.display()
+            );
+        }
+    }
+    Ok(())
 }
 
 /// The other settings, and the files that they name.
@@ -212,4 +258,49 @@ fn open_files() -> anyhow::Result<String> {
         "at most {max}; raise the limit: LimitNOFILE=65536 in the service, or ulimit -Hn"
     );
     Ok(format!("up to {max}"))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use std::fs::{self, Permissions};
+    use std::os::unix::fs::{PermissionsExt as _, symlink};
+
+    use super::*;
+
+    #[test]
+    fn a_link_to_a_missing_folder_is_refused_until_that_is_there() {
+        for name in ["raft", "ledger", "inbox"] {
+            let root = tempfile::tempdir().unwrap();
+            let (data, disk) = (root.path(), root.path().join("disk"));
+            parts(data, &MEMBER_PARTS).unwrap();
+            symlink(&disk, data.join(name)).unwrap();
+            let error = parts(data, &MEMBER_PARTS).unwrap_err().to_string();
+            let expected = format!("{name} is a link to {}, which is missing", disk.display());
+            assert!(error.contains(&expected), "{error}");
+            parts(data, &REPLICA_PARTS).unwrap();
+            fs::create_dir(&disk).unwrap();
+            parts(data, &MEMBER_PARTS).unwrap();
+        }
+    }
+
+    #[test]
+    fn a_read_only_file_is_refused_only_if_the_start_writes_it() {
+        for (name, is_written) in [
+            ("lock", true),
+            ("raft/LOCK", true),
+            ("raft/TAIL-MARKER", true),
+            ("raft/000009.sst", false),
+        ] {
+            let root = tempfile::tempdir().unwrap();
+            let path = root.path().join(name);
+            fs::create_dir(root.path().join("raft")).unwrap();
+            fs::write(&path, "").unwrap();
+            fs::set_permissions(&path, Permissions::from_mode(0o400)).unwrap();
+            // Root can write it anyway.
+            let is_denied = fs::write(&path, "").is_err();
+            let checked = parts(root.path(), &MEMBER_PARTS);
+            assert_eq!(checked.is_err(), is_written && is_denied, "{name}");
+        }
+    }
 }

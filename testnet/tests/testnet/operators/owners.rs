@@ -128,5 +128,10 @@ fn no_command_leaves_files_that_their_user_cannot_use_or_calls_them_damaged() {
         says(990, "cairn-node fsck", "Permission denied");
         run(0, "chmod -R u+rwX 1/node/data");
     }
+    for file in ["raft/LOCK", "raft/TAIL-MARKER"] {
+        run(0, &format!("chmod 400 1/node/data/{file}"));
+        says(990, "cairn-node doctor", "chmod u+rw");
+        run(0, &format!("chmod 600 1/node/data/{file}"));
+    }
     says(990, "cairn-node fsck", "keys are intact");
 }
