@@ -4,6 +4,7 @@
 //! file of its own. Codes that were never issued, or belong to another region, are reported before anything is
 //! submitted. The result is what the map proves afterwards.
 
+use std::io::Read as _;
 use std::path::Path;
 
 use cairn_client::clock;
@@ -11,7 +12,7 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::{reject_reason, sign_entry};
 use cairn_client::system;
 use cairn_ledger::code::rules::Renewal;
 use cairn_ledger::code::{MAX_CHUNK_CODES, NAMESPACE};
@@ -19,7 +20,8 @@ use cairn_ledger::edition::RENEWALS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::facts::EffectiveStatus;
 use cairn_ledger::{canonical, map};
-use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility, WaitFor};
+use cairn_platform::own_file;
+use cairn_proto::v1::{self, CodeStatus, EntryKind, RejectReason, Visibility, WaitFor};
 
 use super::codes_file::{List, Listed};
 use super::days::Days;
@@ -30,6 +32,8 @@ use crate::files::problems::Problems;
 
 /// The codes whose states are in memory at once. A list may have millions.
 const AT_ONCE: usize = 32 * MAX_CHUNK_CODES;
+/// The header of a list of codes that were not renewed.
+const HELD_BACK_COLUMNS: [&str; 3] = ["code", "list_line", "status"];
 
 /// What to renew.
 #[derive(Debug)]
@@ -188,8 +192,28 @@ async fn settle(
     Ok(())
 }
 
+/// Advises another run, unless that would be refused in the same way.
 fn interrupted(failure: Failure) -> Failure {
+    let can_help = failure.is_retryable()
+        || matches!(failure.kind(), Failure::Failed(_))
+        || failure.refused_for() == Some(reject_reason(RejectReason::Expired));
+    if !can_help {
+        return failure;
+    }
     failure.map(|message| format!("{message}; run the same command again to renew the other codes"))
+}
+
+/// Whether [`Renewed::write_held_back`] may write here: there is no file, an empty one, or an earlier such list.
+pub fn may_hold_held_back(path: &Path) -> bool {
+    if !path.is_file() {
+        return !path.exists();
+    }
+    let mut start = Vec::new();
+    let read = own_file::open(path).and_then(|file| file.take(64).read_to_end(&mut start));
+    let start = String::from_utf8_lossy(&start);
+    // A spreadsheet program may have saved it again.
+    let header = start.trim_start_matches('\u{feff}').lines().next();
+    read.is_ok() && header.is_none_or(|line| line.split(',').eq(HELD_BACK_COLUMNS))
 }
 
 impl HeldBack {
@@ -204,7 +228,7 @@ impl Renewed {
     pub fn write_held_back(&self, path: &Path) -> Result<(), Failure> {
         let written = private_file::update(&file::lock(path)?, |file| {
             let mut lines = CsvWriter::for_programs(file);
-            lines.row(["code", "list_line", "status"])?;
+            lines.row(HELD_BACK_COLUMNS)?;
             for it in &self.held_back {
                 lines.push(&hex::encode(it.listed.code));
                 lines.push(&it.listed.line.to_string());
@@ -216,5 +240,26 @@ impl Renewed {
             Failure::Failed(format!("cannot write {}: {error}", path.display()))
                 .in_chinese("无法写入未续期的名单。请检查磁盘空间。")
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn another_run_is_advised_only_if_it_can_help() {
+        let refused = |reason: &str| Failure::Refused {
+            reason: reason.to_owned(),
+            message: reason.to_owned(),
+        };
+        for (failure, can_help) in [
+            (refused("OUTSIDE_MANDATE"), false),
+            (refused("EXPIRED"), true),
+            (Failure::Unknown("no answer".to_owned()), true),
+        ] {
+            let message = interrupted(failure).to_string();
+            assert_eq!(message.contains("again"), can_help, "{message}");
+        }
     }
 }

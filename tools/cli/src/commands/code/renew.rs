@@ -52,7 +52,7 @@ pub struct Renew {
 pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
     let started = Instant::now();
     if let Some(out) = &args.not_renewed
-        && (is_same_file(out, &args.from) || is_same_file(out, &args.key))
+        && (is_same_file(out, &args.from) || !renew::may_hold_held_back(out))
     {
         let out = out.display();
         let message = format!("--not-renewed would overwrite {out}; choose another file");

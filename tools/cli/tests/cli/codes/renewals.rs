@@ -79,6 +79,12 @@ fn nothing_is_renewed_with_a_bad_list_or_an_earlier_edition() {
         assert!(stderr.contains(expected), "{stderr}");
         let overwrite = [renew(&key, &list), vec!["--not-renewed", &list]].concat();
         fails(&city.args(&overwrite), 2);
+        let issued = city.write("issued.csv", "code,secret\n");
+        for other in [issued.as_str(), key.as_str()] {
+            let overwrite = [renew(&key, &list), vec!["--not-renewed", other]].concat();
+            let stderr = fails(&city.args(&overwrite), 2);
+            assert!(stderr.contains("would overwrite"), "{stderr}");
+        }
         assert_eq!(city.kinds().last(), Some(&EntryKind::StatusChunk));
     }
 }
