@@ -127,7 +127,12 @@ fn first_base(default: u16) -> anyhow::Result<u16> {
     };
     let base = text.parse().ok();
     base.filter(|port| (1_024..LAST).contains(port))
-        .with_context(|| format!("{BASE_VARIABLE} must be a port from 1024 to {LAST}, as in 18000"))
+        .with_context(|| {
+            format!(
+                "{BASE_VARIABLE} must be a port from 1024 to {}, as in 18000",
+                LAST - 1
+            )
+        })
 }
 
 #[cfg(test)]
