@@ -315,6 +315,7 @@ messages! {
     what_to_do() "怎么办" "What to do";
     correct_line() "请更正" "Correct the line";
     save_problems() "保存问题清单" "Save the list of problems";
+    confirm_line(line) "第 {line} 行没有错，照原样读取" "Line {line} is right: read it as it is";
     confirm_lines(lines) "第 {lines} 行没有错，照原样读取" "Lines {lines} are right: read them as they are";
     tag_key_missing() "规则中写的标签密钥不在本机，请把它放到密钥文件夹。" "The tag key that the rules name is not here. Put it into the folder with the keys.";
     prepare_for_notary() "准备交给公证处的文件" "Prepare the file for the notary";

@@ -4,7 +4,7 @@
 
 use std::io::{self, Write};
 
-use csv::ByteRecord;
+use csv::{ByteRecord, QuoteStyle};
 
 use crate::files::spreadsheet::{MARK, is_fragile_number, is_marked};
 
@@ -35,6 +35,8 @@ impl<W: Write> CsvWriter<W> {
     #[expect(clippy::disallowed_methods, reason = "this is the one writer")]
     pub(crate) fn with_buffer(file: W, bytes: usize) -> CsvWriter<W> {
         let mut builder = csv::WriterBuilder::new();
+        // `end_row` quotes, because the library knows only one separator.
+        builder.quote_style(QuoteStyle::Never);
         let lines = builder.flexible(true).buffer_capacity(bytes);
         CsvWriter {
             lines: lines.from_writer(file),
@@ -60,7 +62,7 @@ impl<W: Write> CsvWriter<W> {
         }
     }
 
-    /// The fields of the row so far, as they are written.
+    /// The fields of the row so far, as they are written, but without quotes.
     pub(crate) fn fields(&self) -> impl Iterator<Item = &[u8]> {
         self.row.iter()
     }
@@ -75,6 +77,9 @@ impl<W: Write> CsvWriter<W> {
 
     /// Ends the row.
     pub fn end_row(&mut self) -> io::Result<()> {
+        if needs_quotes(self.row.as_slice()) {
+            self.row = self.row.iter().map(quoted).collect();
+        }
         let written = self.lines.write_byte_record(&self.row);
         self.row.clear();
         Ok(written?)
@@ -84,6 +89,21 @@ impl<W: Write> CsvWriter<W> {
     pub fn finish(self) -> io::Result<W> {
         self.lines.into_inner().map_err(|error| error.into_error())
     }
+}
+
+/// Semicolons and tabs count, because an import may split at them, and take what follows for a formula.
+fn needs_quotes(text: &[u8]) -> bool {
+    text.iter()
+        .any(|byte| matches!(byte, b',' | b';' | b'\t' | b'"' | b'\r' | b'\n'))
+}
+
+/// A field, in quotes if it needs them.
+fn quoted(field: &[u8]) -> Vec<u8> {
+    if !needs_quotes(field) {
+        return field.to_vec();
+    }
+    let text = String::from_utf8_lossy(field).replace('"', "\"\"");
+    format!("\"{text}\"").into_bytes()
 }
 
 #[cfg(test)]
@@ -98,7 +118,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_field_is_a_formula_and_each_comes_back(text in "[-=+@＝'\t\n ,\"a1]{0,6}") {
+        fn no_field_is_a_formula_and_each_comes_back(text in "[-=+@＝'\t\r\n ,;\"a1]{0,6}") {
             let mut lines = CsvWriter::for_programs(Vec::new());
             lines.row([&*text, "x"]).unwrap();
             let bytes = lines.finish().unwrap();
@@ -106,6 +126,15 @@ mod tests {
             prop_assert!(!header[0].trim().starts_with(['-', '=', '+', '@', '＝']));
             prop_assert_eq!(unmarked(&header[0]), text);
         }
+    }
+
+    #[test]
+    fn only_fields_with_a_separator_or_a_quote_are_quoted() {
+        let mut lines = CsvWriter::for_programs(Vec::new());
+        lines.row(["a;=1+1", "\t=1+1", "a b", "", "a,\"b"]).unwrap();
+        lines.row([""]).unwrap();
+        let expected = "\"a;=1+1\",\"'\t=1+1\",a b,,\"a,\"\"b\"\n\"\"\n";
+        assert_eq!(lines.finish().unwrap(), expected.as_bytes());
     }
 
     #[test]

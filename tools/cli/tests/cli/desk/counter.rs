@@ -93,7 +93,7 @@ impl Shop {
     /// Presses a button below the scan that is not settled.
     fn settle(&self, desk: &Desk, goods: &str) -> String {
         let form = forms(&desk.get(&self.counter)).pop().unwrap();
-        let fields = [form.values(), vec![("goods", goods)]].concat();
+        let fields = [form.values(), vec![("goods", goods), ("final", "yes")]].concat();
         desk.get(&desk.submit(&form.action, &fields, &[]).unwrap())
     }
 
@@ -202,6 +202,17 @@ fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over()
             Fault::ProcessAfter => &["in-doubt"],
             Fault::ProcessBefore => &["open"],
         };
+        if matches!(expected, ["owed" | "in-doubt"]) {
+            let page = desk.get(&shop.counter);
+            assert!(!facts(&page, "hand_over").contains(&"unknown"), "{fault:?}");
+            assert!(page.contains("随时可以回来"), "{}", text(&page));
+            assert_eq!(page.contains("还没有发放，"), expected == ["in-doubt"]);
+            // Without the confirmation, the scan stays.
+            let form = forms(&page).pop().unwrap();
+            let fields = [form.values(), vec![("goods", "settled")]].concat();
+            let refused = desk.submit(&form.action, &fields, &[]).unwrap_err();
+            assert!(refused.contains("没有删除"), "{}", text(&refused));
+        }
         assert_eq!(
             facts(&desk.get(&shop.counter), "scan"),
             expected,
@@ -209,7 +220,9 @@ fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over()
         );
 
         assert_eq!(shop.serve(&other, rank), !is_recorded, "{fault:?}");
-        assert!(!shop.scan(&other, &fresh()).contains("补发") || !is_recorded);
+        let elsewhere = shop.scan(&other, &fresh());
+        assert!(!elsewhere.contains("补发") || !is_recorded);
+        assert_eq!(elsewhere.contains("先扫码的柜台"), is_recorded, "{fault:?}");
         if is_told && fault == Fault::ProcessAfter {
             shop.settle(&desk, "settled");
         }

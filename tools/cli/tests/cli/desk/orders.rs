@@ -73,6 +73,7 @@ fn an_order_leaves_out_those_whom_it_would_ease_unless_they_are_chosen_and_the_c
     let live = household(FREE_REGION);
     let desk = Desk::start(&live, &live.node.url);
     give(&desk, &review(&desk, FREE_REGION, (Red, "14"), &[1, 2]));
+    assert!(desk.get("/codes").contains("Codes changed: 2."));
 
     let check = review(&desk, FREE_REGION, (Yellow, "1"), &[2, 3]);
     let page = desk.get(&check);
@@ -149,6 +150,13 @@ fn a_review_is_shown_again_if_a_code_has_changed_and_an_order_can_be_given_up() 
     desk.submit(&remove.action, &remove.values(), &[]).unwrap();
     assert!(offered(&desk.get("/codes"), "continue").is_none());
     assert!(lines(&approver.get("/"), "sign").is_empty());
+
+    give(&desk, &review(&desk, REGION, (Yellow, "1"), &[2]));
+    let draft = lines(&approver.get("/"), "sign").remove(0);
+    let refuse = offered(&approver.get(&draft), "refuse").unwrap();
+    let fields = [refuse.values(), vec![("reason", "wrong list")]].concat();
+    approver.post(&refuse.action, &fields, &[]).unwrap();
+    assert_eq!(facts(&desk.get("/codes"), "approval"), ["refused"]);
 }
 
 /// Cases and contacts are both approved before either takes effect. The clerk then does what the pages offer.

@@ -220,7 +220,7 @@ fn registrar_and_notary_each_confirm_a_doubtful_line() {
     let path = |name: &str| live.path(&format!("desk/lotteries/{id}/{name}"));
     let asks = |page: &str| {
         shows(page, "further rows of the list", "doubt");
-        shows(page, "Lines 2 are right", "choice");
+        shows(page, "Line 2 is right", "choice");
     };
 
     let action = format!("{page}/list");

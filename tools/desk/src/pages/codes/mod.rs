@@ -163,7 +163,7 @@ pub async fn waiting(
             None if is_interrupted => msg.task_is_unfinished(task.title(msg)),
             Some(ApprovalStage::Given) => msg.approved_go_on(task.title(msg)),
             Some(ApprovalStage::Expired) => msg.order_expired_redraft(task.title(msg)),
-            Some(ApprovalStage::Awaited) | None => continue,
+            Some(ApprovalStage::Awaited | ApprovalStage::Refused) | None => continue,
         };
         add(title, format!("/codes#order-{}", task.id));
     }

@@ -71,6 +71,10 @@ fn unfinished(
         notice("care", &html! { p { strong { (text) } } })
     };
     let is_stuck = !task.changed_lines.is_empty();
+    let lacks_approval = matches!(
+        approval,
+        Some(ApprovalStage::Awaited | ApprovalStage::Refused)
+    );
     let button = |step: &str, fields: Markup| {
         let fields = html! { input type="hidden" name="task" value=(task.id); (fields) };
         widgets::form(&format!("/codes/{step}"), &fields)
@@ -86,6 +90,10 @@ fn unfinished(
                         (fact("approval", "awaited", &html! { (msg.order_awaits_approval()) }))
                         " " a href={ "/draft/" (task.draft) } { (msg.open_draft()) }
                     },
+                    Some(ApprovalStage::Refused) => {
+                        (care("refused", msg.order_was_refused()))
+                        p { a href={ "/draft/" (task.draft) } { (msg.open_draft()) } }
+                    },
                     Some(ApprovalStage::Given) => (care("given", msg.order_is_approved())),
                     Some(ApprovalStage::Expired) => (care("expired", msg.order_draft_expired())),
                 }
@@ -96,7 +104,7 @@ fn unfinished(
                 (button("continue", html! {
                     (review::on_page(msg, EntryKind::StatusChunk))
                     (passphrase(msg, &[&authority.key]))
-                    button.second[approval == Some(ApprovalStage::Awaited)] { (msg.resume_task()) }
+                    button.second[lacks_approval] { (msg.resume_task()) }
                 }))
             }
             @if task.order.is_some() {

@@ -171,6 +171,8 @@ impl NewStatus {
 pub enum ApprovalStage {
     /// The other office has not signed yet.
     Awaited,
+    /// An office has refused to sign, and signatures are missing.
+    Refused,
     /// It has signed.
     Given,
     /// The draft expired before it was recorded.
@@ -308,11 +310,14 @@ impl Task {
         if recorded.is_some() {
             return Ok(Some(ApprovalStage::Given));
         }
-        let entry = match StoredDraft::read(folder, &id) {
-            Ok(item) => item.entry,
+        let (entry, is_refused) = match StoredDraft::read(folder, &id) {
+            Ok(item) => {
+                let is_refused = !item.meta.refusals.is_empty() || !item.meta.refused.is_empty();
+                (item.entry, is_refused)
+            }
             // Somebody removed it from the inbox.
             Err(_) => match drafts::read(&self.own_draft(folder)) {
-                Ok(entry) => entry,
+                Ok(entry) => (entry, false),
                 Err(_) => return Ok(None),
             },
         };
@@ -324,6 +329,7 @@ impl Task {
         let is_complete = is_signed && session.check(&entry).await.is_ok_and(|it| it.is_empty());
         Ok(Some(match is_complete {
             true => ApprovalStage::Given,
+            false if is_refused => ApprovalStage::Refused,
             false => ApprovalStage::Awaited,
         }))
     }

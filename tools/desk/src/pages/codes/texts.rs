@@ -63,11 +63,12 @@ messages! {
 
     // Approvals.
     order_is_approved() "已批准，但健康码还没有改变。请点“继续”。" "It is approved, but no code has changed yet. Choose \"Go on\".";
+    order_was_refused() "有单位拒绝批准，健康码没有改变。原因请看草稿。" "An office has refused to approve it, and no code has changed. The draft says why.";
     order_draft_expired() "草稿已过期，健康码没有改变。点“继续”重新起草，再请对方批准。" "The draft has expired, and no code has changed. \"Go on\" drafts it again for a new approval.";
     approved_go_on(order) "已批准，请点继续：{order}" "Approved, go on with it: {order}";
     order_expired_redraft(order) "草稿已过期，请重新起草：{order}" "Expired, draft it again: {order}";
     order_not_in_effect() "健康码还没有改变：发码部门点“继续”之后，赋码决定才生效。" "No code has changed yet. The order takes effect when the issuing authority goes on with it.";
-    order_is_in_effect(codes) "赋码决定已生效，改变了 {codes} 个健康码。" "The order is in effect: {codes} codes changed.";
+    order_is_in_effect(codes) "赋码决定已生效，改变了 {codes} 个健康码。" "The order is in effect. Codes changed: {codes}.";
 
     // Appeals.
     file_appeal() "代持码人申诉" "File an appeal for a holder";

@@ -21,6 +21,7 @@ use crate::pages::lottery_files::own_rows::own_rows;
 use crate::pages::review;
 use crate::store::keys::{Author, Key};
 use crate::ui::form::ListField;
+use crate::ui::messages::Messages;
 use crate::ui::widgets::{
     self, Need, auto_form, contact, facts, field, file, form, notice, passphrase, untrusted,
     untrusted_str,
@@ -300,7 +301,7 @@ fn problems(view: &View<'_>, list: &List) -> Markup {
             a.button.second href=(address(view, PROBLEMS)) download { (msg.save_problems()) }
             @if !list.doubtful.is_empty() {
                 (form(&view.address("confirm"), &html! {
-                    button.second { (msg.confirm_lines(join(&list.doubtful))) }
+                    button.second { (confirmation(msg, &list.doubtful)) }
                 }))
             }
         }
@@ -367,7 +368,7 @@ fn compare(view: &View<'_>, tag: &Key) -> Markup {
                 @if !list.doubtful.is_empty() {
                     label.box {
                         input type="checkbox" name="confirm" value="yes";
-                        span { (msg.confirm_lines(join(&list.doubtful))) }
+                        span { (confirmation(msg, &list.doubtful)) }
                     }
                 }
                 (passphrase(msg, &[tag]))
@@ -398,7 +399,10 @@ fn address(view: &View<'_>, name: &str) -> String {
     view.address(&format!("file/{name}"))
 }
 
-fn join(lines: &[u64]) -> String {
+fn confirmation(msg: Messages, lines: &[u64]) -> String {
     let lines: Vec<String> = lines.iter().map(u64::to_string).collect();
-    lines.join(", ")
+    match &lines[..] {
+        [line] => msg.confirm_line(line),
+        _ => msg.confirm_lines(lines.join(", ")),
+    }
 }

@@ -367,10 +367,13 @@ impl Table {
         let named: Vec<String> = lines.iter().map(u64::to_string).collect();
         let button = Both::of(
             format!("第 {} 行没有错，照原样读取", named.join("、")),
-            format!(
-                "Lines {} are right: read them as they are",
-                named.join(", ")
-            ),
+            match &named[..] {
+                [line] => format!("Line {line} is right: read it as it is"),
+                _ => format!(
+                    "Lines {} are right: read them as they are",
+                    named.join(", ")
+                ),
+            },
         );
         let answers = vec![(button, self.reading.clone().confirming(lines))];
         Some(Question { text, answers })

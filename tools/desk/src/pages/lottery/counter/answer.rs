@@ -33,6 +33,8 @@ pub struct Answer {
     pub words: Markup,
     /// The id of the redemption, if they say "hand over".
     pub hands_over: Option<Hash>,
+    /// The row, if they say that the result of its scan is unknown.
+    pub unknown_for: Option<u64>,
     /// The paper receipt whose holder's identity the counter waits for.
     pub paper: Option<ReceiptFile>,
 }
@@ -139,7 +141,7 @@ impl Till<'_> {
         let is_refused = failure.refused_for().is_some();
         let is_twice = failure.refused_for() == Some(reject_reason(RejectReason::RedemptionTwice));
         let Ok(mut own) = scans::of(self.desk, self.session, &self.lottery.id).await else {
-            return Ok(self.unknown());
+            return Ok(self.unknown(code.serial));
         };
         // Only these codes are known to be the holder's. Any text can name a row.
         own.retain(|scan| {
@@ -161,12 +163,12 @@ impl Till<'_> {
                     html! { (self.redeemed(code.serial).await?) p { (msg.was_told_before()) } };
                 Answer::of("no", &msg.do_not_hand_over_twice(), &why)
             }
-            None if !own.is_empty() => self.unknown(),
-            None if is_twice => Answer::of(
-                "no",
-                &msg.do_not_hand_over(),
-                &self.redeemed(code.serial).await?,
-            ),
+            None if !own.is_empty() => self.unknown(code.serial),
+            None if is_twice => {
+                let redeemed = self.redeemed(code.serial).await?;
+                let why = html! { (redeemed) p { (msg.first_counter_may_hold_it()) } };
+                Answer::of("no", &msg.do_not_hand_over(), &why)
+            }
             None => {
                 let why = DeskError::from(failure).headline();
                 match is_refused {
@@ -216,13 +218,13 @@ impl Till<'_> {
         )
     }
 
-    fn unknown(&self) -> Answer {
+    fn unknown(&self, serial: u64) -> Answer {
         let msg = self.desk.messages();
-        Answer::of(
-            "unknown",
-            &msg.not_yet_hand_over(),
-            &html! { p { (msg.outcome_follows()) } },
-        )
+        let why = html! { p { (msg.outcome_follows()) } };
+        Answer {
+            unknown_for: Some(serial),
+            ..Answer::of("unknown", &msg.not_yet_hand_over(), &why)
+        }
     }
 
     fn number(&self, serial: u64) -> u64 {

@@ -93,7 +93,10 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
         let mut own = scans::of(&desk, &session, &id).await?;
         // Nothing can fail from here on, so the clerk reads what counts as told.
         let (at_ms, last) = last_answer(&id).unwrap_or_default();
-        let is_shown = system::now_ms() < at_ms.saturating_add(ANSWER_MS);
+        let is_outdated = own
+            .iter()
+            .any(|scan| scan.stage != Stage::Open && last.unknown_for == Some(scan.serial));
+        let is_shown = !is_outdated && system::now_ms() < at_ms.saturating_add(ANSWER_MS);
         let told = last.hands_over.filter(|_| is_shown);
         if let Some(scan) = &told {
             scans::tell(&desk, scan);
@@ -141,28 +144,43 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
 
 /// An earlier scan whose goods may be due. It is never green: the person at the counter may be somebody else.
 fn unsettled(msg: Messages, address: &str, number: u64, scan: &Scan) -> Markup {
-    let (key, heading, close) = match scan.stage {
-        Stage::Owed => ("owed", msg.goods_are_owed(number), msg.remove_task()),
-        Stage::InDoubt => (
-            "in-doubt",
-            msg.was_it_handed_over(number),
-            msg.was_handed_over(),
-        ),
-        Stage::Open | Stage::Told => ("open", msg.scan_is_open(number), String::new()),
+    let (key, heading) = match scan.stage {
+        Stage::Owed => ("owed", msg.goods_are_owed(number)),
+        Stage::InDoubt => ("in-doubt", msg.was_it_handed_over(number)),
+        Stage::Open | Stage::Told => ("open", msg.scan_is_open(number)),
     };
-    let is_open = scan.stage == Stage::Open;
+    let (is_open, is_in_doubt) = (scan.stage == Stage::Open, scan.stage == Stage::InDoubt);
+    let (due, close, confirmation) = match is_in_doubt {
+        true => (
+            msg.still_due_and_here(number),
+            msg.was_handed_over(number),
+            msg.winner_has_the_goods(number),
+        ),
+        false => (
+            msg.winner_is_here(number),
+            msg.give_up_prize(number),
+            msg.winner_loses_prize(number),
+        ),
+    };
+    let form = |fields: Markup| {
+        let fields = html! { input type="hidden" name="scan" value=(scan.id); (fields) };
+        widgets::form(address, &fields)
+    };
     let body = html! {
         p { strong { (fact("scan", key, &html! { (heading) })) } }
-        @if scan.stage == Stage::InDoubt { p { (msg.restarted_meanwhile()) } }
+        @if is_in_doubt { p { (msg.restarted_meanwhile()) } }
         p { (msg.scanned_at()) " " (time(scan.sent_ms)) }
         @if !is_open {
-            (widgets::form(address, &html! {
-                input type="hidden" name="scan" value=(scan.id);
-                div.actions {
-                    button name="goods" value="due" { (msg.winner_is_here(number)) }
-                    button.second name="goods" value="settled" { (close) }
-                }
-            }))
+            p { (msg.keep_for_winner()) }
+            (form(html! { button name="goods" value="due" { (due) } }))
+            details {
+                summary { (close) }
+                (form(html! {
+                    p { (msg.removing_scan_is_final()) }
+                    label.box { input type="checkbox" name="final" value="yes" required; (confirmation) }
+                    button.second name="goods" value="settled" { (msg.remove_scan()) }
+                }))
+            }
         }
     };
     notice(if is_open { "unknown" } else { "care" }, &body)
@@ -189,6 +207,11 @@ pub async fn scan(State(desk): State<Arc<Desk>>, Path(name): Path<String>, sent:
                 till.scan(key(&shop, &form)?, &typed, paper).await?
             }
             (scan, "due") => till.hand_over(&parse_id(scan)?).await?,
+            // This entry is all that lets a winner get goods that the ledger counts as redeemed.
+            (_, "settled") if form.text("final") != "yes" => {
+                let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::scan_is_kept);
+                return Err(DeskError::message(zh, en));
+            }
             (scan, "settled") => {
                 desk.outbox.forget(&parse_id(scan)?);
                 Answer::default()

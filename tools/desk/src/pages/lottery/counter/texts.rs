@@ -13,6 +13,7 @@ messages! {
     hand_over(number) "可以发放：{number} 号" "Hand over the goods: number {number}";
     do_not_hand_over() "不要发放" "Do not hand over the goods";
     redeemed_before(number, shop) "{number} 号已经在{shop}领取过了：" "Number {number} was redeemed before, at {shop}:";
+    first_counter_may_hold_it() "中签者说没有领到的，请其回到先扫码的柜台询问：那里可能还为其保留着。" "If the winner says that they got nothing, send them to the counter that scanned first: it may still hold the prize for them.";
     counter_number() "本柜台的编号" "The number of this counter";
     counter_number_as_text() "显示编号" "Show it as text";
     only_shops() "只有登记为销售点的单位能发放。本机没有这样的签名密钥，请看设置。" "Only an office that is registered as a point of sale can redeem prizes. This machine has no such signing key: see the settings.";
@@ -32,7 +33,15 @@ messages! {
     restarted_meanwhile() "本柜台的这次领取已记入账本，之后办事台重新启动过，不知道有没有发放。" "This counter's scan is recorded. The desk was restarted since, and does not know what was done.";
     scanned_at() "扫码时间：" "Scanned at";
     winner_is_here(number) "{number} 号在场，现在发放" "Number {number} is here: hand over now";
-    was_handed_over() "已经发放过了" "They were handed over";
+    still_due_and_here(number) "还没有发放，{number} 号在场：现在发放" "Not yet handed over, and number {number} is here: hand over now";
+    keep_for_winner() "还没有领到的中签者随时可以回来领取。在那之前，请保留这条记录。" "A winner who has got nothing can come back at any time. Leave this entry here until then.";
+    was_handed_over(number) "{number} 号已经发放过了" "The goods for number {number} were handed over";
+    winner_has_the_goods(number) "我确认 {number} 号已经领到。" "I confirm that number {number} has got the goods.";
+    give_up_prize(number) "永久放弃 {number} 号的发放" "Give up the prize of number {number} for ever";
+    winner_loses_prize(number) "我确认 {number} 号将永远领不到。" "I confirm that number {number} loses the prize for ever.";
+    removing_scan_is_final() "删除后不能恢复：账本上已经记为领取，任何柜台都不能再为这个号发放。" "Removing this entry is final: the ledger counts the prize as redeemed, so no counter can hand it over afterwards.";
+    remove_scan() "永久删除这条记录" "Remove this entry for ever";
+    scan_is_kept() "这条记录没有删除。删除后不能恢复；确实要删除的，请先勾选确认。" "The entry was not removed. Removing it is final: if you mean to, tick the confirmation first.";
     answer_question_below() "先不要发放：请先回答下面的问题" "Do not hand over the goods yet: answer the question below first";
 
     // Paper receipts.
