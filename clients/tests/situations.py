@@ -71,9 +71,9 @@ class Situations(LedgerTest):
         cls.cut_off_a_node(codes["red"])
         vouchers, finish_vouchers = cls.begin_vouchers()
         cls.change_codes(codes)
-        annulled = cls.draw_what_does_not_count()
+        annulled, voided = cls.draw_what_does_not_count()
         cls.correct_a_roster()
-        cls.allot_flats(annulled, vouchers)
+        cls.allot_flats([annulled], [vouchers, voided])
         finish_vouchers()
         cls.list_entries()
         for question in ("lottery", "document"):
@@ -311,8 +311,8 @@ class Situations(LedgerTest):
         return lottery, finish
 
     @classmethod
-    def draw_what_does_not_count(cls) -> list[str]:
-        """Returns the lotteries that were drawn and not certified."""
+    def draw_what_does_not_count(cls) -> tuple[str, str]:
+        """Returns a lottery that was drawn and not certified, and one that was voided during its contributions."""
         annulled = cls.open("Parking", [0])
         cls.contribute(annulled)
         of = {"lottery_id": annulled, "attempt": 1}
@@ -322,7 +322,7 @@ class Situations(LedgerTest):
         voided = cls.open("Stalls", [0], max_attempts=1)
         cls.void(voided)
         cls.expect("voided", "applicant", voided, 0, result__verdict="voided")
-        return [annulled]
+        return annulled, voided
 
     @classmethod
     def correct_a_roster(cls) -> None:
@@ -334,7 +334,7 @@ class Situations(LedgerTest):
         cls.expect("removed", "applicant", lottery, 1, result__verdict="removed", result__number=2)
 
     @classmethod
-    def allot_flats(cls, uncertified: list[str], concurrent: str) -> None:
+    def allot_flats(cls, uncertified: list[str], concurrent: list[str]) -> None:
         """Two rounds, a voided attempt, an order of choice, and all that can happen to a winner."""
         tiers = [{"name": "first", "quota": 1, "then": "all"}, {"name": "all", "quota": 5, "waiting_list": 2}]
         flats = [f"1-{number}" for number in range(101, 109)]
@@ -374,9 +374,9 @@ class Situations(LedgerTest):
         }
         # The state alone does not show the organiser's other lotteries, and must not say that there are none.
         cls.expect("closed, second attempt", "lottery", lottery, **whole, other_lotteries__count=None)
-        # Before edition 6, a proof lacks the lotteries that only ran meanwhile. An overview asks a node for them.
+        # Before edition 6, a proof lacks the lotteries that only ran meanwhile, or were voided. An overview asks a node for them.
         whole["other_lotteries__lotteries__each__lottery_id"] = uncertified
-        beside = {"other_lotteries__concurrent__each__lottery_id": [concurrent]}
+        beside = {"other_lotteries__concurrent__each__lottery_id": concurrent}
         cls.expect("overview with other draws", "overview", lottery, **whole, **beside)
 
         def expect(name: str, serial: int, verdict: str, **result: Any) -> None:

@@ -223,7 +223,7 @@ test("every kind of entry has a form in both languages", async () => {
     for (const kind of kinds) {
       await office.go(kind);
       const form = office.page.locator(`form[action='${kind}']`);
-      const inputs = form.locator("input:not([type=file]):not([type=checkbox]):not([type=hidden]):not([type=datetime-local])");
+      const inputs = form.locator("input:visible:not([type=file]):not([type=checkbox]):not([type=datetime-local])");
       const labels = await form.locator("label, legend").allTextContents();
       const chinese = /[\u4e00-\u9fff]/;
       for (const label of labels) assert.equal(chinese.test(label), language === "zh", `${kind}: ${label}`);

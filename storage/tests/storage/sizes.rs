@@ -27,6 +27,8 @@ fn the_small_tables_of_appended_records_are_merged() {
     let all = disk.scan(&[], &[], Limit::pairs(99)).unwrap();
     for _ in 0..100 {
         disk.merge_small_tables();
+        // It does nothing while RocksDB is still ending a compaction.
+        std::thread::sleep(std::time::Duration::from_millis(10));
     }
     assert_eq!(disk.scan(&[], &[], Limit::pairs(99)).unwrap(), all);
     drop(disk);
