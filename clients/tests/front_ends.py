@@ -143,7 +143,7 @@ class Desk(FrontEnd):
         (office / "desk.toml").write_text(f'relay = "http://{test.nodes[0]}"\nnode_socket = "{test.socket}"\n')
         genesis = test.data / "local/genesis.bin"
         command = [str(PROGRAMS / "cairn"), "desk", "--no-browser", "--folder", str(office), "--genesis", str(genesis)]
-        command += ["--node", self.environment["CAIRN_NODE"]]
+        command += ["--node", self.environment["CAIRN_NODE"], "--unused", "1440"]
         del self.environment["CAIRN_CHAIN_ID"]
         process = subprocess.Popen(command, env=self.environment, stdout=subprocess.PIPE)
         assert process.stdout

@@ -234,7 +234,7 @@ export function mistakesAndMasks(world) {
     await registrar.tick("凭证都已发给申请人");
     await registrar.reads("holder-keys");
     await registrar.press("删除领取密钥");
-    await registrar.page.getByText("删除领取密钥").first().waitFor({ state: "detached" });
+    await registrar.page.getByText("删除领取密钥", { exact: true }).first().waitFor({ state: "detached" });
     const kept = readdirSync(files, { withFileTypes: true }).filter((one) => one.isFile());
     const [header, first] = receipts.split(/\r?\n/).filter((line) => line.includes(",")).map((line) => line.split(","));
     const secret = first[header.indexOf("holder_secret")];

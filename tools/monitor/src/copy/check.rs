@@ -162,6 +162,7 @@ fn is_same_body(kind: v1::EntryKind, stored: &str, now: &str) -> bool {
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
     use cairn_ledger::canonical;
 
