@@ -1,6 +1,6 @@
 //! A gate that runs for weeks, and its files: the trust file, the policy, and the scanned changes of members.
 //!
-//! Every file is a [`Watched`] one, so the gate decides as one that was started just now would. A file
+//! Every file is a `Watched` one, so the gate decides as one that was started just now would. A file
 //! that cannot be used closes no running gate: it goes on with what it had, and warns.
 
 use std::collections::BTreeMap;
