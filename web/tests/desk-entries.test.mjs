@@ -224,6 +224,8 @@ test("every kind of entry has a form in both languages", async () => {
       await office.go(kind);
       const form = office.page.locator(`form[action='${kind}']`);
       const inputs = form.locator("input:visible:not([type=file]):not([type=checkbox]):not([type=datetime-local])");
+      // Regions have the same names in both languages.
+      await form.locator("select[name$=region] option:not([value=''])").evaluateAll((all) => all.forEach((one) => one.replaceChildren("a region")));
       const labels = await form.locator("label, legend").allTextContents();
       const chinese = /[\u4e00-\u9fff]/;
       for (const label of labels) assert.equal(chinese.test(label), language === "zh", `${kind}: ${label}`);
