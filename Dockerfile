@@ -3,7 +3,7 @@
 #   docker build -t cairn .
 #   podman build --format docker -t cairn .      podman's own format has no HEALTHCHECK
 #
-# How to run it: docs/operations.md, "In a container". packaging/Containerfile makes a node's image from its package.
+# How to run it: docs/containers.md, "In a container". packaging/Containerfile makes a node's image from its package.
 ARG BASE=docker.io/library/debian:12-slim
 # The stage or image that has the programs in /out.
 ARG BUILT=build

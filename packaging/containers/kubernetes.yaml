@@ -1,4 +1,4 @@
-# One institution's node. Enter your image twice, and see docs/operations.md, "In Kubernetes".
+# One institution's node. Enter your image twice, and see docs/containers.md, "In Kubernetes".
 #
 # Never restore a snapshot of the volume cairn-data: with an old copy, the node could vote and sign twice, so it stops.
 # Use the backups.

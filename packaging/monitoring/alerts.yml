@@ -27,7 +27,7 @@ groups:
           description: >-
             None of the other alerts can come. Prometheus has these rules and no target with job="cairn": compare
             its settings with packaging/monitoring/prometheus.yml, then run: promtool check config prometheus.yml
-          runbook: docs/operations.md#alerts-and-dashboard
+          runbook: docs/service.md#alerts-and-dashboard
 
       # A restart takes seconds, and one of the whole machine some minutes.
       - alert: CairnNodeDown
@@ -81,7 +81,7 @@ groups:
           description: >-
             The members have agreed on rules that this version does not know. The node's status says from which block
             on. Install a newer version before; afterwards the node goes on where it stopped.
-          runbook: docs/operations.md#upgrades
+          runbook: docs/upgrades.md
 
       # A restart would take a moment's height for the height of a node that is behind, so it counts minutes:
       # this node has not yet applied what another one had ten minutes ago.
@@ -114,7 +114,7 @@ groups:
             A call on its listener `{{ $labels.listener }}` waits {{ $value | humanizeDuration }} for its turn.
             Blocks and listings are rejected; questions are answered late. Entries are still recorded. Send
             people to other nodes as well, and give offices and gates the listener `offices`.
-          runbook: docs/operations.md#overload
+          runbook: docs/capacity.md#overload
       - alert: CairnOverloaded
         expr: avg_over_time(cairn_client_turn_microseconds[5m]) / 1e6 > 1
         for: 2m
@@ -126,7 +126,7 @@ groups:
             A call on its listener `{{ $labels.listener }}` waits {{ $value | humanizeDuration }} for its turn, and
             questions are rejected with OVERLOADED. Entries are still recorded. Send people to other nodes, add a
             node, or have the proxy in front keep connections and send the newest calls first.
-          runbook: docs/operations.md#overload
+          runbook: docs/capacity.md#overload
 
       - alert: CairnNearCapacity
         expr: >-
@@ -140,7 +140,7 @@ groups:
           description: >-
             Nobody waits yet. With a third more calls people would. Add a node or a processor before the next busy
             day, then find out anew what the node can do, in a quiet hour: cairn-node rehearse --config node.toml
-          runbook: docs/operations.md#overload
+          runbook: docs/capacity.md#overload
 
   - name: cairn-machine
     rules:
@@ -231,7 +231,7 @@ groups:
           description: >-
             The node reads parts of the map from disk, so writes and proofs are slower. Raise memory_mib, with room
             to grow, and restart the node.
-          runbook: docs/operations.md#memory
+          runbook: docs/capacity.md#memory
 
       - alert: CairnDataDamaged
         expr: cairn_damaged_files > 0
@@ -315,7 +315,7 @@ groups:
           summary: Node {{ $labels.instance }} has been removing erased bodies for {{ $value | humanizeDuration }}.
           description: >-
             The bodies are not served, but are still on its disk. This names the step that waits: cairn-node status
-          runbook: docs/operations.md#erasures
+          runbook: docs/erasures.md
 
   - name: cairn-ledger
     rules:
@@ -468,7 +468,7 @@ groups:
           description: >-
             An upgrade was begun and not ended. Nodes of different versions may one day decide differently, and
             then certify nothing together. The dashboard shows who runs which; have the others upgrade.
-          runbook: docs/operations.md#upgrades
+          runbook: docs/upgrades.md
 
       # The node of a prepared change receives all restricted bodies, although it is no member.
       - alert: CairnPreparationForgotten
@@ -481,7 +481,7 @@ groups:
           description: >-
             See its nodes with cairn-node status. Then make it with cairn member activate, or end it with cairn member
             withdraw.
-          runbook: docs/operations.md#prepare-a-change
+          runbook: docs/members.md#prepare-a-change
 
   # Read replicas are scraped as job="cairn-replica", and have none of a member's metrics.
   - name: cairn-replica

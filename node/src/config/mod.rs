@@ -101,7 +101,7 @@ struct File {
     /// Default: required.
     genesis: Option<PathBuf>,
     /// Data folder, created with mode 0700; access by others is removed, with a warning. It may be a
-    /// [volume](../operations.md#secrets-and-volumes).
+    /// [volume](../containers.md#secrets-and-volumes).
     /// Default: required.
     data: Option<PathBuf>,
     /// This member's number: `cairn member show`.
@@ -140,11 +140,11 @@ struct File {
     /// IP address and port for offices and gates only; the public cannot use up its thread and connections.
     /// Default: not served.
     offices: Option<ListenAddress>,
-    /// Socket for [the operator](../operations.md#who-may-ask-what).
+    /// Socket for [the operator](../network.md#who-may-ask-what).
     /// Default: `admin.sock` in `data`.
     admin: Option<PathBuf>,
     /// Table: `listen`, an IP address and port, and `certificates`, the
-    /// [auditors'](../operations.md#who-may-ask-what) certificates in PEM by name. It needs `tls`, which may also
+    /// [auditors'](../network.md#who-may-ask-what) certificates in PEM by name. It needs `tls`, which may also
     /// stand in this table, for this listener alone.
     /// Default: not served.
     auditors: Option<FileRestrictedListener>,
@@ -160,14 +160,14 @@ struct File {
     /// Default: not served.
     metrics: Option<ListenAddress>,
     /// Table: `certificate` and `key`, both in PEM, for `grpc`, `offices`, `auditors` and `replicas`:
-    /// [TLS](../operations.md#tls-and-proxies).
+    /// [TLS](../network.md#tls-and-proxies).
     /// Default: clear text.
     tls: Option<FileTls>,
-    /// IP addresses of [proxies](../operations.md#tls-and-proxies) with many clients behind them, or their networks:
+    /// IP addresses of [proxies](../network.md#tls-and-proxies) with many clients behind them, or their networks:
     /// `["10.0.0.9", "10.1.0.0/16"]`.
     /// Default: none.
     proxies: Vec<Network>,
-    /// [witnesses](../operations.md#mirrors-and-witnesses) that sign that the log only grows.
+    /// [witnesses](../witnesses.md) that sign that the log only grows.
     /// Default: none.
     witnesses: Vec<FileWitness>,
     /// Folder of the [page for browsers](../browser.md), read at the start; optional.
