@@ -9,8 +9,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::bucket::Bucket;
 use super::common::CommonValues;
-use super::leaf::{Leaf, leaves_of};
+use super::leaf::{Leaf, PREFIX, leaves_of};
 use super::page::{Branch, Place};
+use super::read_ahead::ReadAhead;
 use super::shard::{self, Page, Shard};
 use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
@@ -86,6 +87,7 @@ impl MapCache {
         state: &dyn StateRead,
         place: &Place,
         hash: &Hash,
+        siblings: &mut ReadAhead,
     ) -> Result<Page, StateError> {
         if let Some(page) = self
             .shard(place)
@@ -93,14 +95,18 @@ impl MapCache {
         {
             return Ok(page);
         }
-        let page = match state.get(&place.state_key())? {
+        let stored = match siblings.known(place) {
+            Some(_) => None,
+            None => state.get(&place.state_key())?,
+        };
+        let page = match stored {
             Some(stored) => Page::Branch(Branch::read(place, stored, hash)?),
             None => {
-                let pairs = place.bucket(state)?;
+                let pairs = siblings.bucket(state, place)?;
                 // A sample is enough to find the common values again after a start.
                 self.common
                     .note(pairs.iter().take(1).map(|(_, value)| &value[..]));
-                Page::Bucket(Bucket::new(&leaves_of(&pairs), place.depth))
+                self.bucket(place, leaves_of(&pairs))
             }
         };
         place.expect(hash, &page.hash())?;
@@ -108,6 +114,22 @@ impl MapCache {
             shard.add(at, page.clone(), self.share);
         }
         Ok(page)
+    }
+
+    /// The bucket of these sorted leaves. Those with a common value are lean, which leaves the memory for
+    /// details to the values that would cost a read.
+    pub(super) fn bucket(&self, place: &Place, mut leaves: Vec<Leaf<'_>>) -> Page {
+        let can_be_lean = self.keeps_buckets()
+            && place.number().is_some()
+            && leaves.is_sorted_by(|a, b| a.key.0[..PREFIX] != b.key.0[..PREFIX]);
+        if can_be_lean {
+            for leaf in &mut leaves {
+                if let Some(hint) = self.common.hint_for(leaf.value) {
+                    leaf.make_lean(hint);
+                }
+            }
+        }
+        Page::Bucket(Bucket::new(&leaves, place.depth))
     }
 
     /// Replaces the page at `place`, and returns its hash.
@@ -141,10 +163,13 @@ impl MapCache {
     /// The part for a place, and the place's number. `None` if its page is never cached.
     fn shard(&self, place: &Place) -> Option<(MutexGuard<'_, Shard>, u64)> {
         let number = place.number()?;
-        let shard = self
-            .shards
-            .get(usize::from(place.first_byte() >> (u8::BITS - SHARD_BITS)))?;
-        Some((locked(shard), number))
+        let mut part = usize::from(place.first_byte() >> (u8::BITS - SHARD_BITS));
+        // Bulk work goes through the keys in order, and each of its blocks should use all parts. Siblings
+        // stay together.
+        if let Some(below @ 1..) = place.depth.checked_sub(2 * SHARD_BITS as usize) {
+            part ^= (number >> below) as usize % (1 << SHARD_BITS);
+        }
+        Some((locked(self.shards.get(part)?), number))
     }
 
     fn shard_for(&self, place: &Place, page: &Page) -> Option<(MutexGuard<'_, Shard>, u64)> {

@@ -61,6 +61,14 @@ impl CommonValues {
         }
     }
 
+    /// The hint for a value, if the table has that value.
+    pub(super) fn hint_for(&self, value: &[u8]) -> Option<u16> {
+        let hint = (1..=MAX_VALUE)
+            .contains(&value.len())
+            .then(|| hint_of(value))?;
+        (self.slot(hint)?.value == value).then_some(hint)
+    }
+
     pub(super) fn guess(&self, hint: u16) -> Option<Bytes> {
         Some(self.slot(hint)?.value.clone()).filter(|value| !value.is_empty())
     }

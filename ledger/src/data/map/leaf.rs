@@ -51,6 +51,12 @@ impl<'v> Leaf<'v> {
         }
     }
 
+    /// Drops the details. No other key of the map may have this key's prefix.
+    pub(super) fn make_lean(&mut self, hint: u16) {
+        self.key.0[PREFIX..].fill(0);
+        (self.value, self.is_lean, self.hint) = (&[], true, hint);
+    }
+
     /// The value, if this is the lean leaf of `key` and of a common value.
     pub(super) fn guess(&self, common: &CommonValues, key: &Hash) -> Option<Bytes> {
         let value = self.is_lean.then(|| common.guess(self.hint))??;

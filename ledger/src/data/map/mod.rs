@@ -18,6 +18,7 @@ mod leaf;
 mod page;
 mod proof;
 mod read;
+mod read_ahead;
 mod shard;
 mod siblings;
 mod trie;

@@ -107,6 +107,12 @@ impl Place {
         shared_bits(key, &self.prefix) >= self.depth
     }
 
+    /// Those of some sorted pairs that belong to this page.
+    pub(super) fn among<'p>(&self, pairs: &'p [(Hash, Bytes)]) -> &'p [(Hash, Bytes)] {
+        let rest = &pairs[pairs.partition_point(|(key, _)| *key < self.prefix)..];
+        &rest[..rest.partition_point(|(key, _)| self.holds(key))]
+    }
+
     /// The pairs of this bucket.
     pub(super) fn bucket(&self, state: &dyn StateRead) -> Result<Vec<(Hash, Bytes)>, StateError> {
         if !self.depth.is_multiple_of(8) {

@@ -13,6 +13,7 @@ use super::bucket::Bucket;
 use super::cache::MapCache;
 use super::leaf::{Leaf, root_of_leaves, split_at_bit};
 use super::page::{Branch, Place, SPAN, WIDTH};
+use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::{KEY_BITS, bit, is_leaf, leaf_hash, node_hash, shared_bits, value_hash};
 use crate::crypto::hash::Hash;
@@ -140,7 +141,7 @@ impl Path {
         let mut place = Place::ROOT;
         let mut hash = *root;
         while hash != Hash::ZERO {
-            let bucket = match cache.page(state, &place, &hash)? {
+            let bucket = match cache.page(state, &place, &hash, &mut ReadAhead::default())? {
                 Page::Bucket(bucket) => bucket,
                 Page::Branch(branch) => {
                     let at = self.find_below(&branch, place.depth, key);

@@ -8,6 +8,7 @@ use prost::Message;
 use super::cache::MapCache;
 use super::leaf::Leaf;
 use super::page::Place;
+use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::{map_key, value_key};
 use crate::crypto::hash::Hash;
@@ -95,7 +96,8 @@ impl MapCache {
             values: vec![None; keys.len()],
             unread: Vec::new(),
         };
-        search.below(&Place::ROOT, root, &in_order(keys.iter()))?;
+        let positions = in_order(keys.iter());
+        search.below(&Place::ROOT, root, &positions, &mut ReadAhead::default())?;
         search.finish()
     }
 
@@ -136,17 +138,24 @@ struct Search<'a> {
 impl Search<'_> {
     /// Searches the keys at some positions, which are sorted, in the page at `place`, whose subtree
     /// has this hash.
-    fn below(&mut self, place: &Place, hash: &Hash, positions: &[usize]) -> Result<(), StateError> {
+    fn below(
+        &mut self,
+        place: &Place,
+        hash: &Hash,
+        positions: &[usize],
+        siblings: &mut ReadAhead,
+    ) -> Result<(), StateError> {
         if *hash == Hash::ZERO {
             return Ok(());
         }
         let keys = self.keys;
-        match self.cache.page(self.state, place, hash)? {
+        match self.cache.page(self.state, place, hash, siblings)? {
             Page::Branch(branch) => {
                 let slot = |at: &usize| place.slot(&keys[*at]);
+                let mut children = ReadAhead::below(place, positions.len());
                 for group in positions.chunk_by(|a, b| slot(a) == slot(b)) {
                     let slot = slot(&group[0]);
-                    self.below(&place.child(slot), &branch.slot(slot), group)?;
+                    self.below(&place.child(slot), &branch.slot(slot), group, &mut children)?;
                 }
             }
             Page::Bucket(bucket) => {

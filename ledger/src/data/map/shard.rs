@@ -3,7 +3,8 @@
 //! The details of leaves go first, then buckets, and then the deepest branches. Keys are hashes, so
 //! nothing says which bucket is needed next, and they take turns.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::hash::{BuildHasherDefault, DefaultHasher};
 use std::mem;
 
 use super::bucket::Bucket;
@@ -13,7 +14,7 @@ use crate::crypto::hash::Hash;
 
 /// The memory of a cached branch.
 const BRANCH_BYTES: usize = 1_024;
-/// The memory of an entry of the table, whose nodes are partly empty.
+/// The memory of an entry of the table, which is partly empty.
 const ENTRY_BYTES: usize = size_of::<Entry>() * 2;
 /// Details keep this fraction, so that an update finds those that its block has just read.
 pub(super) const DETAILS_DIVISOR: usize = 16;
@@ -60,7 +61,10 @@ struct Entry {
 /// Pages by the numbers of their places.
 #[derive(Debug, Default)]
 pub(super) struct Shard {
-    entries: BTreeMap<u64, Entry>,
+    /// In a tree, each search for one of a city's pages missed the processor's caches several times.
+    entries: HashMap<u64, Entry, BuildHasherDefault<DefaultHasher>>,
+    /// The keys of `entries`, in order.
+    places: BTreeSet<u64>,
     branches: usize,
     bucket_bytes: usize,
     detail_bytes: usize,
@@ -176,6 +180,9 @@ impl Shard {
         }
         if after == [0; 3] {
             self.entries.remove(&place);
+            self.places.remove(&place);
+        } else if before == [0; 3] {
+            self.places.insert(place);
         }
         result
     }
@@ -186,7 +193,7 @@ impl Shard {
                 self.make_next_lean();
             } else if self.bucket_bytes > limit / BUCKETS_DIVISOR {
                 self.remove_next();
-            } else if let Some((&deepest, _)) = self.entries.last_key_value() {
+            } else if let Some(&deepest) = self.places.last() {
                 self.change(deepest, mem::take);
             } else {
                 self.drop_others();
@@ -216,7 +223,7 @@ impl Shard {
 
     /// The first entry from `place` on, or else from the beginning, whose buckets have any such bytes.
     fn next(&self, place: u64, bytes: fn(&Siblings) -> usize) -> Option<u64> {
-        let mut entries = self.entries.range(place..).chain(&self.entries);
-        entries.find_map(|(place, entry)| (bytes(&entry.buckets) > 0).then_some(*place))
+        let mut places = self.places.range(place..).chain(&self.places).copied();
+        places.find(|place| bytes(&self.entries[place].buckets) > 0)
     }
 }

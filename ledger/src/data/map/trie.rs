@@ -3,6 +3,7 @@
 //! Each affected page is read at most once, and each branch is written once. So all changes of a
 //! block should be in one batch.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
@@ -11,6 +12,7 @@ use super::bucket::Bucket;
 use super::cache::MapCache;
 use super::leaf::Leaf;
 use super::page::{Branch, MAX_LEAVES, Place, SPAN, WIDTH};
+use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::value_key;
 use crate::crypto::hash::Hash;
@@ -42,7 +44,7 @@ pub fn update(
     };
     let root = match &leaves[..] {
         [] => Ok(*old_root),
-        all => pages.change(&Place::ROOT, old_root, all),
+        all => pages.change(&Place::ROOT, old_root, all, &mut ReadAhead::default()),
     };
     drop(leaves);
     cache.make_room(0);
@@ -71,23 +73,24 @@ impl Pages<'_> {
         place: &Place,
         hash: &Hash,
         changes: &[Leaf<'_>],
+        siblings: &mut ReadAhead,
     ) -> Result<Hash, StateError> {
         if *hash == Hash::ZERO {
-            return self.build(place, changes);
+            return self.build(place, changes.into());
         }
-        match self.cache.page(self.state, place, hash)? {
-            Page::Bucket(bucket) => self.build(place, &self.merge(&bucket, changes)?),
+        match self.cache.page(self.state, place, hash, siblings)? {
+            Page::Bucket(bucket) => self.build(place, self.merge(&bucket, changes)?.into()),
             Page::Branch(branch) => self.change_branch(place, &branch, changes),
         }
     }
 
     /// Creates the pages of a subtree that contains exactly `leaves`. Of a bucket, only the values are stored.
-    fn build(&mut self, place: &Place, leaves: &[Leaf<'_>]) -> Result<Hash, StateError> {
+    fn build(&mut self, place: &Place, leaves: Cow<'_, [Leaf<'_>]>) -> Result<Hash, StateError> {
         if leaves.len() > MAX_LEAVES {
-            return self.change_branch(place, &Branch::empty(), leaves);
+            return self.change_branch(place, &Branch::empty(), &leaves);
         }
-        let bucket = Bucket::new(leaves, place.depth);
-        Ok(self.cache.put(place, Page::Bucket(bucket)))
+        let bucket = self.cache.bucket(place, leaves.into_owned());
+        Ok(self.cache.put(place, bucket))
     }
 
     fn change_branch(
@@ -97,11 +100,10 @@ impl Pages<'_> {
         changes: &[Leaf<'_>],
     ) -> Result<Hash, StateError> {
         let mut changed = Vec::with_capacity(WIDTH);
+        let mut children = ReadAhead::below(place, changes.len());
         for (slot, group) in place.groups(changes) {
-            changed.push((
-                slot,
-                self.change(&place.child(slot), &branch.slot(slot), group)?,
-            ));
+            let hash = self.change(&place.child(slot), &branch.slot(slot), group, &mut children)?;
+            changed.push((slot, hash));
         }
         let (branch, level) = (branch.with(changed), place.depth / SPAN);
         if self.branches.len() <= level {

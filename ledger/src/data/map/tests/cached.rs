@@ -64,6 +64,7 @@ proptest! {
         steps in prop::collection::vec((
             prop_oneof![
                 3 => prop::collection::btree_map(similar_keys(), any::<[u8; 2]>().prop_map(|it| Bytes::from(it.to_vec())), 0..25),
+                2 => prop::collection::btree_map(similar_keys(), (0_u8..3).prop_map(|it| Bytes::from(vec![it])), 0..60),
                 1 => pairs(120),
             ],
             prop::collection::vec(similar_keys(), 6),
@@ -171,6 +172,33 @@ fn with_the_needed_size_a_new_key_costs_no_read_and_a_change_or_a_proof_one() {
     cache.make_room(1_000_000);
     cache.prove(&state, &root, &key(700)).unwrap();
     assert!(size(&cache) < full / 5);
+}
+
+#[test]
+fn buckets_that_are_needed_together_cost_one_scan_for_their_branch() {
+    // These have 256 branches with buckets below them.
+    let mut all = hashed(30_000);
+    let (state, root) = grown(std::slice::from_ref(&all));
+    let state = Counted(state, 0.into(), 0.into());
+    let keys: Vec<Hash> = all.keys().step_by(10).copied().collect();
+    let values = keys.iter().map(|key| all.get(key).cloned()).collect();
+    let found = MapCache::new(16 << 20).get_many(&state, &root, &keys);
+    assert_eq!((found, state.2.take()), (Ok(values), 256));
+
+    let changes: Pairs = keys.iter().map(|key| (*key, "new".into())).collect();
+    let (changed, _) = update(&state, &MapCache::new(0), &root, changes.clone()).unwrap();
+    all.extend(changes.clone());
+    assert_eq!((changed, state.2.take()), (naive(&all), 256));
+
+    let (mut pairs, mut damaged) = (state.0.pairs().clone(), MemoryState::default());
+    pairs.remove(&value_key(&keys[7]));
+    damaged.commit(pairs.into_iter().collect());
+    assert!(
+        MapCache::new(16 << 20)
+            .get_many(&damaged, &root, &keys)
+            .is_err()
+    );
+    assert!(update(&damaged, &MapCache::new(0), &root, changes).is_err());
 }
 
 #[test]
