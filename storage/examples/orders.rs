@@ -52,7 +52,12 @@ fn main() {
         ""
     );
     for million in 0..millions {
-        let codes = codes(million * MILLION..(million + 1) * MILLION);
+        let mut codes = codes(million * MILLION..(million + 1) * MILLION);
+        // As `cairn code issue` divides them.
+        codes.sort_by_cached_key(|code| map::map_key(code::NAMESPACE, code));
+        codes
+            .chunks_mut(MAX_CHUNK_CODES)
+            .for_each(<[_]>::sort_unstable);
         node.step(&format!("million {}", million + 1), |node| {
             node.issue(&codes);
             // A node makes a snapshot about this often.

@@ -159,3 +159,24 @@ fn a_promotion_that_is_repeated_shows_its_result_again() {
     // One of the two is not free: this is another promotion, not the one that is recorded.
     promote(format!("{winner},{other}")).code(1);
 }
+
+#[test]
+fn issuing_continues_however_an_earlier_run_divided_the_codes() {
+    let live = Live::start();
+    let authority = live.key("authority");
+    let issue = |count: usize| {
+        let lines: String = (1..=count).map(|n| format!("c{n:063x}\n")).collect();
+        let file = live.write("codes.csv", &format!("code\n{lines}"));
+        let command = ["code", "issue", "--key", &authority, "--region", REGION];
+        let count = count.to_string();
+        let people = ["--count", &count, "--valid-days", "30", "--out", &file];
+        live.run(&[command, people].concat())["entries"].clone()
+    };
+    // Earlier releases begin with the lowest codes, which are the first ones of all entries.
+    assert_eq!(issue(4_096), 1);
+    assert_eq!(issue(6_000), 2);
+    assert_eq!(issue(6_000), 0);
+    for n in [4_097, 6_000] {
+        live.run(&["code", "status", &format!("c{n:063x}")]);
+    }
+}

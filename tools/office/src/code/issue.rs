@@ -15,10 +15,10 @@ use cairn_client::session::Session;
 use cairn_client::submit::sign_entry;
 use cairn_client::system;
 use cairn_client::text::many;
-use cairn_ledger::canonical;
-use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, holder_commitment};
+use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::{canonical, map};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use super::codes_file::{self, Holders, NewCode};
@@ -83,17 +83,22 @@ pub async fn issue_to(
 ) -> Result<Issued, Failure> {
     // The file is handed out, so it is not written if nothing can be issued.
     clock::check_now(session).await?;
-    let codes = codes(&what, lines)?;
+    let (codes, is_continued) = codes(&what, lines)?;
     let holders = codes.iter().filter(|(_, holder)| holder.is_some()).count();
     let mut entries = Entries {
         session,
         valid_until_ms: system::now_ms() + what.valid_days * DAY_MS,
         what: &what,
         authority,
-        codes,
-        missing: Vec::new().into_iter(),
+        total: codes.len() as u64,
+        missing: chunks(codes),
+        signed: 0,
     };
-    let submitted = in_order::submit(session, &mut entries, progress).await?;
+    let submitted = if is_continued {
+        entries.finish_earlier_run(progress).await?
+    } else {
+        in_order::submit(session, &mut entries, progress).await?
+    };
     Ok(Issued {
         codes: entries.total(),
         holders: holders as u64,
@@ -105,8 +110,8 @@ pub async fn issue_to(
 /// A code, and the commitment to its holder's document.
 type Bound = ([u8; 32], Option<Hash>);
 
-/// The codes to issue, in ascending order: from the file if it exists, otherwise new ones.
-fn codes(what: &Issue, lines: &[u64]) -> Result<Vec<Bound>, Failure> {
+/// The codes to issue, and whether they are from the file of an earlier run.
+fn codes(what: &Issue, lines: &[u64]) -> Result<(Vec<Bound>, bool), Failure> {
     let out = &what.out;
     // Another run with the same file waits, and then continues with these codes.
     let locked = file::lock(out)?;
@@ -118,7 +123,8 @@ fn codes(what: &Issue, lines: &[u64]) -> Result<Vec<Bound>, Failure> {
         numbers: numbers.map_or(&[], Vec::as_slice),
         lines,
     };
-    let codes = if out.exists() {
+    let is_continued = out.exists();
+    let codes = if is_continued {
         codes_file::read_written(out, &holders)?
     } else {
         let mut codes: Vec<[u8; 32]> = (0..asked).map(|_| system::random()).collect();
@@ -149,7 +155,7 @@ fn codes(what: &Issue, lines: &[u64]) -> Result<Vec<Bound>, Failure> {
             "上次已生成 {found} 个健康码，这次却要 {asked} 个。请使用上次的名单或数量。"
         )));
     }
-    if !out.exists() {
+    if !is_continued {
         codes_file::create_locked(&locked, &codes, &holders)?;
     }
     let mut numbers = numbers.into_iter().flatten();
@@ -157,9 +163,15 @@ fn codes(what: &Issue, lines: &[u64]) -> Result<Vec<Bound>, Failure> {
         let number = numbers.next().map_or("", String::as_str);
         (code, salt.map(|salt| holder_commitment(&salt, number)))
     });
-    let mut bound: Vec<Bound> = bound.collect();
-    bound.sort_unstable();
-    Ok(bound)
+    Ok((bound.collect(), is_continued))
+}
+
+/// Divides codes among entries in the order of the map, so that each entry changes few of its pages.
+fn chunks(mut codes: Vec<Bound>) -> Vec<Vec<Bound>> {
+    codes.sort_by_cached_key(|(code, _)| map::map_key(NAMESPACE, code));
+    let mut chunks: Vec<Vec<Bound>> = codes.chunks(MAX_CHUNK_CODES).map(Vec::from).collect();
+    chunks.iter_mut().for_each(|chunk| chunk.sort_unstable());
+    chunks
 }
 
 /// The entries that issue the codes.
@@ -168,59 +180,75 @@ struct Entries<'a> {
     what: &'a Issue,
     valid_until_ms: u64,
     authority: &'a dyn Signer,
-    codes: Vec<Bound>,
-    /// Indexes of the chunks that are not submitted yet.
-    missing: std::vec::IntoIter<usize>,
+    total: u64,
+    /// The codes of each entry that is not known to be certified, in ascending order.
+    missing: Vec<Vec<Bound>>,
+    /// The number of these that were signed since the last look at the map.
+    signed: usize,
 }
 
 impl Entries<'_> {
-    fn chunk(&self, number: usize) -> &[Bound] {
-        let first = number * MAX_CHUNK_CODES;
-        &self.codes[first..self.codes.len().min(first + MAX_CHUNK_CODES)]
+    /// Returns the number of submitted entries. An earlier release has divided the codes otherwise, and its
+    /// entries may still be under way, so each code is looked up before and after.
+    async fn finish_earlier_run(&mut self, progress: &dyn Progress) -> Result<u64, Failure> {
+        let mut submitted = 0;
+        loop {
+            self.skip_issued(progress).await?;
+            if self.missing.is_empty() {
+                return Ok(submitted);
+            }
+            let missing = self.missing.clone();
+            submitted += in_order::submit(self.session, self, progress).await?;
+            self.missing = missing;
+        }
+    }
+
+    fn issued(&self) -> u64 {
+        self.total - self.missing.iter().map(Vec::len).sum::<usize>() as u64
+    }
+
+    async fn skip_issued(&mut self, progress: &dyn Progress) -> Result<(), Failure> {
+        let (mut issued, mut valid_until_ms) = (self.issued(), self.valid_until_ms);
+        for chunk in &mut self.missing {
+            let mut states = states_of(self.session, chunk).await?.into_iter();
+            chunk.retain(|_| {
+                let Some(state) = states.next().flatten() else {
+                    return true;
+                };
+                (issued, valid_until_ms) = (issued + 1, state.valid_until_ms);
+                false
+            });
+            progress.at(issued, self.total);
+        }
+        self.missing.retain(|chunk| !chunk.is_empty());
+        // A run that has nothing left to issue reports the validity that the codes have.
+        if self.missing.is_empty() {
+            self.valid_until_ms = valid_until_ms;
+        }
+        Ok(())
     }
 }
 
 impl Sequence for Entries<'_> {
     fn total(&self) -> u64 {
-        self.codes.len() as u64
+        self.total
     }
 
     /// All codes of an entry are issued together or not at all, so the state of its first code is
     /// sufficient.
     async fn resume(&mut self, session: &Session) -> Result<u64, Failure> {
-        let firsts: Vec<Bound> = self
-            .codes
-            .iter()
-            .step_by(MAX_CHUNK_CODES)
-            .copied()
-            .collect();
-        let codes: Vec<[u8; 32]> = firsts.iter().map(|(code, _)| *code).collect();
-        let states = states::proven(session, &codes, 0).await?;
-        for ((code, holder), state) in firsts.iter().zip(&states) {
-            same_holder(code, holder.as_ref(), state.as_ref())?;
-        }
-        let absent = states
-            .iter()
-            .enumerate()
-            .filter(|(_, state)| state.is_none());
-        let missing: Vec<usize> = absent.map(|(number, _)| number).collect();
-        // A run that has nothing left to issue reports the validity that the codes have.
-        if let (true, Some(Some(state))) = (missing.is_empty(), states.first()) {
-            self.valid_until_ms = state.valid_until_ms;
-        }
-        self.missing = missing.into_iter();
-        let left = self
-            .missing
-            .clone()
-            .map(|number| self.chunk(number).len() as u64);
-        Ok(self.total() - left.sum::<u64>())
+        let firsts: Vec<Bound> = self.missing.iter().map(|chunk| chunk[0]).collect();
+        let mut states = states_of(session, &firsts).await?.into_iter();
+        self.missing.retain(|_| states.next().flatten().is_none());
+        self.signed = 0;
+        Ok(self.issued())
     }
 
     fn next_entry(&mut self) -> Result<Option<(v1::SignedEntry, u64)>, Failure> {
-        let Some(number) = self.missing.next() else {
+        let Some(codes) = self.missing.get(self.signed) else {
             return Ok(None);
         };
-        let codes = self.chunk(number);
+        self.signed += 1;
         let codes_of: Vec<u8> = codes.iter().flat_map(|(code, _)| *code).collect();
         let holders = codes.iter().filter_map(|(_, holder)| *holder);
         let holders: Vec<u8> = holders.flat_map(|holder| holder.0).collect();
@@ -241,6 +269,19 @@ impl Sequence for Entries<'_> {
         )?;
         Ok(Some((entry, codes.len() as u64)))
     }
+}
+
+/// The proven states of codes. Fails if one was issued for another holder.
+async fn states_of(
+    session: &Session,
+    bound: &[Bound],
+) -> Result<Vec<Option<v1::CodeState>>, Failure> {
+    let codes: Vec<[u8; 32]> = bound.iter().map(|(code, _)| *code).collect();
+    let states = states::proven(session, &codes, 0).await?;
+    for ((code, holder), state) in bound.iter().zip(&states) {
+        same_holder(code, holder.as_ref(), state.as_ref())?;
+    }
+    Ok(states)
 }
 
 /// Checks that a code which an earlier run issued is bound to the same holder. With another list,
