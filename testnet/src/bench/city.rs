@@ -11,6 +11,7 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use serde_json::Value;
 
+use super::cpu;
 use super::load::Load;
 use super::replica::{CATCH_UP, certified_height};
 use super::usage::{self, Step, Usage};
@@ -226,6 +227,10 @@ impl City<'_> {
     /// Status proofs per second on one processor, of the leader or a replica.
     async fn proofs(&mut self, replica: Option<u64>) -> anyhow::Result<f64> {
         let (file, _) = self.choose(MILLION)?;
+        // All nodes will share the processor, so their compactions would count against the one that answers.
+        for id in self.members.iter().chain(&replica) {
+            cpu::time_when_idle(self.cluster.pid(*id).as_slice()).await;
+        }
         let mut load = Load::for_codes(&self.scene, self.cluster, &file).await?;
         let (mut asked, mut name) = (load.node.raft_id, "status proofs of a member");
         if let Some(replica) = replica {

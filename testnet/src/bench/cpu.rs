@@ -99,6 +99,25 @@ pub fn time_of(pid: u32) -> Duration {
     ticks(&stat).map_or(Duration::ZERO, |ticks| TICK * ticks)
 }
 
+/// The processor time of several processes.
+pub fn total_time(pids: &[u32]) -> Duration {
+    pids.iter().map(|pid| time_of(*pid)).sum()
+}
+
+/// Waits until the processes are idle, and returns their processor time. What outlasts a step, such as a
+/// compaction, then does not slow the next one.
+pub async fn time_when_idle(pids: &[u32]) -> Duration {
+    /// Processes are idle when they use less than a tenth of a core for this long.
+    const IDLE: Duration = Duration::from_millis(300);
+    loop {
+        let before = total_time(pids);
+        tokio::time::sleep(IDLE).await;
+        if total_time(pids).saturating_sub(before) < IDLE / 10 {
+            return before;
+        }
+    }
+}
+
 /// The most memory that a running process has had, in MiB.
 pub fn peak_memory_mib(pid: u32) -> anyhow::Result<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).context("the process ended")?;

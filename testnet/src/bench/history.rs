@@ -11,7 +11,7 @@ use anyhow::{Context as _, ensure};
 use cairn_proto::v1::WaitFor;
 use tokio::time::sleep;
 
-use super::cpu::peak_memory_mib;
+use super::cpu::{peak_memory_mib, time_when_idle};
 use super::replica::{CATCH_UP, certified_height};
 use super::usage::{self, Step, print_command};
 use crate::chaos::fill;
@@ -210,11 +210,8 @@ impl History<'_> {
     async fn commands(&self, lottery: &str) -> anyhow::Result<()> {
         // The new member builds its index, and would take a processor from the commands.
         let pid = self.cluster.pid(LATE).context("the new member has ended")?;
-        let (began, mut before) = (Instant::now(), Duration::ZERO);
-        while super::cpu::time_of(pid) > before + Duration::from_millis(100) {
-            before = super::cpu::time_of(pid);
-            sleep(Duration::from_millis(500)).await;
-        }
+        let began = Instant::now();
+        time_when_idle(&[pid]).await;
         print_command(
             "until it is idle",
             began.elapsed().as_secs_f64(),

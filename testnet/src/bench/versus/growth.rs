@@ -22,8 +22,6 @@ const STREAMS: usize = 4;
 /// The number of turns of each system. Each turn is a line of the table.
 const TURNS: usize = 10;
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
-/// Processes are idle when they use less than a tenth of a core for this long.
-const IDLE: Duration = Duration::from_millis(300);
 
 pub async fn run(
     layout: &Layout,
@@ -79,9 +77,10 @@ async fn measure(cluster: &mut Cluster, authors: &Authors, count: usize) -> anyh
     for part in entries.chunks(turn) {
         done += part.len() as u64;
         let (their_rate, their_cost) = puts.fill_to(done).await?;
-        let before = time_of(&pids);
+        let before = cpu::total_time(&pids);
         let rate = entries::stream(at, part, STREAMS).await?;
-        let cost = (time_when_idle(&pids).await - before).as_secs_f64() * 1e6 / part.len() as f64;
+        let cost =
+            (cpu::time_when_idle(&pids).await - before).as_secs_f64() * 1e6 / part.len() as f64;
         let earlier = std::mem::replace(&mut counted, rocksdb_counts(&scraped).await?);
         let each = |at: usize| (counted[at] - earlier[at]) as f64 / (part.len() * NODES) as f64;
         print_row([
@@ -146,22 +145,6 @@ async fn rocksdb_counts(nodes: &[SocketAddr]) -> anyhow::Result<[u64; 3]> {
     Ok(sums)
 }
 
-fn time_of(pids: &[u32]) -> Duration {
-    pids.iter().map(|pid| cpu::time_of(*pid)).sum()
-}
-
-/// Waits until the processes are idle, and returns their processor time. A compaction that outlasts a
-/// turn then counts for that turn, and does not slow the other system's.
-async fn time_when_idle(pids: &[u32]) -> Duration {
-    loop {
-        let before = time_of(pids);
-        sleep(IDLE).await;
-        if time_of(pids) - before < IDLE / 10 {
-            return before;
-        }
-    }
-}
-
 /// The puts to a cluster of etcd.
 struct Puts {
     system: System,
@@ -184,7 +167,7 @@ impl Puts {
     /// Puts until etcd has at least `keys`, and returns the puts a second and the µs of processor for each.
     /// The load generator runs for a time, not for a count, so it ends a little above that size.
     async fn fill_to(&mut self, keys: u64) -> anyhow::Result<(f64, f64)> {
-        let (before, stored_before) = (time_of(&self.system.pids), self.stored);
+        let (before, stored_before) = (cpu::total_time(&self.system.pids), self.stored);
         let (mut seconds, mut within) = (0.0, 0);
         while within == 0 || self.stored < keys {
             let time = (keys.saturating_sub(self.stored) as f64 / self.rate).max(0.2);
@@ -196,7 +179,7 @@ impl Puts {
             (seconds, within) = (seconds + time, within + tally.within);
             self.rate = within.max(1) as f64 / seconds;
         }
-        let used = time_when_idle(&self.system.pids).await - before;
+        let used = cpu::time_when_idle(&self.system.pids).await - before;
         Ok((
             self.rate,
             used.as_secs_f64() * 1e6 / (self.stored - stored_before) as f64,
