@@ -166,7 +166,7 @@ fn issuing_continues_however_an_earlier_run_divided_the_codes() {
     let authority = live.key("authority");
     let issue = |count: usize| {
         let lines: String = (1..=count).map(|n| format!("c{n:063x}\n")).collect();
-        let file = live.write("codes.csv", &format!("code\n{lines}"));
+        let file = live.write("codes.csv", format!("code\n{lines}"));
         let command = ["code", "issue", "--key", &authority, "--region", REGION];
         let count = count.to_string();
         let people = ["--count", &count, "--valid-days", "30", "--out", &file];
