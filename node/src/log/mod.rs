@@ -58,6 +58,10 @@ pub fn start(config: &Config) -> anyhow::Result<()> {
         changed.map(|()| before).map_err(|error| error.to_string())
     };
     let _ = LEVELS.set(Box::new(setter));
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "this module escapes what it prints"
+    )]
     let queue = Queue::start(std::io::stderr(), |lines| {
         tracing::warn!(
             lines,
@@ -90,6 +94,10 @@ pub fn drain() {
 }
 
 /// Prints to standard error. Once there is a log, the text goes through its queue.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "this module escapes what it prints"
+)]
 fn print_to_stderr(text: impl fmt::Display) {
     match QUEUE.get() {
         Some(queue) => queue.push(format!("{text}\n").into_bytes()),
@@ -112,6 +120,10 @@ pub fn set_levels(text: &str) -> Result<String, String> {
 }
 
 /// Prints one escaped line to standard output.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "this module escapes what it prints"
+)]
 pub fn print(line: impl fmt::Display) {
     // The reader may have closed the pipe, as head does; the work goes on.
     let _ = writeln!(std::io::stdout(), "{}", visible::escape(&line.to_string()));

@@ -116,7 +116,7 @@ pub fn text(text: &str) {
 /// Shows a QR code above its result, unless the output is JSON. With `alone`, clears the terminal
 /// first.
 pub fn qr(global: &Global, qr: &Qr, alone: bool) {
-    let terminal = io::stdout().is_terminal();
+    let terminal = stdout().is_terminal();
     if global.output == Format::Table {
         let clear = if alone && terminal { CLEAR } else { "" };
         let size = Term::stdout().size_checked();
@@ -154,14 +154,40 @@ pub fn note_age(what: &str, as_of_ms: u64) {
     }
 }
 
+#[expect(
+    clippy::disallowed_methods,
+    reason = "this module escapes what it prints"
+)]
+fn stdout() -> io::Stdout {
+    io::stdout()
+}
+
+/// Whether results go to a terminal.
+pub fn stdout_is_terminal() -> bool {
+    stdout().is_terminal()
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "this module escapes what it prints"
+)]
+fn stderr() -> io::Stderr {
+    io::stderr()
+}
+
+/// Whether notes go to a terminal.
+pub fn stderr_is_terminal() -> bool {
+    stderr().is_terminal()
+}
+
 /// Whether stdin and stderr are terminals, so that a question can be answered.
 pub fn is_interactive() -> bool {
-    io::stdin().is_terminal() && io::stderr().is_terminal()
+    io::stdin().is_terminal() && stderr().is_terminal()
 }
 
 /// Asks a question on the terminal. Everything but a yes means no.
 pub fn ask(question: &str) -> bool {
-    let _ = write!(io::stderr(), "{question} [y/N] ");
+    let _ = write!(stderr(), "{question} [y/N] ");
     let mut answer = String::new();
     let read = io::stdin().read_line(&mut answer);
     read.is_ok() && matches!(answer.trim(), "y" | "Y" | "yes")
@@ -179,7 +205,7 @@ impl Lines {
     pub fn new(global: &Global) -> Lines {
         Lines {
             format: global.output,
-            out: io::BufWriter::with_capacity(LINES_BUFFER, io::stdout().lock()),
+            out: io::BufWriter::with_capacity(LINES_BUFFER, stdout().lock()),
         }
     }
 
@@ -275,13 +301,13 @@ fn padded(text: &str, columns: usize) -> String {
 }
 
 fn emit(text: &str) {
-    let mut out = io::stdout().lock();
+    let mut out = stdout().lock();
     finish(writeln!(out, "{text}").and_then(|()| out.flush()));
 }
 
 /// If nobody reads a note or an error, the command still does its work and has its exit code.
 fn emit_to_stderr(text: &str) {
-    let _ = writeln!(io::stderr(), "{text}");
+    let _ = writeln!(stderr(), "{text}");
 }
 
 /// Ends the command if the results could not be written.

@@ -1,7 +1,6 @@
 //! Shows progress on stderr: a bar on a terminal, otherwise one line per quarter. `--quiet`
 //! disables it.
 
-use std::io::IsTerminal as _;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -26,7 +25,7 @@ pub struct Bar {
 
 /// Shows the progress of `what`, which has `len` steps.
 pub fn bar(global: &Global, len: u64, what: &'static str) -> Bar {
-    let terminal = std::io::stderr().is_terminal();
+    let terminal = output::stderr_is_terminal();
     let target = if terminal && !global.quiet {
         ProgressDrawTarget::stderr()
     } else {

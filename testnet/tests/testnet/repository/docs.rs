@@ -1,5 +1,5 @@
 //! The documents against the repository: paths, links, tags, messages, tests, settings, reasons and
-//! commands that they name are there, what they must list is listed, and programs write where they say.
+//! commands that they name are there, and what they must list is listed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -535,25 +535,5 @@ fn emergencies_quote_messages_that_programs_print() {
     for message in messages.iter().filter(|text| !FOREIGN.contains(text)) {
         let printed = message.split('…').all(|part| sources.contains(part.trim()));
         assert!(printed, "no program prints: {message}");
-    }
-}
-
-/// Else somebody forgets to make visible what a node, a file or the ledger said.
-#[test]
-fn each_program_writes_to_people_in_one_place() {
-    for (program, printer) in [("tools/cli/src", "output.rs"), ("node/src", "log/mod.rs")] {
-        for path in files(&root().join(program), ".rs") {
-            let source = fs::read_to_string(&path).unwrap();
-            let source = source.replace("io::stdout().is_terminal()", "");
-            let source = source.replace("io::stderr().is_terminal()", "");
-            let words = ["print!(", "println!(", "io::stdout", "io::stderr"];
-            let writes = words.iter().any(|word| source.contains(word));
-            assert_eq!(
-                writes,
-                path == root().join(program).join(printer),
-                "{}",
-                path.display()
-            );
-        }
     }
 }

@@ -63,6 +63,10 @@ pub(super) async fn run(command: &[String], event: &Event) -> io::Result<()> {
     let mut hook = Command::new(&command[0]);
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(&mut hook, 0);
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the operator's own program writes there"
+    )]
     let child = hook
         .args(&command[1..])
         .env("CAIRN_EVENT_ID", &event.id)

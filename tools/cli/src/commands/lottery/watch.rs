@@ -4,7 +4,6 @@
 //! ends when the lottery is certified or finally voided. If winners choose in a drawn order, it
 //! ends when all of them had their turn.
 
-use std::io::IsTerminal as _;
 use std::sync::Arc;
 
 use cairn_client::session::{self, parse_hash};
@@ -286,7 +285,7 @@ struct Screen<'a> {
 
 impl<'a> Screen<'a> {
     fn new(global: &'a Global, chain: Arc<Chain>) -> Screen<'a> {
-        let terminal = std::io::stdout().is_terminal() && std::io::stderr().is_terminal();
+        let terminal = output::stdout_is_terminal() && output::stderr_is_terminal();
         let live = terminal && !global.quiet && global.output == Format::Table;
         let line = live.then(|| {
             let style = ProgressStyle::with_template("{spinner} {wide_msg}");

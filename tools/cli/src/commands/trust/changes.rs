@@ -1,6 +1,5 @@
 //! `cairn trust changes`: shows changes of members as QR codes, for gates without a network.
 
-use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
 use cairn_client::{file, session};
@@ -82,7 +81,7 @@ pub async fn run(global: &Global, args: Changes) -> Result<(), Failure> {
     for part in shown.iter().flat_map(PartView::all_of) {
         match &args.png {
             Some(png) => part.write(png)?,
-            None if io::stdout().is_terminal() => output::qr(global, &part.qr()?, false),
+            None if output::stdout_is_terminal() => output::qr(global, &part.qr()?, false),
             // In a pipe, the texts stand alone, as a scanner would type them.
             None => {}
         }
