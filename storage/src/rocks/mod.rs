@@ -74,6 +74,8 @@ const BACKGROUND_JOBS: i32 = 2;
 /// The flushed tables of the state that start a compaction; RocksDB's default is 4. Many keys are
 /// hashes, so each compaction rewrites the whole next level. More tables make reads slower.
 const TABLES_BEFORE_COMPACTION: i32 = 8;
+/// The size of that next level: about as much as those tables have. RocksDB's default is 256 MiB.
+const FIRST_LEVEL_BYTES: u64 = 128 << 20;
 /// Small blocks, because almost all reads are for one key.
 const BLOCK_BYTES: usize = 4 << 10;
 /// Bloom filters: 1 % false positives, so that an absent key rarely costs a block.
@@ -147,6 +149,7 @@ fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error>
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
             options.set_level_zero_file_num_compaction_trigger(TABLES_BEFORE_COMPACTION);
+            options.set_max_bytes_for_level_base(FIRST_LEVEL_BYTES);
             options.set_target_file_size_base(TABLE_BYTES);
             options.set_target_file_size_multiplier(2);
             options.enable_statistics();

@@ -7,8 +7,9 @@ pub(super) const LOG_MEMTABLES: u8 = 3;
 pub(super) const STATE_MEMTABLES: u8 = 3;
 /// All upper pages of the map take 83 MiB. Views and pending checkpoints keep earlier versions.
 const MAX_PAGE_BYTES: usize = 256 << 20;
-/// Larger memtables make a start slower: their write-ahead log is replayed, 64 MiB in about 0.3 s.
-const MAX_MEMTABLE_BYTES: usize = 32 << 20;
+/// Larger memtables make a start slower: their write-ahead log is replayed, 64 MiB in about 0.3 s. Smaller
+/// ones make compactions more frequent.
+const MAX_MEMTABLE_BYTES: usize = 64 << 20;
 /// A database that is read once, or in order, gets this fraction of the block cache.
 const SMALL_CACHE_DIVISOR: usize = 8;
 /// The least size of a shard of the block cache. A block that is larger than its shard is read from
