@@ -91,7 +91,7 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
         (Failure::NotFound(_), _) if failure.cause_key() == OLD_ANSWER => ("Unknown", ""),
         (Failure::Refused { reason, .. }, _) => ("Refused", reason.as_str()),
         // The only answer of a node that has this kind.
-        (Failure::QuorumNotMet(why), _) if why.contains(APPROVAL_MISSING) => {
+        (kind @ Failure::QuorumNotMet(_), _) if kind.cause_key() == APPROVAL_MISSING => {
             ("Refused", APPROVAL_MISSING)
         }
         (Failure::Usage(_), _) => ("Usage", ""),

@@ -18,6 +18,8 @@ struct Attempt {
     node: String,
     weight: Priority,
     text: String,
+    /// The reason that the node gave.
+    reason: Option<String>,
     /// Why further attempts are useless.
     permanent: Option<Fault>,
 }
@@ -41,7 +43,7 @@ impl AttemptLog {
             _ if std::error::Error::source(status).is_some() => Priority::Connection,
             _ => Priority::Answer,
         };
-        let text = match (&fault, reason) {
+        let text = match (&fault, &reason) {
             (Some(fault), _) => fault.message.clone(),
             (None, Some(reason)) => format!("{} ({reason})", status.message()),
             (None, None) if weight == Priority::Silence => "no answer in time".to_owned(),
@@ -54,6 +56,7 @@ impl AttemptLog {
             weight,
             // Each node has one line.
             text: text.replace('\n', " "),
+            reason,
             permanent: fault,
         };
         match self.0.iter_mut().find(|known| known.node == node) {
@@ -70,12 +73,20 @@ impl AttemptLog {
         first.and_then(|attempt| attempt.permanent.as_ref())
     }
 
+    /// The first of the most informative attempts.
+    fn main(&self) -> Option<&Attempt> {
+        self.0.iter().rev().max_by_key(|attempt| attempt.weight)
+    }
+
+    /// The node's reason that [`Self::describe`] names as the cause.
+    pub fn reason(&self) -> Option<&str> {
+        self.main()?.reason.as_deref()
+    }
+
     /// Describes the attempts, and their `outcome` such as "no result within 60 s". Of several nodes, the
     /// cause comes first, and then a line for each.
     pub fn describe(&self, outcome: Option<&str>) -> String {
-        // The first of the most informative ones.
-        let main = self.0.iter().rev().max_by_key(|attempt| attempt.weight);
-        let (cause, lines) = match main {
+        let (cause, lines) = match self.main() {
             None => ("no node was asked", String::new()),
             Some(Attempt { node, text, .. }) if self.0.len() == 1 => {
                 return match outcome {

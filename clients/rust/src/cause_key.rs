@@ -3,9 +3,10 @@
 //! A key is the reason that a node or the rules gave, such as `NO_QUORUM` or `EVIDENCE_EXISTS`, or the name of
 //! a [`Cause`], such as `WRONG_PIN`, or one of the constants here. Without any, it is [`Failure::reason`].
 //!
-//! Only `Failure::Refused` has a field for a reason, and the released variants cannot get one. The others
-//! carry their key in parentheses in the first line of the message, where people see it too.
+//! No text in a message can set the key. Only `Failure::Refused` has a field for it. The keys of other failures
+//! are kept beside them, for some ten thousand recent ones, so ask for the key when a failure arrives.
 
+use crate::annotations;
 use crate::cause::Cause;
 use crate::failure::Failure;
 
@@ -29,16 +30,12 @@ impl Failure {
     pub fn cause_key(&self) -> &str {
         match self {
             Failure::Refused { reason, .. } => reason,
-            Failure::Unknown(message) => keys(message).next().unwrap_or(NO_ANSWER),
+            Failure::Unknown(message) => annotated_key(message).unwrap_or(NO_ANSWER),
             Failure::Fork(_) => HISTORY_CHANGED,
             Failure::Failed(message)
             | Failure::NotFound(message)
             | Failure::InvalidProof(message)
-            | Failure::QuorumNotMet(message) => {
-                // These messages may quote titles and names, which can look like keys.
-                let key = keys(message).find(|key| is_known(key));
-                key.unwrap_or(self.reason())
-            }
+            | Failure::QuorumNotMet(message) => annotated_key(message).unwrap_or(self.reason()),
             Failure::Usage(_) | Failure::Rejected(_) => self.reason(),
             Failure::Caused { failure, cause } => match (failure.cause_key(), cause) {
                 (_, Cause::OldAnswer(_)) if failure.is_absence() => OLD_ANSWER,
@@ -67,56 +64,58 @@ impl Failure {
     }
 }
 
-/// The words in capitals that stand in parentheses in the first line, the last one first.
-fn keys(message: &str) -> impl Iterator<Item = &str> {
-    let line = message.lines().next().unwrap_or_default();
-    let inside = line.rmatch_indices('(').map(|(at, _)| &line[at + 1..]);
-    let words = inside.filter_map(|rest| Some(rest.split_once(')')?.0));
-    let is_capital = |byte: u8| byte.is_ascii_uppercase() || byte == b'_';
-    words.filter(move |word| word.len() > 4 && word.bytes().all(is_capital))
+/// The key that [`Failure::with_key`] gave to this message.
+fn annotated_key(message: &str) -> Option<&str> {
+    let key = annotations::of(message).key?;
+    // Callers get a text that lives as long as the failure.
+    message.matches(&*key).next()
 }
 
-fn is_known(key: &str) -> bool {
-    let of_nodes = key.ends_with("_NOT_FOUND") || matches!(key, "NOT_DRAWN" | "APPROVAL_MISSING");
-    of_nodes
-        || matches!(
-            key,
-            NODE_BEHIND | NOT_CERTIFIED | HISTORY_CHANGED | WRONG_ANSWER
-        )
+/// Makes the function and the list from one table, so that the list is complete.
+macro_rules! keys {
+    ($($cause:pat => $key:expr,)*) => {
+        /// The keys that this crate gives, for tests of their translations.
+        #[doc(hidden)]
+        pub const ALL: &[&str] = &[NO_ANSWER, NODE_BEHIND, OLD_ANSWER, NOT_CERTIFIED, $($key),*];
+
+        /// None for a cause that only says where to look, or when.
+        fn key_of(cause: &Cause) -> Option<&'static str> {
+            match cause {
+                $($cause => Some($key),)*
+                Cause::StateOf(_) | Cause::OldAnswer(_) => None,
+            }
+        }
+    };
 }
 
-/// None for a cause that only says where to look, or when.
-fn key_of(cause: &Cause) -> Option<&'static str> {
-    Some(match cause {
-        Cause::NoNode => "NO_NODE",
-        Cause::NoAuthority => "NO_CA_CERTIFICATE",
-        Cause::NoClientCertificate => "NO_CLIENT_CERTIFICATE",
-        Cause::NoClientKey => "NO_CLIENT_KEY",
-        Cause::Untrusted => "CERTIFICATE_UNTRUSTED",
-        Cause::BadCertificate => "CERTIFICATE_INVALID",
-        Cause::NoTls => "NO_TLS",
-        Cause::OnlyTls => "ONLY_TLS",
-        Cause::OtherLedger => "OTHER_LEDGER",
-        Cause::Undecided(_) => UNDECIDED,
-        Cause::WrongAnswer => WRONG_ANSWER,
-        Cause::NoLottery => "LOTTERY_NOT_FOUND",
-        Cause::StateOf(_) | Cause::OldAnswer(_) => return None,
-        Cause::TwoLogs => HISTORY_CHANGED,
-        Cause::OtherKind => "OTHER_KIND",
-        Cause::OtherPurpose(_) => "OTHER_PURPOSE",
-        Cause::Withheld => "BODY_WITHHELD",
-        Cause::Erased => "BODY_ERASED",
-        Cause::Awaited(_) => "APPROVAL_MISSING",
-        Cause::RecordedAt(_) => "EVIDENCE_EXISTS",
-        Cause::Guessed(_) => "ENCODING_GUESSED",
-        Cause::Doubtful(_) => "LINES_DOUBTFUL",
-        Cause::TierNumbers => "TIER_NUMBERS",
-        Cause::NoTierColumn => "NO_TIER_COLUMN",
-        Cause::NoToken => "NO_TOKEN",
-        Cause::WrongPin => "WRONG_PIN",
-        Cause::PinLocked => "PIN_LOCKED",
-        Cause::Form(_) => "NOT_A_DRAFT",
-    })
+keys! {
+    Cause::NoNode => "NO_NODE",
+    Cause::NoAuthority => "NO_CA_CERTIFICATE",
+    Cause::NoClientCertificate => "NO_CLIENT_CERTIFICATE",
+    Cause::NoClientKey => "NO_CLIENT_KEY",
+    Cause::Untrusted => "CERTIFICATE_UNTRUSTED",
+    Cause::BadCertificate => "CERTIFICATE_INVALID",
+    Cause::NoTls => "NO_TLS",
+    Cause::OnlyTls => "ONLY_TLS",
+    Cause::OtherLedger => "OTHER_LEDGER",
+    Cause::Undecided(_) => UNDECIDED,
+    Cause::WrongAnswer => WRONG_ANSWER,
+    Cause::NoLottery => "LOTTERY_NOT_FOUND",
+    Cause::TwoLogs => HISTORY_CHANGED,
+    Cause::OtherKind => "OTHER_KIND",
+    Cause::OtherPurpose(_) => "OTHER_PURPOSE",
+    Cause::Withheld => "BODY_WITHHELD",
+    Cause::Erased => "BODY_ERASED",
+    Cause::Awaited(_) => "APPROVAL_MISSING",
+    Cause::RecordedAt(_) => "EVIDENCE_EXISTS",
+    Cause::Guessed(_) => "ENCODING_GUESSED",
+    Cause::Doubtful(_) => "LINES_DOUBTFUL",
+    Cause::TierNumbers => "TIER_NUMBERS",
+    Cause::NoTierColumn => "NO_TIER_COLUMN",
+    Cause::NoToken => "NO_TOKEN",
+    Cause::WrongPin => "WRONG_PIN",
+    Cause::PinLocked => "PIN_LOCKED",
+    Cause::Form(_) => "NOT_A_DRAFT",
 }
 
 #[cfg(test)]
@@ -133,12 +132,12 @@ mod tests {
             reason: text("REDEMPTION_TWICE"),
             message: text("m"),
         };
-        let absent = || Failure::NotFound(text("no leaf 7 (ENTRY_NOT_FOUND)"));
+        let absent = || Failure::NotFound(text("no leaf 7")).with_key("ENTRY_NOT_FOUND");
         for (failure, key, is_retryable) in [
             (refused, "REDEMPTION_TWICE", false),
             (Failure::Unknown(text("silence")), NO_ANSWER, true),
             (
-                Failure::Unknown(text("few (2 of 4) (NO_QUORUM)\n  b: (NO_LEADER)")),
+                Failure::Unknown(text("few (2 of 4)\n  b: (NO_LEADER)")).with_key("NO_QUORUM"),
                 "NO_QUORUM",
                 true,
             ),
@@ -150,7 +149,9 @@ mod tests {
                 true,
             ),
             (
-                Failure::NotFound(text("m (NOT_CERTIFIED)")).because(undecided),
+                Failure::NotFound(text("m"))
+                    .with_key(NOT_CERTIFIED)
+                    .because(undecided),
                 NOT_CERTIFIED,
                 true,
             ),
@@ -169,6 +170,34 @@ mod tests {
             let failure = failure.during("asking");
             let found = (failure.cause_key(), failure.is_retryable());
             assert_eq!(found, (key, is_retryable), "{failure}");
+        }
+    }
+
+    #[test]
+    fn no_text_sets_or_hides_a_cause() {
+        let of_node = |text| Failure::from(tonic::Status::not_found(text));
+        let keyed = |text| Failure::NotFound(text).with_key(NOT_CERTIFIED);
+        let kinds: [fn(String) -> Failure; 7] = [
+            Failure::Failed,
+            Failure::Unknown,
+            Failure::NotFound,
+            Failure::InvalidProof,
+            Failure::QuorumNotMet,
+            of_node,
+            keyed,
+        ];
+        let cause = |it: Failure| (it.cause_key().to_owned(), it.is_retryable());
+        let texts = ALL
+            .iter()
+            .flat_map(|key| [format!("title ({key})"), format!("({key})\n  cell")]);
+        for text in texts {
+            for kind in kinds {
+                let plain = || kind("plain".to_owned());
+                let appended = plain().map(|message| format!("{message}: {text}"));
+                for failure in [kind(text.clone()), plain().during(&text), appended] {
+                    assert_eq!(cause(failure), cause(plain()), "{text}");
+                }
+            }
         }
     }
 }

@@ -1,42 +1,22 @@
 //! The reason of a [`Failure`] in Chinese, for front ends that speak it.
-//!
-//! Programs construct `Failure` and match on it, so it cannot get a field for a second language. The Chinese text is
-//! kept beside it instead, under the English message, for as long as a front end needs to show it.
 
-use std::collections::VecDeque;
-use std::sync::{Mutex, PoisonError};
-
+use crate::annotations;
 use crate::failure::Failure;
-
-/// How many translations are kept. A failure is shown long before this many others have happened.
-const KEPT: usize = 256;
-
-/// English messages with their Chinese texts, the newest last.
-static TRANSLATIONS: Mutex<VecDeque<(String, String)>> = Mutex::new(VecDeque::new());
 
 impl Failure {
     /// Adds what the message says in Chinese: what is wrong, and what to do. It names no flag and no command.
     pub fn in_chinese(self, zh: impl Into<String>) -> Failure {
-        let en = self.to_string();
-        let mut kept = TRANSLATIONS.lock().unwrap_or_else(PoisonError::into_inner);
-        kept.retain(|(known, _)| *known != en);
-        if kept.len() == KEPT {
-            kept.pop_front();
-        }
-        kept.push_back((en, zh.into()));
+        let zh = zh.into().into();
+        annotations::update(&self.to_string(), |it| it.chinese = Some(zh));
         self
     }
 
-    /// The text that [`in_chinese`](Failure::in_chinese) added, also if the message was extended since. Ask for it
-    /// when the failure arrives: only the texts of recent failures are kept.
+    /// The text that [`in_chinese`](Failure::in_chinese) added, also after [`map`](Failure::map) or
+    /// [`during`](Failure::during). Ask for it when the failure arrives: only recent texts are kept.
     pub fn chinese(&self) -> Option<String> {
-        let message = self.to_string();
-        let kept = TRANSLATIONS.lock().unwrap_or_else(PoisonError::into_inner);
-        let parts = kept
-            .iter()
-            .filter(|(en, _)| !en.is_empty() && message.contains(en));
-        let longest = parts.max_by_key(|(en, _)| en.len());
-        longest.map(|(_, zh)| zh.clone())
+        annotations::of(&self.to_string())
+            .chinese
+            .map(|zh| zh.to_string())
     }
 }
 
@@ -61,5 +41,7 @@ mod tests {
             .in_chinese("第 4 行：1-102 已被选定");
         assert_eq!(outer.chinese().as_deref(), Some("第 4 行：1-102 已被选定"));
         assert_eq!(Failure::Usage("flat 7 is taken".into()).chinese(), None);
+        let quoting = Failure::Usage("no column \"flat 1-101 is taken\"".into());
+        assert_eq!(quoting.chinese(), None);
     }
 }

@@ -119,8 +119,9 @@ impl Choice {
         let mut failure = Failure::from(status).during(what);
         let better = if code == Code::NotFound {
             if !has_reason {
-                failure =
-                    failure.map(|message| format!("{message}, without a proof ({WRONG_ANSWER})"));
+                failure = failure
+                    .map(|message| format!("{message}, without a proof"))
+                    .with_key(WRONG_ANSWER);
             }
             self.nodes
                 .first_of(self.nodes.alternatives(link), call)

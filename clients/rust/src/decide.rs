@@ -267,15 +267,13 @@ fn still_pending(node: &str, id: &Hash, claim: &v1::EntryStatus, awaited: &[Stri
     let says = format!("{node} says that entry {id}");
     let message = match (claim.state(), awaited.join(", ")) {
         (EntryState::Committed, awaited) if !awaited.is_empty() => format!(
-            "{says} is committed, and its certificate waits for the cosignature of {awaited} \
-             ({NOT_CERTIFIED})"
+            "{says} is committed, and its certificate waits for the cosignature of {awaited}"
         ),
-        (EntryState::Committed, _) => format!(
-            "{says} is committed, but it was not certified before the timeout ({NOT_CERTIFIED})"
-        ),
+        (EntryState::Committed, _) => {
+            format!("{says} is committed, but it was not certified before the timeout")
+        }
         (EntryState::Rejected, _) => format!(
-            "{says} is rejected with {}, but its block was not certified before the timeout \
-             ({NOT_CERTIFIED})",
+            "{says} is rejected with {}, but its block was not certified before the timeout",
             reject_reason(claim.reason())
         ),
         (state, _) => format!(
@@ -283,5 +281,9 @@ fn still_pending(node: &str, id: &Hash, claim: &v1::EntryStatus, awaited: &[Stri
             state_label(state)
         ),
     };
-    Failure::NotFound(message).because(Cause::Undecided(*id))
+    let mut failure = Failure::NotFound(message);
+    if matches!(claim.state(), EntryState::Committed | EntryState::Rejected) {
+        failure = failure.with_key(NOT_CERTIFIED);
+    }
+    failure.because(Cause::Undecided(*id))
 }

@@ -8,6 +8,7 @@ use tonic::Code;
 use tonic_types::StatusExt as _;
 
 use crate::age;
+use crate::annotations::{self, Annotations};
 use crate::cause::Cause;
 use crate::system;
 
@@ -118,8 +119,47 @@ impl Failure {
         self.map(|message| format!("{what}: {message}"))
     }
 
-    /// Changes the message and keeps the kind of failure.
+    /// Makes `key` the [cause](Failure::cause_key), and appends it to the message for people.
+    #[doc(hidden)]
+    pub fn with_key(self, key: &str) -> Failure {
+        self.map(|message| format!("{message} ({key})"))
+            .with_named_key(key)
+    }
+
+    /// Like [`Self::with_key`], for a message that names the key already.
+    pub(crate) fn with_named_key(self, key: &str) -> Failure {
+        annotations::update(&self.to_string(), |it| it.key = Some(key.into()));
+        self
+    }
+
+    /// Adds marks by which a front end chooses its advice, where no [`Cause`] fits.
+    #[doc(hidden)]
+    pub fn with_tags(self, tags: &[&'static str]) -> Failure {
+        annotations::add(
+            &self.to_string(),
+            Annotations {
+                tags: tags.to_vec(),
+                ..Annotations::default()
+            },
+        );
+        self
+    }
+
+    /// Whether [`Self::with_tags`] has added this mark.
+    #[doc(hidden)]
+    pub fn has_tag(&self, tag: &'static str) -> bool {
+        annotations::of(&self.to_string()).tags.contains(&tag)
+    }
+
+    /// Changes the message, and keeps the kind of failure and its cause.
     pub fn map(self, with: impl FnOnce(String) -> String) -> Failure {
+        let known = annotations::of(&self.to_string());
+        let changed = self.map_message(with);
+        annotations::add(&changed.to_string(), known);
+        changed
+    }
+
+    fn map_message(self, with: impl FnOnce(String) -> String) -> Failure {
         match self {
             Failure::Failed(message) => Failure::Failed(with(message)),
             Failure::Refused { reason, message } => Failure::Refused {
@@ -137,14 +177,16 @@ impl Failure {
             Failure::InvalidProof(message) => Failure::InvalidProof(with(message)),
             Failure::QuorumNotMet(message) => Failure::QuorumNotMet(with(message)),
             Failure::Fork(message) => Failure::Fork(with(message)),
-            Failure::Caused { failure, cause } => (*failure).map(with).because(cause),
+            Failure::Caused { failure, cause } => failure.map_message(with).because(cause),
         }
     }
 }
 
 impl From<NotSigned> for Failure {
     fn from(error: NotSigned) -> Failure {
-        Failure::Failed(format!("nothing was signed: {error}")).because(Cause::NoToken)
+        Failure::Failed(error.0)
+            .during("nothing was signed")
+            .because(Cause::NoToken)
     }
 }
 
@@ -156,8 +198,15 @@ impl From<tonic::Status> for Failure {
             None => format!("{} ({:?})", status.message(), status.code()),
         };
         match (status.code(), reason) {
+            (Code::NotFound, Some(reason))
+                if reason.ends_with("_NOT_FOUND") || reason == "NOT_DRAWN" =>
+            {
+                Failure::NotFound(message).with_named_key(&reason)
+            }
             (Code::NotFound, _) => Failure::NotFound(message),
-            (_, Some(reason)) if reason == "APPROVAL_MISSING" => Failure::QuorumNotMet(message),
+            (_, Some(reason)) if reason == "APPROVAL_MISSING" => {
+                Failure::QuorumNotMet(message).with_named_key(&reason)
+            }
             (_, Some(reason)) => Failure::Refused { reason, message },
             (_, None) => Failure::Failed(message),
         }

@@ -291,9 +291,9 @@ fn explained(what: &str, failure: Failure) -> Failure {
             reason: "METHOD_UNKNOWN".to_owned(),
             message: format!(
                 "{what}: no node that was named has an inbox; name a member's node of a current version, or \
-                 send files by mail (METHOD_UNKNOWN)"
+                 send files by mail"
             ),
-        },
+        }.with_key("METHOD_UNKNOWN"),
         failure => failure,
     }
 }

@@ -40,6 +40,7 @@
 //! | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
 //! | | `cause_key` | the cause of an error for programs, and whether a retry can help |
 //! | | `chinese` | the reason of an error in Chinese |
+//! | | `annotations` | what is known about an error besides its message |
 //! | | `file` | replacing files without damage |
 //! | | `ids`, `text` | what people type and read |
 //! | | `progress`, `system` | progress of long jobs; time and random numbers |
@@ -47,6 +48,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod age;
+mod annotations;
 mod attempts;
 pub mod author_search;
 pub mod authors;

@@ -451,7 +451,11 @@ impl Nodes {
         }
         let outcome = format!("no result within {} s", self.timeout.as_secs_f32());
         let attempts = backoff.attempts.describe(Some(&outcome));
-        Err(Failure::Unknown(format!("{what}: {attempts}")))
+        let failure = Failure::Unknown(format!("{what}: {attempts}"));
+        Err(match backoff.attempts.reason() {
+            Some(reason) => failure.with_named_key(reason),
+            None => failure,
+        })
     }
 }
 

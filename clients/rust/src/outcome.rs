@@ -110,8 +110,9 @@ impl Session {
     pub(crate) fn unproven_claim(&self, link: Link, id: &Hash, claim: &v1::EntryStatus) -> Failure {
         let (node, state) = (self.choice().nodes.url(link), state_label(claim.state()));
         Failure::Unknown(format!(
-            "{node} says that entry {id} is {state}, but no node proves it ({WRONG_ANSWER})"
+            "{node} says that entry {id} is {state}, but no node proves it"
         ))
+        .with_key(WRONG_ANSWER)
         .in_chinese("节点声称已经处理这条记录，但给不出证明，结果不明。请改用其他节点。")
     }
 

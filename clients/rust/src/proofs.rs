@@ -145,9 +145,9 @@ async fn absent(
     if is_absent && age::is_old(checkpoint.latest_as_of_ms(), system::now_ms()) {
         let message = format!(
             "{node} has only an old certificate, and may be behind; by it, lottery {lottery_id} has \
-             no serial {serial} ({OLD_ANSWER})"
+             no serial {serial}"
         );
-        return Ok(Failure::Unknown(message));
+        return Ok(Failure::Unknown(message).with_key(OLD_ANSWER));
     }
     Ok(match found {
         None => Failure::NotFound(format!("there is no lottery {lottery_id}")),

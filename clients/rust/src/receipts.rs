@@ -90,8 +90,9 @@ impl Session {
         let answer = match client.get_map_proof(request.clone()).await {
             Err(status) if status.code() == Code::NotFound => {
                 let failure = Failure::Unknown(format!(
-                    "{node} says that the ledger has no such value, but does not prove it ({WRONG_ANSWER})"
-                ));
+                    "{node} says that the ledger has no such value, but does not prove it"
+                ))
+                .with_key(WRONG_ANSWER);
                 let zh = "节点说查不到，但给不出证明，结果不明。请改用其他节点。";
                 return Err(failure.in_chinese(zh).into());
             }

@@ -227,8 +227,9 @@ impl Session {
         }
         let (node, height) = (self.node(), answer.header().height);
         let failure = Failure::Unknown(format!(
-            "{node} answered as of block {height}, although it has shown a newer one ({NODE_BEHIND})"
-        ));
+            "{node} answered as of block {height}, although it has shown a newer one"
+        ))
+        .with_key(NODE_BEHIND);
         Err(failure.because(Cause::WrongAnswer))
     }
 
@@ -535,7 +536,7 @@ pub fn uncertified(error: CertifyError) -> Failure {
     match error {
         CertifyError::QuorumNotMet { .. } => Failure::QuorumNotMet(error.to_string()),
         CertifyError::Abandoned { .. } => {
-            Failure::InvalidProof(format!("{error} ({HISTORY_CHANGED})"))
+            Failure::InvalidProof(error.to_string()).with_key(HISTORY_CHANGED)
         }
         _ => Failure::InvalidProof(error.to_string()),
     }

@@ -322,8 +322,8 @@ impl<'a> Checkpoints<'a> {
             let (what, time) = (Self::WHAT, timestamp(as_of_ms));
             return Err(Failure::Unknown(format!(
                 "{what}: no new certificate has arrived since {time}: the nodes are behind, or the ledger \
-                 certifies nothing ({NODE_BEHIND})"
-            )));
+                 certifies nothing"
+            )).with_key(NODE_BEHIND));
         }
         Ok(Event::Old(as_of_ms))
     }

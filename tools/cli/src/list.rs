@@ -8,6 +8,9 @@ use cairn_ledger::lottery::rows::RowName;
 use cairn_office::table::{Asked, ListSource, Part, Reading};
 use clap::{Args, ValueEnum};
 
+/// The tag of a failure whose message has the flag for its sheet.
+const NAMES_SHEET_FLAG: &str = "names-sheet-flag";
+
 /// How a list in a workbook or a CSV file is read.
 #[derive(Debug, Args)]
 pub struct Workbook {
@@ -65,7 +68,9 @@ fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String
 /// The failure of a further list, with the `flag` that names its sheet if it asks for one.
 pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
     match Asked::by(&failure).sheet {
-        true => failure.map(|message| format!("{message}; add {flag} NAME")),
+        true => failure
+            .map(|message| format!("{message}; add {flag} NAME"))
+            .with_tags(&[NAMES_SHEET_FLAG]),
         false => failure,
     }
 }
@@ -80,7 +85,7 @@ pub fn remedy(failure: &Failure) -> Option<String> {
             (key, true) => format!("add --leave-out {key} or --include {key}"),
             (key, false) => format!("to go on without them, add --leave-out {key}"),
         });
-    let names_flag = failure.to_string().contains("-sheet NAME");
+    let names_flag = failure.has_tag(NAMES_SHEET_FLAG);
     let sheet = (asked.sheet && !names_flag).then(|| "add --sheet NAME".to_owned());
     let all: Vec<String> = sheet.into_iter().chain(parts).collect();
     (!all.is_empty()).then(|| all.join("; "))

@@ -174,4 +174,31 @@ mod tests {
         assert!(silent.is_unknown());
         assert!(silent.headline().en.contains("nothing is known"));
     }
+
+    #[test]
+    fn every_cause_of_the_client_has_a_chinese_text() {
+        let kinds = [
+            Failure::Failed,
+            Failure::Usage,
+            Failure::NotFound,
+            Failure::Rejected,
+            Failure::InvalidProof,
+            Failure::QuorumNotMet,
+            Failure::Fork,
+        ];
+        let reasons = kinds.map(|kind| kind(String::new()).reason());
+        for key in cairn_client::cause_key::ALL.iter().chain(&reasons) {
+            assert!(
+                CAUSE.get(key).or(REJECT_REASON.get(key)).is_some(),
+                "[cause] in terms.toml lacks {key}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_file_name_does_not_choose_the_headline() {
+        let broken = |name| Failure::InvalidProof("broken".to_owned()).during(name);
+        let headline = |name| DeskError::from(broken(name)).headline();
+        assert_eq!(headline("a (NODE_BEHIND).proof"), headline("a.proof"));
+    }
 }

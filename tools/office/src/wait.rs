@@ -41,8 +41,9 @@ where
         }
         if !backoff.pause().await {
             return Err(Failure::NotFound(format!(
-                "{what} is recorded, but was not certified before the timeout ({NOT_CERTIFIED})"
+                "{what} is recorded, but was not certified before the timeout"
             ))
+            .with_key(NOT_CERTIFIED)
             .in_chinese("已经记入账本，但成员机构还没有认证。请稍后再看。"));
         }
     }

@@ -136,7 +136,9 @@ impl Known {
         author: &[u8],
         approvers: &[u8],
     ) -> Result<Wanted, JsError> {
-        let kind = words::parse_kind(kind).map_err(|why| JsError::new(&why))?;
+        // The message may begin with a name of the caller, which must not be read as the class.
+        let usage = |why: String| crate::error_of("Usage", "", why);
+        let kind = words::parse_kind(kind).map_err(usage)?;
         let fields = object("the fields", fields)?;
         let body = match kind.kind {
             EntryKind::LotteryOpen => {
@@ -145,7 +147,7 @@ impl Known {
             }
             _ => read::body(kind, fields),
         };
-        let body = body.map_err(|why| JsError::new(&why))?;
+        let body = body.map_err(usage)?;
         let body = bytes::Bytes::from(body);
         let lifetime_ms = again::lifetime_ms(self.pinned.chain());
         let approvers = approvers.chunks(32).map(key);

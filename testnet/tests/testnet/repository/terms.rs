@@ -66,22 +66,36 @@ fn capitals(text: &str, mark: char) -> impl Iterator<Item = &str> {
 }
 
 #[test]
-fn every_cause_of_a_failure_has_a_chinese_text() {
+fn every_cause_in_the_manual_has_a_chinese_text() {
     let manual = read("docs/reference/node.md");
     let errors = manual.split_once("\n## Errors\n").unwrap().1;
     let errors = errors.split("\n#").next().unwrap().lines();
     let of_nodes = errors.filter_map(|line| line.strip_prefix("| ")?.split('|').next());
     let mut keys: BTreeSet<&str> = of_nodes.flat_map(|cell| capitals(cell, '`')).collect();
-    let client = ["cause_key", "failure"].map(|name| read(format!("clients/rust/src/{name}.rs")));
-    let client = client.each_ref().map(|source| without_tests(source));
-    keys.extend(client.iter().flat_map(|source| capitals(source, '"')));
-    // It is the end of other keys.
-    keys.remove("_NOT_FOUND");
-    assert!(keys.len() > 60, "{keys:?}");
+    assert!(keys.len() > 40, "{keys:?}");
     let known = [group("cause"), group("reject_reason")];
     keys.retain(|key| {
         let key = key.to_lowercase().replace('_', "-");
         known.iter().all(|group| !group.contains_key(&key))
     });
     assert!(keys.is_empty(), "[cause] in {TABLE} lacks {keys:?}");
+}
+
+/// People would see such a key, and programs would not get it.
+#[test]
+fn no_client_writes_a_key_into_a_message_by_hand() {
+    let (causes, reasons) = (group("cause"), group("reject_reason"));
+    let keys = causes.keys().chain(reasons.keys());
+    let keys = keys.map(|key| key.to_uppercase().replace('-', "_"));
+    let written: Vec<String> = keys
+        .flat_map(|key| [format!(" ({key})"), format!(" ({{{key}}})")])
+        .collect();
+    for name in sources().iter().map(|path| name_of(path)) {
+        if name.starts_with("clients/") || name.starts_with("tools/") {
+            let source = read(&name);
+            let source = without_tests(&source);
+            let found = written.iter().find(|key| source.contains(*key));
+            assert_eq!(found, None, "{name}: use Failure::with_key");
+        }
+    }
 }

@@ -130,9 +130,10 @@ async fn extends_held(
     if has < holds {
         let node = session.node();
         return Err(Failure::NotFound(format!(
-            "{node} is behind: it has certified block {has}, but {name} is of block {holds} \
-             ({NODE_BEHIND}); try again later, or ask another node with --node"
-        )));
+            "{node} is behind: it has certified block {has}, but {name} is of block {holds}"
+        ))
+        .with_key(NODE_BEHIND)
+        .map(|message| format!("{message}; try again later, or ask another node with --node")));
     }
     if let Some(theirs) = history::contradicting(session, &held).await? {
         return Err(fork(&held, &theirs));

@@ -227,10 +227,10 @@ async fn status(global: &Global, session: &Session, id: &Hash) -> Result<(), Fai
             )))
         }
         // The key tells this from a proven absence.
-        _ => Err(Failure::NotFound(format!(
-            "entry {id} is not committed: {} (ENTRY_NOT_FOUND)",
-            view.state
-        ))),
+        _ => Err(
+            Failure::NotFound(format!("entry {id} is not committed: {}", view.state))
+                .with_key("ENTRY_NOT_FOUND"),
+        ),
     }
 }
 

@@ -99,3 +99,29 @@ fn the_nodes_that_answer_are_compared_and_the_others_are_named() {
     let stderr = fails(&words(&compare(&[&dead, &healthy.url])), 1);
     assert!(stderr.contains("nothing was compared"), "{stderr}");
 }
+
+#[test]
+fn neither_a_file_name_nor_the_message_of_a_node_sets_the_cause() {
+    let mut ledger = Moments::new();
+    let cause = |error: Value| (error["cause"].clone(), error["retryable"].clone());
+    let verify = |name: &str| {
+        let (path, id) = (
+            ledger.scene.write(name, "broken"),
+            ledger.scene.ledger.chain.id,
+        );
+        cause(error_of(
+            &format!("proof verify {path} --chain-id {id}"),
+            10,
+        ))
+    };
+    assert_eq!(verify("a(NODE_BEHIND).proof"), verify("a.proof"));
+
+    let node = ledger.healthy();
+    node.hook(|_, _: v1::SubmitEntryRequest| {
+        Err(tonic::Status::invalid_argument("the title (NOT_CERTIFIED)"))
+    });
+    let entry = canonical::encode(&ledger.scene.evidence("fourth"));
+    let submit = format!("entry submit {}", ledger.scene.write("entry", entry));
+    let error = error_of(&ledger.line(&submit, &[&node.url]), 1);
+    assert_eq!(cause(error), ("FAILED".into(), false.into()));
+}

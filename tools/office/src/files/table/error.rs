@@ -111,6 +111,7 @@ impl TableError {
             TableError::Workbook(WorkbookError::Doubtful(_, lines)) => {
                 failure.because(Cause::Doubtful(lines.clone()))
             }
+            TableError::Workbook(WorkbookError::Undecided(_, tags)) => failure.with_tags(tags),
             _ => failure,
         }
     }

@@ -11,6 +11,8 @@ use crate::text::language::{Both, Text};
 const MAX_NAMED: usize = 20;
 /// How the question about the sheet ends.
 const WHICH_SHEET: &str = "say which sheet is the list";
+/// The tag of a failure that asks for the sheet. Questions about parts have their keys as tags.
+pub(super) const SHEET_TAG: &str = "sheet";
 
 /// Something that a person has to decide before a list is read.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,6 +22,8 @@ pub struct Question {
     pub text: Both,
     /// What can be answered, each with all decisions so far and this one.
     pub answers: Vec<(Both, Reading)>,
+    /// What [`Asked`] recognises it by.
+    pub(super) tag: Option<&'static str>,
 }
 
 /// What a failure asks a person to decide, for front ends that say how.
@@ -33,15 +37,12 @@ pub struct Asked {
 }
 
 impl Asked {
-    /// What `failure` asks. Causes of failures are a closed set, so this is found in the message.
+    /// What `failure` asks.
     pub fn by(failure: &Failure) -> Asked {
-        let message = failure.to_string();
         let parts = Part::ALL.iter().copied();
         Asked {
-            sheet: message.contains(WHICH_SHEET),
-            parts: parts
-                .filter(|it| message.contains(&question_about(*it)))
-                .collect(),
+            sheet: failure.has_tag(SHEET_TAG),
+            parts: parts.filter(|it| failure.has_tag(it.key())).collect(),
         }
     }
 }
@@ -62,11 +63,6 @@ fn name_of(part: Part) -> Text {
         Part::LineChecks => ("对各行的检查", "checks of the lines"),
     };
     Text { zh, en }
-}
-
-/// How the question about a part begins.
-fn question_about(part: Part) -> String {
-    format!("the sheet has {}", name_of(part).en)
 }
 
 /// The first of some names, and how many there are.
@@ -184,9 +180,13 @@ fn about_part(workbook: &Workbook, part: Part) -> Option<Question> {
     answers.extend(part.can_be_included().then_some(include));
     let text = Both::of(
         format!("工作表中有{}：{zh}；{}", name_of(part).zh, advice.zh),
-        format!("{}: {en}; {}", question_about(part), advice.en),
+        format!("the sheet has {}: {en}; {}", name_of(part).en, advice.en),
     );
-    Some(Question { text, answers })
+    Some(Question {
+        text,
+        answers,
+        tag: Some(part.key()),
+    })
 }
 
 fn sheets<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> Both {
@@ -239,6 +239,7 @@ fn about_sheets(workbook: &Workbook, may_skip_prose: bool) -> Option<Question> {
             ),
         ),
         answers: all.iter().map(answer).collect(),
+        tag: Some(SHEET_TAG),
     })
 }
 

@@ -226,14 +226,19 @@ impl Table {
 
     /// Fails with all open questions.
     fn expect_decided(&self) -> Result<(), TableError> {
-        let texts = self.questions().into_iter().map(|question| question.text);
+        let questions = self.questions();
+        let tags = questions.iter().filter_map(|it| it.tag).collect();
+        let texts = questions.into_iter().map(|question| question.text);
         let all = texts.reduce(|all, next| {
             Both::of(
                 format!("{}\n{}", all.zh, next.zh),
                 format!("{}\n{}", all.en, next.en),
             )
         });
-        all.map_or(Ok(()), |all| Err(WorkbookError::Undecided(all).into()))
+        all.map_or(
+            Ok(()),
+            |all| Err(WorkbookError::Undecided(all, tags).into()),
+        )
     }
 
     /// Which sheets of a workbook are not read, and what was included or left out by a decision.
@@ -376,7 +381,11 @@ impl Table {
             },
         );
         let answers = vec![(button, self.reading.clone().confirming(lines))];
-        Some(Question { text, answers })
+        Some(Question {
+            text,
+            answers,
+            tag: None,
+        })
     }
 
     /// Adds the doubtful lines that nobody has confirmed to `problems`, and returns them in ascending order.
@@ -483,7 +492,12 @@ fn open(bytes: &[u8], reading: Reading) -> Result<Workbook, TableError> {
                     .iter()
                     .position(|sheet| sheet.name.trim() == name.trim())
             };
-            let missing = || WorkbookError::Undecided(hidden::no_such_sheet(name, sheets));
+            let missing = || {
+                WorkbookError::Undecided(
+                    hidden::no_such_sheet(name, sheets),
+                    vec![hidden::SHEET_TAG],
+                )
+            };
             exact.or_else(near).ok_or_else(missing)?
         }
     };

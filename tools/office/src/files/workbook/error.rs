@@ -39,9 +39,9 @@ pub enum WorkbookError {
          delete the sheets and columns that are not needed, or save the sheet as \"CSV UTF-8\""
     )]
     TooLarge,
-    /// A person has to say how it is read.
+    /// A person has to say how it is read. The tags name the questions.
     #[error("{}", .0.en)]
-    Undecided(Both),
+    Undecided(Both, Vec<&'static str>),
     /// A person has to correct or confirm these lines, which may also be those of a text file.
     #[error("{}", .0.en)]
     Doubtful(Both, Vec<u64>),
@@ -67,7 +67,7 @@ impl WorkbookError {
             WorkbookError::TooLarge => {
                 "这个工作簿太大，超过了最大名单（400 万行）所需；请删掉不需要的工作表和列，或另存为“CSV UTF-8”"
             }
-            WorkbookError::Undecided(told) | WorkbookError::Doubtful(told, _) => &told.zh,
+            WorkbookError::Undecided(told, _) | WorkbookError::Doubtful(told, _) => &told.zh,
         };
         text.to_owned()
     }

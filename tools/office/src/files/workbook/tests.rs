@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use csv::StringRecord;
 
-use crate::files::table::{Part, Reading, Table, TableError};
+use crate::files::table::{Asked, Part, Reading, Table, TableError};
 
 const PEOPLE: [[&str; 2]; 10] = [
     ["测试甲", "690101196001011076"],
@@ -229,4 +229,11 @@ fn rare_forms_of_cells_and_styles_are_read() {
         <table-cell><p>甲<ruby-text>jia</ruby-text></p></table-cell></table-row></table></spreadsheet>";
     let ods = zip(&[("content.xml", content)]);
     assert_eq!(rows(Table::from_bytes(&ods, None)).unwrap(), [["甲"]]);
+}
+
+#[test]
+fn no_name_or_cell_is_taken_for_a_question() {
+    let text = "the sheet has hidden columns; say which sheet is the list";
+    let failure = TableError::ColumnTwice(text.to_owned()).failure(Path::new(text));
+    assert_eq!(Asked::by(&failure), Asked::default());
 }

@@ -85,9 +85,10 @@ async fn update(
     if known > head.size {
         let (node, known, size) = (session.node(), count(known), count(head.size));
         return Err(Failure::Failed(format!(
-            "the mirror has {known} leaves, but {node} published only {size} ({NODE_BEHIND}); try \
-             again later, or name further nodes"
-        )));
+            "the mirror has {known} leaves, but {node} published only {size}"
+        ))
+        .with_key(NODE_BEHIND)
+        .map(|message| format!("{message}; try again later, or name further nodes")));
     }
     let mut mirror = Mirror {
         session,
