@@ -23,6 +23,7 @@
 //! | | `evidence` | hashes of documents |
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
 //! | | `inbox` | drafts and tags that travel through the nodes |
+//! | | `draft_state` | what a draft waits for |
 //! | | `admin` | creating a ledger, changes of members, restarts, new rules, erasures |
 //! | checks | `audit` | replaying the ledger, and the acts of authorities |
 //! | | `transparency` | the log for other tools, proofs of equivocation |
@@ -38,6 +39,8 @@ mod admin;
 pub mod audit;
 pub mod code;
 pub mod cores;
+#[doc(hidden)]
+pub mod draft_state;
 pub mod entries;
 pub mod evidence;
 mod files;

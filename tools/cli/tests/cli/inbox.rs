@@ -326,3 +326,12 @@ fn a_node_without_an_inbox_is_passed_over() {
     json(&old.args(&[&send[..], &["--node", &old.url, "--node", &live.node.url]].concat()));
     assert_eq!(states(&live, OFFICES[1]), ["awaits-you"]);
 }
+
+#[test]
+fn a_draft_awaits_only_readers_whose_signature_is_needed() {
+    let live = Live::start();
+    let shared = about_draft(&grant(&live, now_ms() + HOUR_MS), DraftAction::Share, "");
+    plant(&live.node, vec![message(&live, OFFICES[0], shared)]);
+    assert_eq!(states(&live, OFFICES[1]), ["awaits-you"]);
+    assert_eq!(states(&live, ORGANISER), ["awaits-others"]);
+}

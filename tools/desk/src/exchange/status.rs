@@ -1,16 +1,14 @@
 //! The status of a draft: what the ledger says about it, and who still has to sign.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 use cairn_client::session::Session;
-use cairn_client::submit::is_checked;
 use cairn_client::{authors, drafts, system};
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox::LIFETIME_MS;
+use cairn_office::draft_state::{Approval, AuthorKey, DraftState, Reader};
 use cairn_office::lottery::state::Proven;
-use cairn_proto::v1::{self, EntryKind, EntryState, LotteryStage, RejectReason, Role};
+use cairn_proto::v1::{self, EntryKind, LotteryStage, RejectReason, Role};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -186,89 +184,81 @@ impl DraftStatus {
         own: &[Author],
         item: &StoredDraft,
     ) -> Result<DraftStatus, DeskError> {
-        let status = session.entry_status(&item.id).await?;
-        match status.state() {
-            // This has no proof. Submitting the draft again waits for its certificate.
-            EntryState::Committed => return Ok(DraftStatus::Complete),
-            EntryState::Certified => return Ok(DraftStatus::Recorded(status.leaf_index)),
-            EntryState::Rejected => {
-                return Ok(DraftStatus::Rejected(status.reason(), status.detail));
-            }
-            _ => {}
-        }
-        if item.meta.is_withdrawn {
-            return Ok(DraftStatus::Withdrawn);
-        }
-        if !item.meta.refused.is_empty() {
-            return Ok(DraftStatus::Refused);
-        }
-        if drafts::envelope(&item.entry)?.not_after_ms <= system::now_ms() {
-            return Ok(DraftStatus::Expired);
-        }
-        if !is_checked(&item.entry) {
-            return Ok(DraftStatus::Complete);
-        }
-        let dry_run = match session.dry_run(&item.entry).await {
-            Err(failure) if failure.refused_for().is_some() => {
-                return Ok(DraftStatus::Invalid(failure.into()));
-            }
-            dry_run => dry_run?,
+        let keys = own.iter().map(|author| AuthorKey {
+            public: &author.key.public,
+            id: &author.id,
+            role: author.role,
+        });
+        let reader = Reader {
+            keys: keys.collect(),
+            signs_before_document: true,
         };
-        match dry_run.reason() {
-            // The author's office submits the document together with the entry.
-            RejectReason::Unspecified | RejectReason::DocumentNotRecorded => {}
-            RejectReason::LotteryWrongStage if has_ended(session, &item.entry).await? => {
-                return Ok(DraftStatus::TooLate);
+        let is_abandoned = item.meta.is_withdrawn || !item.meta.refused.is_empty();
+        let state = DraftState::of(session, &item.entry, is_abandoned, &reader).await?;
+        Ok(match state {
+            DraftState::Recorded(leaf) => DraftStatus::Recorded(leaf),
+            // Submitting a committed draft again waits for its certificate.
+            DraftState::Committed | DraftState::Complete => DraftStatus::Complete,
+            DraftState::Rejected(reason, detail) => DraftStatus::Rejected(reason, detail),
+            DraftState::Abandoned if item.meta.is_withdrawn => DraftStatus::Withdrawn,
+            DraftState::Abandoned => DraftStatus::Refused,
+            DraftState::Expired => DraftStatus::Expired,
+            DraftState::Invalid(failure) => DraftStatus::Invalid(failure.into()),
+            DraftState::Blocked(RejectReason::LotteryWrongStage, _)
+                if has_ended(session, &item.entry).await? =>
+            {
+                DraftStatus::TooLate
             }
-            reason => return Ok(DraftStatus::Blocked(reason, dry_run.detail)),
-        }
-        if dry_run.awaited.is_empty() {
-            return Ok(DraftStatus::Complete);
-        }
-        let signed = item.entry.signatures.iter();
-        let signed: BTreeSet<&[u8]> = signed.map(|signature| &signature.public_key[..]).collect();
-        let candidates = own
-            .iter()
-            .filter(|author| !signed.contains(&author.key.public[..]));
-        // Nodes of an earlier version say only in words who is awaited.
-        let mut missing = dry_run.missing;
-        missing.resize(dry_run.awaited.len(), v1::MissingApproval::default());
-        let candidates =
-            candidates.filter(|author| missing.iter().any(|one| can_give(one, author)));
-        let ours = candidates.clone().next().cloned();
-        let refusals = &item.meta.refusals;
+            DraftState::Blocked(reason, detail) => DraftStatus::Blocked(reason, detail),
+            DraftState::Awaits { own_key, approvals } => {
+                let ours = own_key.map(|index| &own[index]);
+                DraftStatus::awaiting(desk, session, &item.meta, ours, &approvals).await?
+            }
+        })
+    }
+
+    /// Names those who have to sign after `ours`, or whose refusals prevent that.
+    async fn awaiting(
+        desk: &Desk,
+        session: &Session,
+        meta: &DraftMeta,
+        ours: Option<&Author>,
+        approvals: &[Approval],
+    ) -> Result<DraftStatus, DeskError> {
+        let refusals = &meta.refusals;
         let has_refused = |id: &Bytes| refusals.iter().any(|it| it.author == hex::encode(id));
-        let is_hopeless = |missing: &v1::MissingApproval| {
-            ids(missing).filter(|id| !has_refused(id)).count() < missing.count.max(1) as usize
+        let is_hopeless = |missing: &Approval| {
+            missing.authors.iter().filter(|id| !has_refused(id)).count() < missing.count
         };
-        if ours.is_none() && !refusals.is_empty() && missing.iter().any(is_hopeless) {
+        if ours.is_none() && !refusals.is_empty() && approvals.iter().any(is_hopeless) {
             let names = refusals.iter().map(|refusal| refusal.name.clone());
             return Ok(DraftStatus::RefusedBy(names.collect()));
         }
         let mut signers = Vec::new();
-        for (missing, description) in missing.iter().zip(dry_run.awaited) {
-            let by_us = ours.as_ref().filter(|author| can_give(missing, author));
-            let count =
-                (missing.count.max(1) as usize).saturating_sub(usize::from(by_us.is_some()));
+        for missing in approvals {
+            let by_us = ours.filter(|author| missing.can_be_given_by(&author.id, author.role));
+            let count = missing.count - usize::from(by_us.is_some());
             if count == 0 {
                 continue;
             }
             let mut names = Vec::new();
-            let others = ids(missing).filter(|id| by_us.is_none_or(|ours| ours.id != *id));
-            for id in others.filter(|id| !has_refused(id) || is_hopeless(missing)) {
-                names.push(authors::name(session, &id).await?);
+            for id in &missing.authors {
+                let is_other = by_us.is_none_or(|ours| ours.id != *id);
+                if is_other && (!has_refused(id) || is_hopeless(missing)) {
+                    names.push(authors::name(session, id).await?);
+                }
             }
-            if missing.role() != Role::Unspecified {
-                names.push(desk.messages().role_of(missing.role()).to_owned());
+            if missing.role != Role::Unspecified {
+                names.push(desk.messages().role_of(missing.role).to_owned());
             }
             signers.push(Signers {
                 count,
                 names,
-                description,
+                description: missing.description.clone(),
             });
         }
         Ok(match ours {
-            Some(author) => DraftStatus::AwaitsUs(author, signers),
+            Some(author) => DraftStatus::AwaitsUs(author.clone(), signers),
             None => DraftStatus::AwaitsOthers(signers),
         })
     }
@@ -330,19 +320,4 @@ async fn has_ended(session: &Session, entry: &v1::SignedEntry) -> Result<bool, D
     };
     let stage = Proven::read(session, &id).await?.state.stage();
     Ok([LotteryStage::Certified, LotteryStage::Voided].contains(&stage))
-}
-
-fn ids(missing: &v1::MissingApproval) -> impl Iterator<Item = Bytes> {
-    let ids = missing.authors.chunks(32);
-    ids.map(Bytes::copy_from_slice)
-}
-
-/// Whether this author's signature is one of the missing ones. Where a node does not say it, any can be
-/// meant: a node checks the signature before the draft keeps it.
-fn can_give(missing: &v1::MissingApproval, author: &Author) -> bool {
-    match (missing.authors.is_empty(), missing.role()) {
-        (false, _) => ids(missing).any(|id| id == author.id),
-        (true, Role::Unspecified) => true,
-        (true, role) => author.role == role,
-    }
 }

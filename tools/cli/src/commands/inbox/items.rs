@@ -7,8 +7,9 @@ use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, rejection_label};
 use cairn_client::{authors, drafts, form};
 use cairn_ledger::hash::Hash;
+use cairn_office::draft_state::{DraftState, Reader};
 use cairn_office::inbox::{SharedDraft, drafts_in};
-use cairn_proto::v1::{self, EntryState, RejectReason};
+use cairn_proto::v1;
 use serde::Serialize;
 
 use crate::exit::Failure;
@@ -115,8 +116,12 @@ impl ItemView {
     /// The titles of [`ItemView::row`].
     pub const HEADER: [&str; 6] = ["id", "kind", "from", "sent", "state", "detail"];
 
-    /// Describes an item to the author with the key `own`.
-    pub async fn of(session: &Session, own: &[u8], item: &Item) -> Result<ItemView, Failure> {
+    /// Describes an item to its reader.
+    pub async fn of(
+        session: &Session,
+        reader: &Reader<'_>,
+        item: &Item,
+    ) -> Result<ItemView, Failure> {
         let id = item.id().to_string();
         Ok(match item {
             Item::Tags(message, tags) => ItemView {
@@ -141,7 +146,7 @@ impl ItemView {
             Item::Draft(draft) => {
                 let envelope = drafts::envelope(&draft.entry)?;
                 let author = authors::of_key(session, &envelope.author).await?;
-                let (state, detail) = state(session, own, draft).await?;
+                let (state, detail) = state(session, reader, draft).await?;
                 let refusal = |(by, reason): (String, String)| Refusal { by, reason };
                 ItemView {
                     id,
@@ -176,47 +181,26 @@ impl ItemView {
 /// What a draft waits for, in a word and in detail.
 async fn state(
     session: &Session,
-    own: &[u8],
+    reader: &Reader<'_>,
     draft: &SharedDraft,
 ) -> Result<(&'static str, String), Failure> {
-    let status = session.entry_status(&entry_id(&draft.entry)).await?;
-    match status.state() {
-        EntryState::Certified => {
-            return Ok(("recorded", format!("leaf {}", status.leaf_index)));
+    let state = DraftState::of(session, &draft.entry, draft.is_withdrawn, reader).await?;
+    Ok(match state {
+        DraftState::Recorded(leaf) => ("recorded", format!("leaf {leaf}")),
+        DraftState::Committed => ("complete", "submitted, and not certified yet".to_owned()),
+        DraftState::Rejected(reason, detail) => ("rejected", rejection_label(reason, &detail)),
+        DraftState::Abandoned => ("withdrawn", String::new()),
+        DraftState::Expired => (
+            "expired",
+            "its author can run: cairn inbox renew".to_owned(),
+        ),
+        DraftState::Invalid(failure) => ("blocked", failure.to_string()),
+        DraftState::Blocked(reason, detail) => ("blocked", rejection_label(reason, &detail)),
+        DraftState::Complete => ("complete", "record it with: cairn inbox sign".to_owned()),
+        DraftState::Awaits { own_key, approvals } => {
+            let awaited: Vec<String> = approvals.into_iter().map(|it| it.description).collect();
+            let word = own_key.map_or("awaits-others", |_| "awaits-you");
+            (word, format!("awaits {}", awaited.join("; ")))
         }
-        EntryState::Committed => {
-            return Ok(("complete", "submitted, and not certified yet".to_owned()));
-        }
-        EntryState::Rejected => {
-            return Ok(("rejected", rejection_label(status.reason(), &status.detail)));
-        }
-        _ if draft.is_withdrawn => return Ok(("withdrawn", String::new())),
-        _ if inbox::is_expired(&draft.entry)? => {
-            return Ok((
-                "expired",
-                "its author can run: cairn inbox renew".to_owned(),
-            ));
-        }
-        _ => {}
-    }
-    let answer = match session.dry_run(&draft.entry).await {
-        // A signer's key was replaced or revoked since.
-        Err(failure) if failure.refused_for().is_some() => {
-            return Ok(("blocked", failure.to_string()));
-        }
-        answer => answer?,
-    };
-    if answer.reason() != RejectReason::Unspecified {
-        return Ok(("blocked", rejection_label(answer.reason(), &answer.detail)));
-    }
-    if answer.awaited.is_empty() {
-        return Ok(("complete", "record it with: cairn inbox sign".to_owned()));
-    }
-    let has_signed = draft.entry.signatures.iter().any(|it| it.public_key == own);
-    let state = if has_signed {
-        "awaits-others"
-    } else {
-        "awaits-you"
-    };
-    Ok((state, format!("awaits {}", answer.awaited.join("; "))))
+    })
 }

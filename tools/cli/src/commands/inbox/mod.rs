@@ -11,6 +11,7 @@ use cairn_client::inbox::{self, Content, Credential};
 use cairn_client::session::{self, Session};
 use cairn_client::submit::{entry_id, state_label};
 use cairn_ledger::entry::Signer;
+use cairn_office::draft_state::{AuthorKey, Reader};
 use cairn_office::inbox::{self as office, Signed};
 use cairn_office::key_file;
 use cairn_proto::v1::{self, DraftAction};
@@ -233,9 +234,20 @@ impl Mailbox {
 }
 
 async fn list(global: &Global, mailbox: &Mailbox) -> Result<(), Failure> {
+    let public = mailbox.key.public_key();
+    let own = cairn_client::authors::of_key(&mailbox.session, &public).await?;
+    let keys = own.iter().map(|own| AuthorKey {
+        public: &public,
+        id: &own.id,
+        role: own.author.role(),
+    });
+    let reader = Reader {
+        keys: keys.collect(),
+        signs_before_document: false,
+    };
     let mut views = Vec::new();
     for item in mailbox.items().await? {
-        views.push(ItemView::of(&mailbox.session, &mailbox.key.public_key(), &item).await?);
+        views.push(ItemView::of(&mailbox.session, &reader, &item).await?);
     }
     if views.is_empty() {
         output::note("note: the inbox is empty");
