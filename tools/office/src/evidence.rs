@@ -129,6 +129,7 @@ async fn submit(
         Ok(_) => Ok(EntryKey::Id(id)),
         Err(failure) => match own_entry(session, &evidence.hash, author).await {
             Ok(Some(found)) => Ok(found),
+            _ if !failure.is_retryable() => Err(failure),
             _ => Err(failure.map(|message| {
                 format!(
                     "{message}; it is safe to try again, because a document is recorded only once"

@@ -18,9 +18,11 @@ pub mod states;
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::submit::reject_reason;
 use cairn_client::system;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::edition::Edition;
+use cairn_proto::v1::RejectReason;
 
 /// Times in entries are multiples of this, so that a step that is run again soon makes equal ones.
 const STEP_MS: u64 = 300_000;
@@ -40,4 +42,11 @@ fn recent_times(step_ms: u64) -> [u64; 2] {
     let now_ms = system::now_ms();
     let newest_ms = now_ms - now_ms % step_ms;
     [newest_ms.saturating_sub(step_ms), newest_ms]
+}
+
+/// Whether another run can continue a step. Otherwise it would be refused in the same way.
+fn can_continue_after(failure: &Failure) -> bool {
+    failure.is_retryable()
+        || matches!(failure.kind(), Failure::Failed(_))
+        || failure.refused_for() == Some(reject_reason(RejectReason::Expired))
 }

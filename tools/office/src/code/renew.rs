@@ -12,7 +12,7 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::{reject_reason, sign_entry};
+use cairn_client::submit::sign_entry;
 use cairn_client::system;
 use cairn_ledger::code::rules::Renewal;
 use cairn_ledger::code::{MAX_CHUNK_CODES, NAMESPACE};
@@ -21,7 +21,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::facts::EffectiveStatus;
 use cairn_ledger::{canonical, map};
 use cairn_platform::own_file;
-use cairn_proto::v1::{self, CodeStatus, EntryKind, RejectReason, Visibility, WaitFor};
+use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility, WaitFor};
 
 use super::codes_file::{List, Listed};
 use super::days::Days;
@@ -194,10 +194,7 @@ async fn settle(
 
 /// Advises another run, unless that would be refused in the same way.
 fn interrupted(failure: Failure) -> Failure {
-    let can_help = failure.is_retryable()
-        || matches!(failure.kind(), Failure::Failed(_))
-        || failure.refused_for() == Some(reject_reason(RejectReason::Expired));
-    if !can_help {
+    if !super::can_continue_after(&failure) {
         return failure;
     }
     failure.map(|message| format!("{message}; run the same command again to renew the other codes"))

@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use super::{city, run, write_codes};
 use crate::command::json;
-use crate::fake::Node;
 use crate::fake::genesis::REGION;
+use crate::fake::{Node, error};
 use crate::scene::Scene;
 use crate::scene::city::{ELSEWHERE, NEVER_ISSUED};
 use crate::scene::codes::{HOUR, Order, code as code_of, complete_order};
@@ -296,4 +296,39 @@ fn an_order_waits_in_a_draft_for_an_office_with_its_key_elsewhere() {
     let entry: v1::SignedEntry = canonical::decode(&entry).unwrap();
     assert_eq!(entry.signatures.len(), 2);
     assert!(!node.submitted().is_empty());
+}
+
+#[test]
+fn a_refusal_has_no_advice_to_try_again() {
+    let city = city();
+    let node = city.node();
+    node.hook(|_, _: v1::SubmitEntryRequest| {
+        Err(error(
+            tonic::Code::PermissionDenied,
+            "SIGNER_UNKNOWN",
+            "replaced",
+        ))
+    });
+    let cohort = write_codes(&city, "cohort.csv", &[3, 1, 2]);
+    let (health, receipt) = (city.key("health"), city.path("order.json"));
+    let flags = [
+        &["--approver-key", &health, "--status", "yellow"][..],
+        &LAPSES,
+    ]
+    .concat();
+    let resumable = [&flags[..], &["--receipt", &receipt]].concat();
+    let record = [
+        "evidence", "record", "--file", &cohort, "--key", &health, "--title", "List",
+    ];
+    for (code, _, stderr) in [
+        order(&city, &node, &cohort, &flags),
+        order(&city, &node, &cohort, &resumable),
+        run(&node.args(&record)),
+    ] {
+        assert_eq!(code, 1, "{stderr}");
+        assert!(
+            stderr.contains("SIGNER_UNKNOWN") && !stderr.contains(" again"),
+            "{stderr}"
+        );
+    }
 }

@@ -36,7 +36,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
 use super::codes_file::List;
-use super::{STEP_MS, edition, mandate, recent_times, states};
+use super::{STEP_MS, can_continue_after, edition, mandate, recent_times, states};
 use crate::files::problems::Problems;
 use crate::text::language::Both;
 use changes::{Change, Code, before_newest_order, current_changes};
@@ -355,10 +355,16 @@ impl Job<'_> {
         accepted(&status)
     }
 
-    /// Explains how to continue an order that was interrupted.
+    /// Explains how to go on after an order was interrupted or refused.
     fn interrupted(self, failure: Failure, signed_order: &SignedOrder) -> Failure {
         let id = signed_order.id();
+        let is_refused = !can_continue_after(&failure);
         let next = match &self.what.receipt {
+            Some(path) if is_refused => format!(
+                "a new order needs another resume file than {}",
+                path.display()
+            ),
+            None if is_refused => "check its codes before you give another order".to_owned(),
             Some(path) => format!(
                 "run the same command again to continue it; if others changed its codes in the \
                  meantime, give a new order, with another resume file than {}",
