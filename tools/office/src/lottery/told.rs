@@ -89,6 +89,24 @@ pub fn influence(influence: &Influence) -> Both {
     Both::of(zh, influence.to_string())
 }
 
+/// Like [`influence`], for a lottery that is being opened, and has no result yet.
+#[doc(hidden)]
+pub fn future_influence(of: &Influence) -> Both {
+    let mut text = influence(of);
+    let parties: Vec<String> = of.could_choose.iter().map(Party::to_string).collect();
+    let who = match &parties[..] {
+        [] => return text,
+        [only] => format!("{only} alone"),
+        [others @ .., last] => format!("{} and {last} together", others.join(", ")),
+    };
+    let first = match of.source {
+        SeedSource::Closed => "the last contributor",
+        _ => "the holder of the beacon's key",
+    };
+    text.en = format!("{who} could choose the result; {first} can know it first");
+    text
+}
+
 fn party(party: &Party) -> String {
     let name = party.name().map(str::to_owned);
     name.unwrap_or_else(|| terms::PARTY.name(party.key()).zh)

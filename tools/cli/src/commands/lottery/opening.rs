@@ -109,7 +109,7 @@ impl OpeningView {
             objection_window_ms: rules.objection_window_ms,
             redemption_window_ms: rules.redemption_window_ms,
             units: rules.units.clone(),
-            influence: told::influence(&review.influence).en,
+            influence: told::future_influence(&review.influence).en,
             other_draws: review
                 .others
                 .draws()

@@ -61,7 +61,7 @@ fn closed_rules_in_which_only_the_registrar_contributes_are_refused_in_every_edi
         let draft = live.path("open.draft");
         let read = live.args(&["lottery", "open", "--draft", &draft]);
         let read = stdout_of(&cairn(&read).assert().success());
-        let together = "Institution 2 and Institution 3 together could have chosen the result";
+        let together = "Institution 2 and Institution 3 together could choose the result";
         assert_says(&read, &["registrar: Institution 2", together]);
     }
 }

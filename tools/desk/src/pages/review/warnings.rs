@@ -77,7 +77,7 @@ async fn opening(
     let review = open::review(session, entry).await?;
     let rules: v1::LotteryOpen = drafts::body_of(entry, EntryKind::LotteryOpen)?;
     let is_short = rules.contribution_window_ms < SHORT_PERIOD_MS;
-    let influence = told::influence(&review.influence);
+    let influence = told::future_influence(&review.influence);
     // These two have places of their own.
     let others = told::others(&review.others);
     let warns_of_others = others.iter().any(|others| review.warnings.contains(others));

@@ -100,7 +100,7 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
     let mut warnings = Vec::new();
     if !rules.test_draw {
         if influence.source != SeedSource::PublicBeacon {
-            warnings.push(told::influence(&influence));
+            warnings.push(told::future_influence(&influence));
         }
         warnings.extend(told::others(&others));
         warnings.extend(without_units(&rules, edition));
