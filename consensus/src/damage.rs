@@ -8,6 +8,11 @@ use cairn_storage::{DiskError, LogError, StoreError};
 
 use crate::cosign::CosignError;
 
+/// An error that shows damaged data.
+pub(crate) fn invalid_data(detail: impl ToString) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, detail.to_string())
+}
+
 /// Whether an error shows that data are damaged. An error that is not known here does not.
 pub fn is_damage(error: &(dyn Error + 'static)) -> bool {
     if let Some(error) = error.downcast_ref::<io::Error>() {
@@ -35,6 +40,7 @@ pub fn is_damage(error: &(dyn Error + 'static)) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::snapshot::error::SnapshotError;
 
     #[test]
     fn only_wrong_data_are_damage_through_all_layers() {
@@ -60,6 +66,9 @@ mod tests {
                 io::Error::other(StateError::from(error.clone())),
                 io::Error::other(StoreError::from(error.clone())),
                 io::Error::other(cairn_storage::GuardError::Log(error.clone().into())),
+                SnapshotError::State(error.clone().into()).into(),
+                SnapshotError::Store(error.clone().into()).into(),
+                SnapshotError::Disk(error.clone()).into(),
                 io::Error::other(error),
             ] {
                 assert_eq!(is_damage(&wrapped), expected, "{wrapped:?}");

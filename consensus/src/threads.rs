@@ -43,11 +43,11 @@ pub(crate) async fn run_blocking<T: Send + 'static>(
 }
 
 /// Runs the tasks with these costs on all cores, and counts them in `meter`. No task begins after one has failed.
-pub(crate) fn on_all_cores(
+pub(crate) fn on_all_cores<E: Send>(
     costs: &[u64],
     meter: &Meter,
-    task: impl Fn(usize) -> io::Result<()> + Sync,
-) -> io::Result<()> {
+    task: impl Fn(usize) -> Result<(), E> + Sync,
+) -> Result<(), E> {
     let next = AtomicUsize::new(0);
     let work = || loop {
         let number = next.fetch_add(1, Ordering::Relaxed);
@@ -84,7 +84,7 @@ mod tests {
         );
         let task = |number: usize| {
             sum.fetch_add(1 << number, Ordering::Relaxed);
-            Ok(())
+            io::Result::Ok(())
         };
         on_all_cores(&costs, &meter, task).unwrap();
         assert_eq!(sum.into_inner(), (1 << 50) - 1);
@@ -93,7 +93,7 @@ mod tests {
                 thread::sleep(Duration::from_micros(50));
                 (number != failing)
                     .then_some(())
-                    .ok_or(io::ErrorKind::InvalidData.into())
+                    .ok_or(io::ErrorKind::InvalidData)
             };
             assert!(on_all_cores(&costs, &meter, task).is_err());
         }

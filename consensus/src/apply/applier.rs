@@ -5,7 +5,6 @@
 //! signatures needs no state, so this is a separate step that can run ahead. An error is fatal: the
 //! node stops before its state can diverge. Threads and openraft's traits are in `raft::state_machine`.
 
-use std::io;
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::apply::{self, Place, Proposal, RuleCaches};
@@ -15,6 +14,7 @@ use cairn_ledger::state::Writes;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 
+use crate::apply::error::UpdateError;
 use crate::cosign::Cosigner;
 use crate::ledger_state::LedgerState;
 use crate::pending::admitted::AdmittedCache;
@@ -60,27 +60,27 @@ pub struct Applier {
 }
 
 /// Writes the genesis block to an empty store.
-pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> io::Result<()> {
-    if apply::tip(store).map_err(io::Error::other)?.is_some() {
+pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> Result<(), UpdateError> {
+    if apply::tip(store)?.is_some() {
         return Ok(());
     }
-    let genesis = apply::genesis_block(chain).map_err(io::Error::other)?;
+    let genesis = apply::genesis_block(chain)?;
     let position = to_bytes(&Position::default())?;
     store
         .commit_block(&genesis.writes, &position)
-        .map_err(io::Error::other)
+        .map_err(UpdateError::from)
 }
 
 /// The last index that the Raft log no longer has: it was purged, or an interrupted install left a
 /// state that reaches beyond the end of the log, and Raft is about to purge it. Other nodes then
 /// need a snapshot that reaches at least this index.
-pub(crate) fn purged_up_to(store: &StateStore, log: &LogStore) -> io::Result<Option<u64>> {
-    let Some(bytes) = store.applied().map_err(io::Error::other)? else {
+pub(crate) fn purged_up_to(store: &StateStore, log: &LogStore) -> Result<Option<u64>, UpdateError> {
+    let Some(bytes) = store.applied()? else {
         return Ok(None);
     };
     let position: Position = from_bytes(&bytes)?;
     let applied = position.last_applied.map(|applied| applied.index);
-    let purged = log.purged().map_err(io::Error::other)?;
+    let purged = log.purged()?;
     Ok(match applied > log.last_index() {
         true => applied,
         false => purged.map(|(index, _)| index),
@@ -96,9 +96,9 @@ impl Applier {
         cosigner: Arc<Cosigner>,
         queue: Arc<Queue>,
         snapshots: Arc<Snapshots>,
-    ) -> io::Result<Self> {
+    ) -> Result<Self, UpdateError> {
         let store = ledger.store.clone();
-        let position = match store.applied().map_err(io::Error::other)? {
+        let position = match store.applied()? {
             None => Position::default(),
             Some(bytes) => from_bytes(&bytes)?,
         };
@@ -146,7 +146,7 @@ impl Applier {
     }
 
     /// Applies the next entry. After an error the caller must not apply another.
-    pub(crate) fn apply(&self, entry: ReadEntry) -> io::Result<Applied> {
+    pub(crate) fn apply(&self, entry: ReadEntry) -> Result<Applied, UpdateError> {
         let _state_lock = self.snapshots.lock_state();
         let log_id = entry.log_id;
         let result = self.try_apply(entry);
@@ -156,7 +156,7 @@ impl Applier {
         result
     }
 
-    fn try_apply(&self, entry: ReadEntry) -> io::Result<Applied> {
+    fn try_apply(&self, entry: ReadEntry) -> Result<Applied, UpdateError> {
         let mut position = self.position();
         position.last_applied = Some(entry.log_id);
         let done = match entry.content {
@@ -182,25 +182,21 @@ impl Applier {
         bytes: u64,
         place: Place,
         position: &Position,
-    ) -> io::Result<u64> {
+    ) -> Result<u64, UpdateError> {
         let caches = self.rule_caches.with_map(&self.ledger.cache);
-        let block = apply::apply(&self.chain, &*self.store, caches, proposal, place)
-            .map_err(io::Error::other)?;
+        let block = apply::apply(&self.chain, &*self.store, caches, proposal, place)?;
         // This certificate may begin the epoch of the new block, so it is adopted first.
         if let Some(certificate) = proposal.certificate() {
-            self.cosigner.adopt(certificate).map_err(io::Error::other)?;
+            self.cosigner.adopt(certificate)?;
         }
         self.cosigner
-            .block_computed(&block.header, &block.header_bytes, &block.header_hash)
-            .map_err(io::Error::other)?;
+            .block_computed(&block.header, &block.header_bytes, &block.header_hash)?;
         self.commit(&block.writes, position)?;
         // Recorded before the block can become a view, so that replicas find its changes.
         let heights = block.header.height.saturating_sub(1)..block.header.height;
         self.ledger.map_changes.record(heights, &block.writes);
         (self.snapshots.erasures).block_applied(&self.store, block.header.height, &block.writes)?;
-        self.cosigner
-            .block_applied(&block.header, bytes)
-            .map_err(io::Error::other)?;
+        self.cosigner.block_applied(&block.header, bytes)?;
         self.snapshots
             .block_applied(&block.header, bytes, position)?;
         let outcomes = block.outcomes.iter().zip(&block.details);
@@ -216,10 +212,10 @@ impl Applier {
         Ok(block.header.height)
     }
 
-    fn commit(&self, writes: &Writes, position: &Position) -> io::Result<()> {
+    fn commit(&self, writes: &Writes, position: &Position) -> Result<(), UpdateError> {
         let position = to_bytes(position)?;
         self.store
             .commit_block(writes, &position)
-            .map_err(io::Error::other)
+            .map_err(UpdateError::from)
     }
 }

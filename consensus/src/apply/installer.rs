@@ -5,7 +5,6 @@
 //! the old one is replaced before the next entry is applied. This node's evidence of equivocation
 //! is kept.
 
-use std::io;
 use std::sync::Arc;
 
 use cairn_ledger::apply;
@@ -13,10 +12,10 @@ use cairn_ledger::hash::Hash;
 use cairn_storage::{LogStore, StateStore};
 
 use crate::apply::applier::Applier;
+use crate::apply::error::UpdateError;
 use crate::cosign::Cosigner;
 use crate::ledger_state::LedgerState;
 use crate::pending::tracker::Tracker;
-use crate::snapshot::verify::invalid_data;
 use crate::snapshot::{self, SnapshotData, Snapshots};
 use crate::types::{Position, SnapshotMeta};
 
@@ -32,7 +31,11 @@ pub(crate) struct Installer {
 
 impl Installer {
     /// Makes `snapshot` the current state. No entry is applied meanwhile.
-    pub(crate) fn install(&self, meta: &SnapshotMeta, snapshot: SnapshotData) -> io::Result<()> {
+    pub(crate) fn install(
+        &self,
+        meta: &SnapshotMeta,
+        snapshot: SnapshotData,
+    ) -> Result<(), UpdateError> {
         let _state_lock = self.snapshots.lock_state();
         let versions = self.snapshots.versions();
         let certificate = match snapshot {
@@ -40,37 +43,30 @@ impl Installer {
             SnapshotData::Kept(snapshot) => {
                 // Raft installs this node's own snapshot at a start: the state is older than it,
                 // because it was damaged or removed.
-                let disk = versions
-                    .begin_from(snapshot.height)
-                    .map_err(io::Error::other)?;
+                let disk = versions.begin_from(snapshot.height)?;
                 let state = StateStore::new_unchecked(disk);
-                state
-                    .put_checkpoint(snapshot.height, &snapshot.certificate)
-                    .map_err(io::Error::other)?;
+                state.put_checkpoint(snapshot.height, &snapshot.certificate)?;
                 snapshot.certificate.clone()
             }
-            SnapshotData::Awaited => return Err(invalid_data("there is no snapshot to install")),
+            SnapshotData::Awaited => return Err(UpdateError::NoSnapshot),
         };
         // If a power loss restored the entries that were truncated for this snapshot, the log would
         // contradict the state.
-        self.log.sync().map_err(io::Error::other)?;
+        self.log.sync()?;
         let evidence = self.ledger.store.list_equivocations();
-        let disk = versions.adopt().map_err(io::Error::other)?;
+        let disk = versions.adopt()?;
         self.ledger.replace(disk);
         // The check has copied the evidence that existed then. This adds what was found since.
-        for (key, evidence) in evidence.map_err(io::Error::other)? {
-            self.ledger
-                .store
-                .put_equivocation(key, &evidence)
-                .map_err(io::Error::other)?;
+        for (key, evidence) in evidence? {
+            self.ledger.store.put_equivocation(key, &evidence)?;
         }
         let position = Position {
             last_applied: meta.last_log_id,
             membership: meta.last_membership.clone(),
         };
         self.applier.moved_to(position.clone());
-        self.cosigner.installed().map_err(io::Error::other)?;
-        let tip = apply::tip(&*self.ledger.store).map_err(io::Error::other)?;
+        self.cosigner.installed()?;
+        let tip = apply::tip(&*self.ledger.store)?;
         let height = tip.map_or(0, |tip| tip.header.height);
         self.snapshots.installed(height, position, certificate)?;
         let decided =

@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use super::shared::Shared;
 use crate::raft::purge;
 use crate::snapshot::Snapshots;
+use crate::snapshot::error::SnapshotError;
 use crate::threads::run_blocking;
 use crate::types::Types;
 
@@ -40,10 +41,10 @@ pub enum CompactError {
 /// Keeps only a snapshot of the block at `height` or a later one, and the log after it. Returns the snapshot's height.
 pub(super) async fn run(shared: &Shared, height: u64) -> Result<u64, CompactError> {
     let deadline = Instant::now() + TIMEOUT;
-    let repeat = |step: fn(&Snapshots, u64) -> io::Result<bool>, late: CompactError| async move {
+    let repeat = |step: fn(&Snapshots, u64) -> Result<bool, SnapshotError>, late: CompactError| async move {
         loop {
             let snapshots = shared.snapshots.clone();
-            match run_blocking(shared.receiver.io, move || step(&snapshots, height)).await? {
+            match run_blocking(shared.receiver.io, move || Ok(step(&snapshots, height)?)).await? {
                 true => return Ok(()),
                 false if Instant::now() >= deadline => return Err(late),
                 false => sleep(POLL_INTERVAL).await,

@@ -10,9 +10,11 @@ use cairn_ledger::state::StateError;
 use cairn_storage::{DatabaseVersions, Disk, LogError, StoreError};
 use ed25519_dalek::SigningKey;
 
+use crate::apply::error::UpdateError;
 use crate::cosign::CosignError;
 use crate::network::{Clock, Network};
 use crate::raft::timing::Timing;
+use crate::snapshot::error::SnapshotError;
 use crate::snapshot::rules::SnapshotRules;
 use crate::stop::StopCause;
 use crate::threads::Io;
@@ -152,6 +154,18 @@ pub enum StartError {
         /// The failure in words.
         reason: String,
     },
+}
+
+impl From<UpdateError> for StartError {
+    fn from(error: UpdateError) -> Self {
+        Self::Io(error.into())
+    }
+}
+
+impl From<SnapshotError> for StartError {
+    fn from(error: SnapshotError) -> Self {
+        Self::Io(error.into())
+    }
 }
 
 impl StartError {

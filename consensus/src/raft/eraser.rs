@@ -114,11 +114,11 @@ impl Eraser {
             return Ok(None);
         };
         let height = last.height;
-        let renew = move |this: &Self| this.snapshots.renew_after_erasure(height);
+        let renew = move |this: &Self| Ok(this.snapshots.renew_after_erasure(height)?);
         if !self.blocking(renew).await? {
             return Ok(Some(ErasureStep::Snapshot));
         }
-        let remove = move |this: &Self| this.snapshots.remove_with_erased(height);
+        let remove = move |this: &Self| Ok(this.snapshots.remove_with_erased(height)?);
         if !self.blocking(remove).await? {
             return Ok(Some(ErasureStep::Transfer));
         }

@@ -12,7 +12,6 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use cairn_ledger::apply::ApplyError;
 use futures::stream::Fuse;
 use futures::{FutureExt as _, Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
@@ -20,11 +19,11 @@ use openraft::{EntryPayload, OptionalSend};
 use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::apply::applier::{Applier, ReadEntry};
+use crate::apply::error::UpdateError;
 use crate::apply::installer::Installer;
-use crate::cosign::CosignError;
 use crate::raft::log::{Durable, RaftLog};
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots};
-use crate::stop::{StopCause, StopSignal};
+use crate::stop::StopSignal;
 use crate::threads::{Io, run_blocking};
 use crate::types::{Applied, Entry, LogId, SnapshotMeta, StoredMembership, Types};
 
@@ -39,12 +38,12 @@ const MAX_BATCHES: usize = 3;
 
 struct Job<E> {
     entries: Vec<E>,
-    done: oneshot::Sender<io::Result<Vec<Applied>>>,
+    done: oneshot::Sender<Result<Vec<Applied>, UpdateError>>,
 }
 
 /// A batch in flight, and the callbacks for its entries.
 struct InFlight {
-    done: oneshot::Receiver<io::Result<Vec<Applied>>>,
+    done: oneshot::Receiver<Result<Vec<Applied>, UpdateError>>,
     responders: Vec<Option<ApplyResponder<Types>>>,
 }
 
@@ -195,7 +194,7 @@ fn apply_job(applier: &Applier, job: Job<ReadEntry>) -> bool {
 fn apply_all(
     applier: &Applier,
     entries: impl IntoIterator<Item = ReadEntry>,
-) -> io::Result<Vec<Applied>> {
+) -> Result<Vec<Applied>, UpdateError> {
     let apply = |entry| applier.apply(entry);
     entries.into_iter().map(apply).collect()
 }
@@ -226,7 +225,7 @@ impl RaftStateMachine<Types> for StateMachine {
                 return Ok(());
             };
             let applied = done.await.map_err(|_| ended())?;
-            let applied = applied.inspect_err(|error| self.stop(error))?;
+            let applied = applied.map_err(|error| self.stop(error))?;
             for (responder, applied) in responders.into_iter().zip(applied) {
                 if let Some(responder) = responder {
                     responder.send(applied);
@@ -250,8 +249,9 @@ impl RaftStateMachine<Types> for StateMachine {
         snapshot: SnapshotData,
     ) -> io::Result<()> {
         let (installer, meta) = (self.installer.clone(), meta.clone());
-        let installed = run_blocking(self.io, move || installer.install(&meta, snapshot)).await;
-        installed.inspect_err(|error| self.stop(error))
+        let installed = run_blocking(self.io, move || Ok(installer.install(&meta, snapshot)));
+        let installed = installed.await.unwrap_or_else(|error| Err(error.into()));
+        installed.map_err(|error| self.stop(error))
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
@@ -261,14 +261,9 @@ impl RaftStateMachine<Types> for StateMachine {
 
 impl StateMachine {
     /// Stops the node here, because openraft keeps only the text of an error.
-    fn stop(&self, error: &io::Error) {
-        let inner = error.get_ref();
-        let cause = match inner.and_then(|inner| inner.downcast_ref()) {
-            Some(ApplyError::CertifiedOtherwise { .. }) => StopCause::Diverged,
-            _ => (inner.and_then(|inner| inner.downcast_ref()))
-                .map_or(StopCause::Apply, CosignError::cause),
-        };
-        self.stopped.stop(cause, error);
+    fn stop(&self, error: UpdateError) -> io::Error {
+        self.stopped.stop(error.stop_cause(), &error);
+        error.into()
     }
 
     fn builder(&self) -> Builder {

@@ -25,12 +25,13 @@ use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
+use crate::damage::invalid_data;
 use crate::meter::Meter;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::recovery::certified_state::{CertifiedState, STALLED_AFTER};
 use crate::recovery::replay::{CACHE_BYTES, Replay, copy_local_records, position_of};
 use crate::snapshot::Snapshots;
-use crate::snapshot::verify::{check_state, invalid_data};
+use crate::snapshot::verify::check_state;
 use crate::threads::run_blocking;
 use crate::types::{Membership, Position, StoredMembership, log_id, place_of, to_bytes};
 

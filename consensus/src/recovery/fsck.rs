@@ -14,9 +14,10 @@ use cairn_ledger::foreign::Checked;
 use cairn_ledger::{apply, checkpoint};
 use cairn_storage::{Disk, LastSigned, LogStore, SignGuard, StateStore};
 
+use crate::damage::invalid_data;
 use crate::meter::Meter;
 use crate::recovery::replay::{each_entry, position_of};
-use crate::snapshot::verify::{check_all, invalid_data};
+use crate::snapshot::verify::check_all;
 
 /// What an undamaged Raft log contains.
 #[derive(Debug, Clone)]

@@ -13,10 +13,10 @@ use cairn_storage::{DatabaseVersions, LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
 use crate::apply::applier::ensure_genesis;
+use crate::damage::invalid_data;
 use crate::meter::Meter;
 use crate::recovery::replay::{CACHE_BYTES, Replay, copy_local_records, position_of};
 use crate::snapshot::erasures;
-use crate::snapshot::verify::invalid_data;
 
 /// The disks from which a state is rebuilt. The node may be running.
 pub(crate) struct Rebuild<'a> {
@@ -90,5 +90,6 @@ impl Rebuild<'_> {
 /// Removes the bodies that `state` has erased from its files, so that a backup lacks them.
 pub(crate) fn compact_erased(state: &StateStore) -> io::Result<()> {
     erasures::sweep_all(state)?;
-    erasures::compact_all(state, erasures::body_keys(&erasures::unfinished(state)?))
+    let keys = erasures::body_keys(&erasures::unfinished(state)?);
+    Ok(erasures::compact_all(state, keys)?)
 }

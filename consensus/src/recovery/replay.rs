@@ -19,8 +19,8 @@ use openraft::EntryPayload;
 use prost::Message as _;
 use tokio_util::sync::CancellationToken;
 
+use crate::damage::invalid_data;
 use crate::meter::Meter;
-use crate::snapshot::verify::invalid_data;
 use crate::types::{Entry, Position, StoredMembership, from_bytes, log_id, place_of, to_bytes};
 use crate::{cosign, secret};
 

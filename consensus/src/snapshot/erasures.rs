@@ -4,7 +4,6 @@
 //! as finished, so nothing is lost in a crash, and those of an older program are found, too. A state from
 //! another node or a backup lists none as finished. `raft::eraser` removes the bodies.
 
-use std::io;
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -17,6 +16,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use crate::locked;
+use crate::snapshot::error::SnapshotError;
 
 /// While no erasure is pending, the state records this fact every so many blocks. Startup scans only the later
 /// blocks.
@@ -85,9 +85,9 @@ struct Inner {
 }
 
 /// The erasures that `store` does not list as finished.
-pub(crate) fn unfinished(store: &StateStore) -> io::Result<Vec<Erasure>> {
-    let purged = store.purged().map_err(io::Error::other)?;
-    erasures::since(store, purged.below).map_err(io::Error::other)
+pub(crate) fn unfinished(store: &StateStore) -> Result<Vec<Erasure>, SnapshotError> {
+    let purged = store.purged()?;
+    erasures::since(store, purged.below).map_err(SnapshotError::from)
 }
 
 /// The keys of the bodies of these erasures, sorted.
@@ -99,33 +99,33 @@ pub(crate) fn body_keys<'a>(erasures: impl IntoIterator<Item = &'a Erasure>) -> 
 }
 
 /// Removes the bodies of erased kinds from the files of a state that nobody else reads.
-pub(crate) fn sweep_all(state: &StateStore) -> io::Result<()> {
-    while let Some(mut sweep) = state.unfinished_sweep().map_err(io::Error::other)? {
+pub(crate) fn sweep_all(state: &StateStore) -> Result<(), SnapshotError> {
+    while let Some(mut sweep) = state.unfinished_sweep()? {
         while !sweep.is_done() {
             let mut keys = Vec::new();
             for _ in 0..PAGES_PER_STRETCH {
-                keys.extend(state.sweep_page(&mut sweep).map_err(io::Error::other)?);
+                keys.extend(state.sweep_page(&mut sweep)?);
             }
             compact_all(state, keys)?;
-            state.set_swept(&sweep).map_err(io::Error::other)?;
+            state.set_swept(&sweep)?;
         }
     }
     Ok(())
 }
 
 /// Compacts the tables with these sorted keys.
-pub(crate) fn compact_all(state: &StateStore, mut keys: Vec<Vec<u8>>) -> io::Result<()> {
+pub(crate) fn compact_all(state: &StateStore, mut keys: Vec<Vec<u8>>) -> Result<(), SnapshotError> {
     while !keys.is_empty() {
-        keys = erased::compact_next(&*state.disk(), keys).map_err(io::Error::other)?;
+        keys = erased::compact_next(&*state.disk(), keys)?;
     }
     Ok(())
 }
 
 impl Erasures {
     /// Reloads the pending erasures from the state in `store`.
-    pub(crate) fn load(&self, store: &StateStore) -> io::Result<()> {
+    pub(crate) fn load(&self, store: &StateStore) -> Result<(), SnapshotError> {
         let pending = unfinished(store)?;
-        let has_any = store.purged().map_err(io::Error::other)?.has_erasures || !pending.is_empty();
+        let has_any = store.purged()?.has_erasures || !pending.is_empty();
         *locked(&self.inner) = Inner {
             pending,
             has_any,
@@ -141,9 +141,9 @@ impl Erasures {
         store: &StateStore,
         height: u64,
         writes: &Writes,
-    ) -> io::Result<()> {
+    ) -> Result<(), SnapshotError> {
         if erased::any_in(writes) {
-            let new = erasures::since(store, height).map_err(io::Error::other)?;
+            let new = erasures::since(store, height)?;
             let inner = &mut *locked(&self.inner);
             inner.pending.extend(new);
             inner.has_any = true;
@@ -155,12 +155,12 @@ impl Erasures {
         Ok(())
     }
 
-    fn record(&self, store: &StateStore, height: u64) -> io::Result<()> {
+    fn record(&self, store: &StateStore, height: u64) -> Result<(), SnapshotError> {
         let purged = Purged {
             below: height + 1,
             has_erasures: self.has_any(),
         };
-        store.set_purged(purged).map_err(io::Error::other)
+        store.set_purged(purged).map_err(SnapshotError::from)
     }
 
     /// Whether the ledger has had an erasure.
@@ -223,7 +223,11 @@ impl Erasures {
     }
 
     /// Ends the erasures up to `height`. Returns how many they were, and how long the removal took.
-    pub(crate) fn finish(&self, store: &StateStore, height: u64) -> io::Result<(usize, Duration)> {
+    pub(crate) fn finish(
+        &self,
+        store: &StateStore,
+        height: u64,
+    ) -> Result<(usize, Duration), SnapshotError> {
         self.record(store, height)?;
         let inner = &mut *locked(&self.inner);
         let done = (inner.pending).partition_point(|erasure| erasure.header.height <= height);

@@ -4,7 +4,6 @@
 //! It belongs to a certified block and is kept like every other snapshot. Apply makes it at the
 //! next checkpoint. On an idle ledger, it is made at once from the newest block.
 
-use std::io;
 use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
@@ -14,6 +13,7 @@ use tokio::time::Instant;
 
 use super::{Inner, Snapshots, StoredSnapshot};
 use crate::locked;
+use crate::snapshot::error::SnapshotError;
 use crate::threads::{Io, run_blocking};
 use crate::types::{Position, from_bytes, log_id, to_bytes};
 
@@ -38,7 +38,7 @@ impl Snapshots {
         self: &Arc<Self>,
         known: &Arc<StoredSnapshot>,
         io: Io,
-    ) -> io::Result<Arc<StoredSnapshot>> {
+    ) -> Result<Arc<StoredSnapshot>, SnapshotError> {
         let until = Instant::now() + FRESH_TIMEOUT;
         while Instant::now() < until {
             {
@@ -52,7 +52,7 @@ impl Snapshots {
                 }
             }
             let snapshots = self.clone();
-            run_blocking(io, move || snapshots.snapshot_idle_tip()).await?;
+            run_blocking(io, move || Ok(snapshots.snapshot_idle_tip())).await??;
             tokio::time::sleep(FRESH_POLL_INTERVAL).await;
         }
         Ok(self.newest().unwrap_or_else(|| known.clone()))
@@ -60,27 +60,27 @@ impl Snapshots {
 
     /// Whether the newest snapshot has no body of the erasures up to `height`. If it may have one,
     /// another snapshot is made, now or at the next checkpoint.
-    pub(crate) fn renew_after_erasure(&self, height: u64) -> io::Result<bool> {
+    pub(crate) fn renew_after_erasure(&self, height: u64) -> Result<bool, SnapshotError> {
         self.renew_if(|snapshot| snapshot.compacted < height)
     }
 
     /// Removes the snapshots that may have bodies of the erasures up to `height`. Returns false if one
     /// of them is still being sent, or if it is the newest one.
-    pub(crate) fn remove_with_erased(&self, height: u64) -> io::Result<bool> {
+    pub(crate) fn remove_with_erased(&self, height: u64) -> Result<bool, SnapshotError> {
         self.remove_if(|snapshot| snapshot.compacted < height)
     }
 
     /// Like [`Self::renew_after_erasure`], for a snapshot of the block at `height` or a later one.
-    pub(crate) fn renew_from(&self, height: u64) -> io::Result<bool> {
+    pub(crate) fn renew_from(&self, height: u64) -> Result<bool, SnapshotError> {
         self.renew_if(|snapshot| snapshot.height < height)
     }
 
     /// Like [`Self::remove_with_erased`], for the snapshots of blocks below `height`.
-    pub(crate) fn remove_below(&self, height: u64) -> io::Result<bool> {
+    pub(crate) fn remove_below(&self, height: u64) -> Result<bool, SnapshotError> {
         self.remove_if(|snapshot| snapshot.height < height)
     }
 
-    fn renew_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> io::Result<bool> {
+    fn renew_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, SnapshotError> {
         let is_renewed = || self.newest().is_some_and(|newest| !is_old(&newest));
         if !is_renewed() {
             self.snapshot_idle_tip()?;
@@ -91,7 +91,7 @@ impl Snapshots {
         Ok(is_renewed)
     }
 
-    fn remove_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> io::Result<bool> {
+    fn remove_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, SnapshotError> {
         let is_old = |snapshot: &Arc<StoredSnapshot>| is_old(snapshot);
         let (unused, is_done) = {
             let Inner {
@@ -111,17 +111,16 @@ impl Snapshots {
         };
         // Without the lock: deleting large files takes long, and apply needs it.
         for snapshot in unused {
-            let removed = self.versions.remove_snapshot(snapshot.height);
-            removed.map_err(io::Error::other)?;
+            self.versions.remove_snapshot(snapshot.height)?;
         }
         Ok(is_done)
     }
 
     /// Makes a snapshot of the current state, if its newest block is certified, and the newest
     /// snapshot is older or has erased bodies that the state's files no longer have.
-    pub(super) fn snapshot_idle_tip(&self) -> io::Result<()> {
+    pub(super) fn snapshot_idle_tip(&self) -> Result<(), SnapshotError> {
         let _state_lock = self.lock_state();
-        let tip = apply::tip(&*self.store).map_err(io::Error::other)?;
+        let tip = apply::tip(&*self.store)?;
         let Some(header) = tip.map(|tip| tip.header) else {
             return Ok(());
         };
@@ -132,8 +131,8 @@ impl Snapshots {
             return Ok(());
         }
         let height = header.height;
-        let certificate = self.store.checkpoint_at(height).map_err(io::Error::other)?;
-        let position = self.store.applied().map_err(io::Error::other)?;
+        let certificate = self.store.checkpoint_at(height)?;
+        let position = self.store.applied()?;
         let (Some(certificate), Some(position)) = (certificate, position) else {
             return Ok(());
         };
@@ -150,10 +149,8 @@ impl Snapshots {
         // A snapshot has the position of its block. What follows are the blank entries of new leaders, which a
         // restart may apply again.
         if position.last_applied.replace(block) != Some(block) {
-            let stored = self
-                .store
-                .commit_block(&Writes::new(), &to_bytes(&position)?);
-            stored.map_err(io::Error::other)?;
+            self.store
+                .commit_block(&Writes::new(), &to_bytes(&position)?)?;
         }
         let compacted = self.create(height)?;
         locked(&self.inner).reset_counters();

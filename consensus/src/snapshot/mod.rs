@@ -13,14 +13,15 @@
 //! - `fresh`: a new snapshot for a member that needs one, or in place of those with erased bodies.
 //! - `erasures`: the erasures whose bodies may still be in this node's files.
 //! - `verify`: verifies a received snapshot or a backup.
+//! - `error`: why any of this failed.
 
 pub(crate) mod erasures;
+pub(crate) mod error;
 mod fresh;
 pub(crate) mod rules;
 pub(crate) mod verify;
 
 use std::fmt;
-use std::io;
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::apply;
@@ -34,6 +35,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::locked;
 use crate::snapshot::erasures::{Erasures, PendingErasures};
+use crate::snapshot::error::SnapshotError;
 use crate::snapshot::rules::SnapshotRules;
 use crate::types::{Position, SnapshotMeta, from_bytes, to_bytes};
 
@@ -155,15 +157,15 @@ impl Snapshots {
         store: Arc<StateStore>,
         rules: SnapshotRules,
         purged: Option<u64>,
-    ) -> io::Result<Self> {
+    ) -> Result<Self, SnapshotError> {
         let mut snapshots = Vec::new();
-        for (height, note) in versions.snapshots().map_err(io::Error::other)? {
+        for (height, note) in versions.snapshots()? {
             let note: Note = from_bytes(&note)?;
             let certificate = v1::Checkpoint::decode(&note.certificate[..]);
             let snapshot = StoredSnapshot {
                 height,
                 meta: meta_of(&note.position),
-                certificate: certificate.map_err(io::Error::other)?,
+                certificate: certificate?,
                 compacted: 0,
                 unwanted: CancellationToken::new(),
             };
@@ -173,12 +175,12 @@ impl Snapshots {
                     ?purged,
                     "removing a snapshot that is older than the purged part of the log"
                 );
-                versions.remove_snapshot(height).map_err(io::Error::other)?;
+                versions.remove_snapshot(height)?;
             } else {
                 snapshots.push(Arc::new(snapshot));
             }
         }
-        let tip = apply::tip(&*store).map_err(io::Error::other)?;
+        let tip = apply::tip(&*store)?;
         let height = tip.map_or(0, |tip| tip.header.height);
         let newest = snapshots.last().map_or(0, |snapshot| snapshot.height);
         let snapshots = Self {
@@ -210,7 +212,7 @@ impl Snapshots {
         header: &v1::Header,
         proposal_bytes: u64,
         position: &Position,
-    ) -> io::Result<()> {
+    ) -> Result<(), SnapshotError> {
         {
             let inner = &mut *locked(&self.inner);
             inner.blocks += 1;
@@ -232,17 +234,17 @@ impl Snapshots {
     }
 
     /// Makes the files of a snapshot, and returns its [`StoredSnapshot::compacted`].
-    fn create(&self, height: u64) -> io::Result<u64> {
+    fn create(&self, height: u64) -> Result<u64, SnapshotError> {
         // Read first, because a compaction may end while the files are linked.
         let compacted = self.erasures.compacted();
-        let created = self.versions.create_snapshot(height);
-        created.map(|()| compacted).map_err(io::Error::other)
+        self.versions.create_snapshot(height)?;
+        Ok(compacted)
     }
 
     /// Checks whether the block of the waiting snapshot is certified. Returns the index up to which
     /// the log may be purged, if it has grown. A snapshot that was made for a member
     /// ([`Self::fresh`]) never waits, and counts too.
-    pub(crate) fn settle(&self) -> io::Result<Option<u64>> {
+    pub(crate) fn settle(&self) -> Result<Option<u64>, SnapshotError> {
         self.settle_pending()?;
         let inner = &mut *locked(&self.inner);
         let [older, _] = &inner.snapshots[..] else {
@@ -255,24 +257,22 @@ impl Snapshots {
         Ok(grown)
     }
 
-    fn settle_pending(&self) -> io::Result<()> {
+    fn settle_pending(&self) -> Result<(), SnapshotError> {
         let Some((height, position, compacted)) = locked(&self.inner).pending.clone() else {
             return Ok(());
         };
-        let certificate = self.store.checkpoint_at(height).map_err(io::Error::other)?;
+        let certificate = self.store.checkpoint_at(height)?;
         if let Some(certificate) = certificate {
             return self.certified(height, position, certificate, compacted);
         }
-        let newest = self.store.latest_checkpoint().map_err(io::Error::other)?;
+        let newest = self.store.latest_checkpoint()?;
         if newest.is_some_and(|(newest, _)| newest > height) {
             // The block will never have its own certificate, because a later one is certified. The
             // next checkpoint makes a new snapshot.
             let inner = &mut *locked(&self.inner);
             inner.pending = None;
             inner.blocks = self.rules.every_blocks;
-            self.versions
-                .remove_snapshot(height)
-                .map_err(io::Error::other)?;
+            self.versions.remove_snapshot(height)?;
         }
         Ok(())
     }
@@ -283,14 +283,12 @@ impl Snapshots {
         position: Position,
         certificate: v1::Checkpoint,
         compacted: u64,
-    ) -> io::Result<()> {
+    ) -> Result<(), SnapshotError> {
         let note = to_bytes(&Note {
             position: position.clone(),
             certificate: certificate.encode_to_vec(),
         })?;
-        self.versions
-            .put_note(height, &note)
-            .map_err(io::Error::other)?;
+        self.versions.put_note(height, &note)?;
         let inner = &mut *locked(&self.inner);
         inner.pending = None;
         // After an erasure on an idle ledger, the new files have replaced those of the same height.
@@ -311,9 +309,7 @@ impl Snapshots {
             .retired
             .extract_if(.., |snapshot| Arc::strong_count(snapshot) == 1)
         {
-            self.versions
-                .remove_snapshot(snapshot.height)
-                .map_err(io::Error::other)?;
+            self.versions.remove_snapshot(snapshot.height)?;
         }
         Ok(())
     }
@@ -324,13 +320,11 @@ impl Snapshots {
         height: u64,
         position: Position,
         certificate: v1::Checkpoint,
-    ) -> io::Result<()> {
+    ) -> Result<(), SnapshotError> {
         self.erasures.load(&self.store)?;
         let pending = locked(&self.inner).pending.take();
         if let Some((pending, ..)) = pending {
-            self.versions
-                .remove_snapshot(pending)
-                .map_err(io::Error::other)?;
+            self.versions.remove_snapshot(pending)?;
         }
         let known = locked(&self.inner)
             .snapshots

@@ -3,7 +3,6 @@
 //! [`check`] verifies all of it: the members' certificate under the ledger's genesis, the newest
 //! block, the whole log and map, every other certificate, and Raft's position.
 
-use std::io;
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::apply;
@@ -16,6 +15,7 @@ use cairn_storage::{Disk, StateStore};
 
 use super::meta_of;
 use crate::meter::Meter;
+use crate::snapshot::error::SnapshotError;
 use crate::threads::on_all_cores;
 use crate::types::{Position, SnapshotMeta, from_bytes};
 use crate::{locked, secret};
@@ -25,10 +25,6 @@ const PAGE_SIZE: usize = 256;
 /// About the microseconds in which a certificate is verified.
 const CERTIFICATE_COST: u64 = 100;
 
-pub(crate) fn invalid_data(detail: impl ToString) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, detail.to_string())
-}
-
 /// Verifies the state on `disk` against its certificate, and prepares it as the successor of `own`.
 pub(crate) fn check(
     chain: &Chain,
@@ -37,26 +33,20 @@ pub(crate) fn check(
     meta: &SnapshotMeta,
     own: &StateStore,
     meter: &Meter,
-) -> io::Result<()> {
-    let state = StateStore::open(disk.clone(), &chain.id).map_err(io::Error::other)?;
-    let position: Option<Position> = match state.applied().map_err(io::Error::other)? {
+) -> Result<(), SnapshotError> {
+    let state = StateStore::open(disk.clone(), &chain.id)?;
+    let position: Option<Position> = match state.applied()? {
         Some(bytes) => Some(from_bytes(&bytes)?),
         None => None,
     };
     if position.as_ref().map(meta_of).as_ref() != Some(meta) {
-        return Err(invalid_data(
-            "Raft's position in the snapshot differs from the offered one",
-        ));
+        return Err(SnapshotError::OtherPosition);
     }
     let (checked, _) = check_state(chain, &state, certified, meter)?;
-    let evidence = own.list_equivocations().map_err(io::Error::other)?;
-    state
-        .replace_equivocations(&evidence)
-        .map_err(io::Error::other)?;
-    state
-        .put_checkpoint(certified.header().height, &certified.to_proto())
-        .map_err(io::Error::other)?;
-    state.sync().map_err(io::Error::other)?;
+    let evidence = own.list_equivocations()?;
+    state.replace_equivocations(&evidence)?;
+    state.put_checkpoint(certified.header().height, &certified.to_proto())?;
+    state.sync()?;
     tracing::info!(
         height = certified.header().height,
         entries = checked.entries,
@@ -72,17 +62,15 @@ pub(crate) fn check_state(
     state: &StateStore,
     certified: &CertifiedCheckpoint,
     meter: &Meter,
-) -> io::Result<(Checked, bool)> {
+) -> Result<(Checked, bool), SnapshotError> {
     let (checked, has_erased) = check_all(chain, state, Some(certified), meter)?;
     // What another node has removed from its files says nothing about this node's.
-    state.forget_swept().map_err(io::Error::other)?;
+    state.forget_swept()?;
     let below = if has_erased { 0 } else { checked.blocks };
-    state
-        .set_purged(Purged {
-            below,
-            has_erasures: false,
-        })
-        .map_err(io::Error::other)?;
+    state.set_purged(Purged {
+        below,
+        has_erasures: false,
+    })?;
     Ok((checked, has_erased))
 }
 
@@ -92,17 +80,15 @@ pub(crate) fn check_all(
     state: &StateStore,
     certified: Option<&CertifiedCheckpoint>,
     meter: &Meter,
-) -> io::Result<(Checked, bool)> {
-    let plan = Plan::new(chain, state, certified, &secret()).map_err(io::Error::other)?;
+) -> Result<(Checked, bool), SnapshotError> {
+    let plan = Plan::new(chain, state, certified, &secret())?;
     let (last, parts) = (plan.header.height, plan.costs().len());
-    let newest = state.latest_checkpoint().map_err(io::Error::other)?;
+    let newest = state.latest_checkpoint()?;
     if let Some((height, _)) = newest.filter(|(height, _)| *height > last) {
-        return Err(of_another_block(height));
+        return Err(SnapshotError::OtherBlock { height });
     }
     // Under load, few blocks have a certificate. One page shows how many.
-    let sample = state
-        .checkpoints_from(last / 2, PAGE_SIZE)
-        .map_err(io::Error::other)?;
+    let sample = state.checkpoints_from(last / 2, PAGE_SIZE)?;
     let in_a_page = sample.partition_point(|(height, _)| *height < last / 2 + PAGE_SIZE as u64);
     let pages = (0..=last)
         .step_by(PAGE_SIZE)
@@ -117,10 +103,10 @@ pub(crate) fn check_all(
         None => plan
             .run(state, task)
             .map(|tally| locked(&all).add(&tally))
-            .map_err(io::Error::other),
+            .map_err(SnapshotError::from),
     })?;
     let all = locked(&all);
-    Ok((plan.finish(&all).map_err(io::Error::other)?, all.has_erased))
+    Ok((plan.finish(&all)?, all.has_erased))
 }
 
 /// Verifies the certificates of one page of heights, and that each belongs to the block at its height.
@@ -129,28 +115,17 @@ fn check_certificates(
     epochs: &Epochs,
     state: &StateStore,
     first: u64,
-) -> io::Result<()> {
-    let page = state
-        .checkpoints_from(first, PAGE_SIZE)
-        .map_err(io::Error::other)?;
+) -> Result<(), SnapshotError> {
+    let page = state.checkpoints_from(first, PAGE_SIZE)?;
     for (height, proto) in page
         .into_iter()
         .take_while(|(height, _)| *height < first + PAGE_SIZE as u64)
     {
-        let hash = epochs
-            .certify_once(chain, &proto)
-            .map_err(invalid_data)?
-            .header_hash();
-        let ours = apply::header_at(state, height).map_err(io::Error::other)?;
+        let hash = epochs.certify_once(chain, &proto)?.header_hash();
+        let ours = apply::header_at(state, height)?;
         if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
-            return Err(of_another_block(height));
+            return Err(SnapshotError::OtherBlock { height });
         }
     }
     Ok(())
-}
-
-fn of_another_block(height: u64) -> io::Error {
-    invalid_data(format!(
-        "the certificate at height {height} belongs to another block"
-    ))
 }

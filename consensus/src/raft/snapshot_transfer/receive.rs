@@ -387,7 +387,11 @@ impl Receiver {
         let (versions, chain) = (self.versions.clone(), self.chain.clone());
         let (store, meta, meter) = (self.store.clone(), now.meta.clone(), self.meter.clone());
         meter.begin("opening the snapshot", 0, 1);
-        let work = move |disk| verify::check(&chain, &disk, &certified, &meta, &store, &meter);
+        let work = move |disk| {
+            Ok(verify::check(
+                &chain, &disk, &certified, &meta, &store, &meter,
+            )?)
+        };
         Ok(cancellable::spawn(
             self.io,
             move || versions.received(),
