@@ -69,6 +69,7 @@ pub use crate::core::backlog::Backlog;
 pub use crate::core::compact::CompactError;
 pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;
+pub use crate::core::start::check_log_has;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
 pub use crate::damage::is_damage;

@@ -17,7 +17,7 @@ mod inbound;
 pub(crate) mod lag;
 mod quorum_monitor;
 mod shared;
-mod start;
+pub(crate) mod start;
 pub(crate) mod status;
 mod tasks;
 

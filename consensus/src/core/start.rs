@@ -418,8 +418,12 @@ fn check_state_reaches_log(ledger: &LedgerParts) -> Result<(), StartError> {
     let snapshot = ledger.snapshots.newest();
     let restored = snapshot.and_then(|snapshot| snapshot.meta.last_log_id);
     let applied = ledger.applier.position().last_applied;
-    let needed = applied.max(restored).next_index();
-    match ledger.log.purged()? {
+    check_log_has(&ledger.log, applied.max(restored).next_index())
+}
+
+/// Checks that the log was not purged up to the index that the state needs next. An empty state needs 0.
+pub fn check_log_has(log: &LogStore, needed: u64) -> Result<(), StartError> {
+    match log.purged()? {
         Some((purged, _)) if needed <= purged => Err(StartError::StateBehindLog { needed, purged }),
         _ => Ok(()),
     }

@@ -204,6 +204,14 @@ pub fn record_members(data: &Path, members: &v1::MemberSet) -> io::Result<()> {
     write_durably(data, &data.join(MEMBERS), &line)
 }
 
+/// Makes the folder count as one whose node has not run yet.
+pub fn forget_members(data: &Path) -> io::Result<()> {
+    match fs::remove_file(data.join(MEMBERS)) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        removed => removed,
+    }
+}
+
 /// The members when the node last ran. `None`: it has not run yet.
 pub fn recorded_members(data: &Path) -> Option<BTreeSet<u64>> {
     let line = own_file::read_to_string(data.join(MEMBERS)).ok()?;

@@ -1,13 +1,16 @@
-//! The checks of the start, which `check` and `doctor` run, too. They change nothing, and open no database.
+//! The checks of the start, which `check` and `doctor` run, too. They change nothing and open no database,
+//! except that of Raft if a member has lost its state.
 
 use std::io::{self, ErrorKind};
 use std::net::{SocketAddr, ToSocketAddrs as _};
 use std::os::unix::fs::FileTypeExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
+use std::sync::Arc;
 
 use anyhow::{Context as _, anyhow, bail, ensure};
 use cairn_ledger::hash::Hash;
+use cairn_storage::{LogStore, Memory, Purpose, RocksDisk};
 use rustix::fs::{Access, access};
 use rustix::io::Errno;
 use rustix::process::{Resource, getrlimit};
@@ -16,7 +19,8 @@ use socket2::{Domain, Socket, Type};
 use crate::api::Site;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, Role};
-use crate::disk::{self, data_folder, mount};
+use crate::disk::data_folder::{self, DataError, DataFolder};
+use crate::disk::{self, mount};
 use crate::log;
 use crate::replica::source::RemoteSource;
 use crate::tls::{ClientCertificates, Tls};
@@ -119,6 +123,9 @@ fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
         Role::Member(_) => parts(data, &MEMBER_PARTS)?,
         Role::Replica(_) => parts(data, &REPLICA_PARTS)?,
     }
+    if let Some((chain_id, raft_id)) = chain_id.zip(raft_id) {
+        databases(data, chain_id, raft_id)?;
+    }
     Ok(match owner {
         Some(owner) => format!("{}, owned by {owner}", data.display()),
         None if mount::is_unused(data) => {
@@ -129,6 +136,30 @@ fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
         }
         None => format!("{}, owned by nobody yet", data.display()),
     })
+}
+
+/// Fails if a member that has run cannot start with the one database that is left.
+fn databases(data: &Path, chain_id: &Hash, raft_id: u64) -> anyhow::Result<()> {
+    let has_log = mount::holds(data, "raft");
+    if has_log == mount::holds(data, "ledger") || data_folder::recorded_members(data).is_none() {
+        return Ok(());
+    }
+    let path = data.join("raft");
+    ensure!(
+        has_log,
+        "this node has run, but its Raft log is missing in {}, so it could vote or sign twice. Mount its disk, or \
+         put it back, but never an older copy. If it is lost for good, see cairn-node recover --help",
+        path.display()
+    );
+    let _folder = match DataFolder::open(data, chain_id, raft_id) {
+        // The other process may be restoring the state.
+        Err(DataError::InUse { .. }) => return Ok(()),
+        opened => opened?,
+    };
+    // From a complete log, the node computes its state again.
+    let disk = RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?;
+    let log = LogStore::open(Arc::new(disk))?;
+    Ok(cairn_consensus::check_log_has(&log, 0)?)
 }
 
 /// Fails if one of these parts of the data folder is there, and the start could not open it.

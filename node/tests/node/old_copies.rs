@@ -42,3 +42,38 @@ async fn an_old_copy_of_a_data_folder_stops_its_node_and_the_newer_one_goes_on()
     let last = cluster.certified(4, cluster.evidence(9)).await;
     assert!(last.height > others.height);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn check_and_doctor_judge_a_missing_database_as_the_start_does() {
+    let mut cluster = Cluster::with("[snapshots]\nevery_blocks = 30");
+    cluster.form().await;
+    let height = cluster.certified(1, cluster.evidence(1)).await.height;
+    cluster.stop(4).await;
+    // The log is still complete.
+    fs::remove_dir_all(cluster.data(4).join("ledger")).unwrap();
+    cluster.run_ok("check", 4, &[]).await;
+    cluster.start(4).await;
+    cluster.caught_up(4, height).await;
+    cluster.stop(4).await;
+
+    cluster.write_until_purged(1, 4, 2).await;
+    cluster.stop(1).await;
+    let data = cluster.data(1);
+    for (name, expected) in [
+        ("raft", "its Raft log is missing"),
+        ("ledger", "state is behind the Raft log"),
+    ] {
+        let (path, aside) = (data.join(name), data.with_file_name("aside"));
+        fs::rename(&path, &aside).unwrap();
+        for command in ["check", "doctor", "run"] {
+            let (code, text) = cluster.run(command, 1, &[]).await;
+            assert!(
+                code == Some(1) && text.contains(expected),
+                "{command}: {text}"
+            );
+        }
+        assert!(!path.exists(), "an empty database would be in the way");
+        fs::rename(&aside, &path).unwrap();
+        cluster.run_ok("check", 1, &[]).await;
+    }
+}

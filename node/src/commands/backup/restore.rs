@@ -27,7 +27,7 @@ use super::{CLOSE_TIMEOUT, TempFolder, date};
 use crate::commands::fsck;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, Role};
-use crate::disk::data_folder::DataFolder;
+use crate::disk::data_folder::{DataFolder, forget_members};
 use crate::disk::{backup_lock, mount};
 use crate::log;
 
@@ -111,6 +111,8 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
     let entry = restart.as_ref().map(|(entry, _)| entry);
     let restored = fetch(&store, chain, manifest, entry, &part.0, &config).await?;
+    // Otherwise the start would take the missing Raft log for a lost one.
+    forget_members(folder.path()).with_context(|| format!("cannot write in {data}"))?;
     adopt(&part, &folder)?;
     let (height, made) = (manifest.height, date(manifest.made_ms));
     log::print(format_args!(
