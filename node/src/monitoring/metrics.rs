@@ -1,12 +1,17 @@
 //! Metrics for Prometheus, on a separate address.
 
+use std::future::ready;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use anyhow::Context as _;
 use cairn_consensus::Core;
+use hyper::Response;
+use hyper::header::{CONTENT_TYPE, HeaderValue};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::TokioIo;
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::encoding::text::encode;
 use prometheus_client::metrics::counter::Counter;
@@ -14,8 +19,8 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
 use super::machine;
@@ -31,8 +36,9 @@ use crate::tls::Tls;
 const MAX_SCRAPES: usize = 8;
 /// A scrape that takes longer is dropped.
 const SCRAPE_DEADLINE: Duration = Duration::from_secs(5);
-/// The request line and headers of a scrape.
-const MAX_REQUEST: usize = 4096;
+/// The request line and headers of a scrape. hyper permits no lower limit.
+const MAX_REQUEST: usize = 8192;
+const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
 struct Call {
@@ -565,23 +571,51 @@ pub async fn serve(
     }
 }
 
-async fn answer(mut stream: TcpStream, registry: &Registry) -> anyhow::Result<()> {
-    let mut request = Vec::new();
-    while !request.ends_with(b"\r\n\r\n") {
-        let mut part = [0; 512];
-        let read = stream.read(&mut part).await?;
-        anyhow::ensure!(read > 0, "the request ended early");
-        request.extend_from_slice(&part[..read]);
-        anyhow::ensure!(request.len() <= MAX_REQUEST, "the request is too long");
+async fn answer(
+    stream: impl AsyncRead + AsyncWrite + Unpin,
+    registry: &Registry,
+) -> hyper::Result<()> {
+    let page = service_fn(|_| {
+        let mut response = Response::new(String::new());
+        let kind = HeaderValue::from_static(OPEN_METRICS);
+        response.headers_mut().insert(CONTENT_TYPE, kind);
+        ready(encode(response.body_mut(), registry).map(|()| response))
+    });
+    let mut http = http1::Builder::new();
+    // Scripts with netcat close their side after the request.
+    http.keep_alive(false)
+        .half_close(true)
+        .max_buf_size(MAX_REQUEST);
+    http.serve_connection(TokioIo::new(stream), page).await
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
+    use super::*;
+
+    async fn scrape(request: &str) -> String {
+        let (mut client, server) = tokio::io::duplex(1 << 20);
+        client.write_all(request.as_bytes()).await.unwrap();
+        client.shutdown().await.unwrap();
+        let _ = answer(server, &Registry::default()).await;
+        let mut text = String::new();
+        client.read_to_string(&mut text).await.unwrap();
+        text
     }
-    let mut body = String::new();
-    encode(&mut body, registry).context("encoding")?;
-    let head = format!(
-        "HTTP/1.1 200 OK\r\ncontent-type: application/openmetrics-text; version=1.0.0; \
-         charset=utf-8\r\ncontent-length: {}\r\nconnection: close\r\n\r\n",
-        body.len()
-    );
-    stream.write_all(head.as_bytes()).await?;
-    stream.write_all(body.as_bytes()).await?;
-    Ok(stream.shutdown().await?)
+
+    #[tokio::test]
+    async fn any_request_of_a_limited_size_gets_the_metrics() {
+        for request in ["GET /metrics HTTP/1.1\r\n\r\n", "GET / HTTP/1.0\n\n"] {
+            let text = scrape(request).await;
+            assert!(
+                text.contains(" 200 OK") && text.ends_with("\r\n\r\n# EOF\n"),
+                "{text}"
+            );
+        }
+        let long = format!("GET / HTTP/1.1\r\na: {}\r\n\r\n", "b".repeat(MAX_REQUEST));
+        assert!(scrape(&long).await.starts_with("HTTP/1.1 431"));
+    }
 }
