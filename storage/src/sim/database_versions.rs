@@ -15,30 +15,16 @@ use crate::sim::SimDisk;
 /// The one file of a simulated copy.
 const PAIRS: &str = "pairs";
 
-/// Default space for states other than the current one, in bytes.
+/// The space for states other than the current one, in bytes.
 const ROOM: u64 = 1 << 30;
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 struct Disks {
-    room: u64,
     current: SimDisk,
     begun: Option<SimDisk>,
     incoming: Option<Vec<u8>>,
     kept: BTreeMap<u64, (Bytes, Option<Bytes>)>,
     backup: Option<SimDisk>,
-}
-
-impl Default for Disks {
-    fn default() -> Self {
-        Self {
-            room: ROOM,
-            current: SimDisk::default(),
-            begun: None,
-            incoming: None,
-            kept: BTreeMap::new(),
-            backup: None,
-        }
-    }
 }
 
 impl Disks {
@@ -71,7 +57,6 @@ impl SimDatabaseVersions {
         kept.retain(|_, (_, note)| note.is_some());
         Self {
             disks: Arc::new(Mutex::new(Disks {
-                room: disks.room,
                 current: disks.current.crash(keep),
                 begun: None,
                 incoming: None,
@@ -79,11 +64,6 @@ impl SimDatabaseVersions {
                 backup: None,
             })),
         }
-    }
-
-    /// Sets the space for received copies, in bytes.
-    pub fn set_room(&self, bytes: u64) {
-        self.disks().room = bytes;
     }
 
     /// The current disk, for fault injection.
@@ -165,7 +145,7 @@ impl DatabaseVersions for SimDatabaseVersions {
 
     fn free_bytes(&self) -> Result<u64, DiskError> {
         let disks = self.disks();
-        Ok(disks.room.saturating_sub(disks.incoming()))
+        Ok(ROOM.saturating_sub(disks.incoming()))
     }
 
     fn adopt(&self) -> Result<Arc<dyn Disk>, DiskError> {
@@ -262,13 +242,12 @@ impl DatabaseVersions for SimDatabaseVersions {
 
     fn write_file(&self, _name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {
         let mut disks = self.disks();
-        let room = disks.room;
         let file = disks.incoming.as_mut().ok_or_else(not_begun)?;
         let from = usize::try_from(offset).unwrap_or(usize::MAX);
         let end = from.saturating_add(bytes.len());
-        if end as u64 > room {
+        if end as u64 > ROOM {
             return Err(DiskError::Full {
-                detail: format!("{end} bytes where {room} have room"),
+                detail: format!("{end} bytes where {ROOM} have room"),
             });
         }
         if file.len() < end {
