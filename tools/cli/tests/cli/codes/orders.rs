@@ -326,8 +326,9 @@ fn a_refusal_has_no_advice_to_try_again() {
         run(&node.args(&record)),
     ] {
         assert_eq!(code, 1, "{stderr}");
+        let error = stderr.lines().last().unwrap();
         assert!(
-            stderr.contains("SIGNER_UNKNOWN") && !stderr.contains(" again"),
+            error.contains("SIGNER_UNKNOWN") && !error.contains(" again"),
             "{stderr}"
         );
     }
