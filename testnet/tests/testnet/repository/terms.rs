@@ -84,9 +84,10 @@ fn every_cause_in_the_manual_has_a_chinese_text() {
 /// People would see such a key, and programs would not get it.
 #[test]
 fn no_client_writes_a_key_into_a_message_by_hand() {
-    // The reasons of the rules have a field, in `Failure::Refused`.
-    let causes = group("cause");
-    let keys = causes.keys();
+    let (causes, reasons) = (group("cause"), group("reject_reason"));
+    let keys = causes.keys().chain(reasons.keys());
+    // `lottery redeem` names this one for people, and was released with the cause FAILED.
+    let keys = keys.filter(|key| *key != "role-not-allowed");
     let keys = keys.map(|key| key.to_uppercase().replace('-', "_"));
     let written: Vec<String> = keys
         .flat_map(|key| [format!(" ({key})"), format!(" ({{{key}}})")])
