@@ -81,7 +81,7 @@ groups:
           description: >-
             The members have agreed on rules that this version does not know. The node's status says from which block
             on. Install a newer version before; afterwards the node goes on where it stopped.
-          runbook: docs/upgrades.md
+          runbook: docs/upgrades.md#upgrade-the-programs
 
       # A restart would take a moment's height for the height of a node that is behind, so it counts minutes:
       # this node has not yet applied what another one had ten minutes ago.
@@ -251,7 +251,7 @@ groups:
           summary: Node {{ $labels.instance }} has not read all its files for a week.
           description: >-
             Damage may go unnoticed. Search its log for "a file could not be checked", and read dmesg.
-          runbook: docs/emergencies.md#a-file-is-damaged
+          runbook: docs/emergencies.md#files-are-not-checked
 
       # A quiet ledger syncs rarely, and then one slow sync is the slowest in a hundred: it has to happen again
       # and again for longer than the ten minutes that one stays in the rate.
@@ -266,7 +266,7 @@ groups:
             An entry is recorded once a majority of the members has it on disk, so each waits for this. A good disk
             takes less than 0.01 s. See what else writes to it, such as a backup or another program, and give the
             data folder a disk of its own, without a network in between.
-          runbook: docs/reference/node.md#health-and-metrics
+          runbook: docs/disks.md#a-slow-disk
 
       # 0 is a node that never made a backup. It may be new, so it has two days.
       - alert: CairnBackupMissing
@@ -315,7 +315,7 @@ groups:
           summary: Node {{ $labels.instance }} has been removing erased bodies for {{ $value | humanizeDuration }}.
           description: >-
             The bodies are not served, but are still on its disk. This names the step that waits: cairn-node status
-          runbook: docs/erasures.md
+          runbook: docs/erasures.md#if-the-removal-does-not-finish
 
   - name: cairn-ledger
     rules:
@@ -468,7 +468,7 @@ groups:
           description: >-
             An upgrade was begun and not ended. Nodes of different versions may one day decide differently, and
             then certify nothing together. The dashboard shows who runs which; have the others upgrade.
-          runbook: docs/upgrades.md
+          runbook: docs/upgrades.md#upgrade-the-programs
 
       # The node of a prepared change receives all restricted bodies, although it is no member.
       - alert: CairnPreparationForgotten

@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::manual::shell::{Checkout, blocks, repository};
+use crate::manual::shell::{Checkout, assert_outputs, blocks, repository};
 use crate::printed;
 
 /// Errors as grpcurl shows them, which needs their types from reflection.
@@ -89,7 +89,7 @@ fn help_examples(words: &[&str]) -> Vec<String> {
 #[test]
 #[ignore = "needs SQLite and gRPC for Python: tools/test --all"]
 fn the_guide_and_the_examples_of_the_help_run_as_printed() {
-    run_guide(&["grpcurl"]);
+    assert_outputs("auditing", &run_guide(&["grpcurl"]));
 }
 
 #[test]
@@ -98,8 +98,8 @@ fn the_examples_with_grpcurl_run_as_printed() {
     run_guide(&["sqlite3", "grpc_tools"]);
 }
 
-/// Runs the examples, except those with the programs that are `left_out`.
-fn run_guide(left_out: &[&str]) {
+/// Runs the examples, except those with the programs that are `left_out`, and returns what they printed.
+fn run_guide(left_out: &[&str]) -> String {
     let has_grpc = |python: &&str| succeeds(python, &["-c", "import grpc, grpc_tools.protoc"]);
     // Debian's packages are for its own Python, which need not be the first one.
     let python = ["python3", "/usr/bin/python3"].into_iter().find(has_grpc);
@@ -125,4 +125,5 @@ fn run_guide(left_out: &[&str]) {
     {
         assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
     }
+    output
 }

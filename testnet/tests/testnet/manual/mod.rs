@@ -1,6 +1,7 @@
 //! The manual against the programs: its commands run as printed, and generated pages are current.
 
 mod commands;
+mod drills;
 mod settings;
 pub mod shell;
 mod tutorial;

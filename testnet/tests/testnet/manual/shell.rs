@@ -3,11 +3,13 @@
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 
 use cairn_testnet::{TestFolder, test_command};
 
 use crate::{printed, testnet};
+
+pub const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/testnet/manual");
 
 pub fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
@@ -25,12 +27,25 @@ pub fn assert_current(page: &str, text: &str) {
     );
 }
 
-/// The `sh` blocks of a page, in their order.
+/// Fails unless the outputs that the manual marks with `test` are those of the `transcript`: see `pages.py`.
+#[track_caller]
+pub fn assert_outputs(test: &str, transcript: &str) {
+    let folder = TestFolder::new().unwrap();
+    let path = folder.path().join("transcript");
+    fs::write(&path, transcript).unwrap();
+    let mut python = Command::new("python3");
+    python.arg(format!("{SCRIPTS}/pages.py"));
+    let output = python.args(["compare", test]).arg(path).output().unwrap();
+    assert!(output.status.success(), "{}", printed(&output));
+}
+
+/// The `sh` blocks of a page, in their order. Each marks its output for [`assert_outputs`].
 pub fn blocks(page: &str) -> Vec<String> {
     let text = fs::read_to_string(repository().join(page)).unwrap();
     let fenced = text.split("```").skip(1).step_by(2);
     let blocks = fenced.filter_map(|block| block.strip_prefix("sh\n"));
-    blocks.map(str::to_owned).collect()
+    let marked = |(number, block)| format!("echo '@@ {page} {number}'\n{block}echo @@\n");
+    blocks.enumerate().map(marked).collect()
 }
 
 /// A clone whose scripts run the programs under test, without compiling. Its testnets end with it.

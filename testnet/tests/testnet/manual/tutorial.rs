@@ -1,6 +1,6 @@
 //! docs/tutorial.md, and the examples of the API reference, which use the tutorial's ledger.
 
-use super::shell::{Checkout, blocks};
+use super::shell::{Checkout, assert_outputs, blocks};
 
 #[test]
 fn the_tutorial_runs_as_printed() {
@@ -20,17 +20,5 @@ fn run_tutorial(examples: &[String]) {
     let mut steps = blocks("docs/tutorial.md");
     let stop = steps.pop().unwrap();
     let script = [steps.concat(), examples.concat(), stop].concat();
-    let output = Checkout::new().run(&script);
-    let mut rest = output.as_str();
-    for expected in [
-        "signed it as author",
-        "exit code 10",
-        "exit code 3",
-        "stopped",
-        "Three bicycles",
-        "is deleted",
-    ] {
-        let found = rest.split_once(expected);
-        (_, rest) = found.unwrap_or_else(|| panic!("no \"{expected}\" at its place in:\n{output}"));
-    }
+    assert_outputs("tutorial", &Checkout::new().run(&script));
 }

@@ -64,8 +64,9 @@ fn names_a_path(token: &str) -> bool {
         return false;
     };
     token.chars().all(plain)
+        && !first.is_empty()
         && !MADE.contains(&token)
-        && (!["", ".", "..", "target"].contains(&first) && root().join(first).is_dir()
+        && (![".", "..", "target"].contains(&first) && root().join(first).is_dir()
             || ENDINGS.iter().any(|ending| token.ends_with(ending)))
 }
 

@@ -1,0 +1,204 @@
+#!/usr/bin/env bash
+# Runs a script of drills/ in an empty folder, and prints the transcript for pages.py.
+#
+#   drill.sh NAME PROGRAMS PORT     PROGRAMS is a folder; PORT is the first of a testnet's block of ports
+#
+# The folder N is both the office computer and the node's machine of institution N. The manual's absolute paths
+# lead into it, and its example hosts to the nodes.
+set -euo pipefail
+exec 2>&1
+MANUAL=$(dirname "$(realpath "$0")")
+SITE=$(pwd -P)
+PORT=$3
+export PATH="$2:$PATH" TZ=UTC
+NAMES=("" "Notary office" "Housing office" "Institute" "Commerce office")
+ROLES=("" notary government institute government)
+
+# Stand-ins for what needs root, systemd or a terminal.
+
+runuser() { "${@:4}"; }
+
+install() {
+  local arguments=()
+  while (($#)); do
+    if [ "$1" = -o ]; then shift; else arguments+=("$1"); fi
+    shift
+  done
+  command install "${arguments[@]}"
+}
+
+journalctl() { cat "$MACHINE/$2.log"; }
+
+systemctl() {
+  case "$*" in
+    "start cairn-node" | "enable --now cairn-node")
+      (
+        cairn-node run &
+        echo $! > "$MACHINE/pid"
+        wait
+        rm "$MACHINE/pid"
+      ) >> "$MACHINE/cairn-node.log" 2>&1 &
+      eventually cairn-node status --alive ;;
+    "stop cairn-node")
+      [ ! -e "$MACHINE/pid" ] || kill "$(cat "$MACHINE/pid")"
+      eventually test ! -e "$MACHINE/pid" ;;
+    "restart cairn-node") systemctl stop cairn-node && systemctl start cairn-node ;;
+    "start cairn-backup") cairn-node backup --to "$MACHINE/mnt/backup" --keep-days 30 > "$MACHINE/cairn-backup.log" 2>&1 ;;
+    *) echo "drill.sh has no stand-in for: systemctl $*"; return 1 ;;
+  esac
+}
+
+cairn() {
+  case "$1 $2" in
+    "entry sign" | "entry draft" | "entry erase") command cairn "$@" --yes ;;
+    *) command cairn "$@" ;;
+  esac
+}
+
+# Repeats a command until it succeeds. It prints nothing, unless the time runs out.
+eventually() {
+  local end=$((SECONDS + ${DRILL_SECONDS:-90}))
+  until "$@" > "$MACHINE/attempt" 2>&1; do
+    ((SECONDS < end)) || { echo "still fails: $*"; cat "$MACHINE/attempt"; return 1; }
+    sleep 0.1
+  done
+}
+
+export -f runuser install journalctl systemctl cairn eventually
+
+# Following the manual.
+
+# at N [FILE…]: goes to institution N, and takes these files along.
+at() {
+  export MACHINE=$SITE/$1
+  export CAIRN_CONFIG=$MACHINE/etc/cairn/node.toml
+  mkdir -p "$MACHINE"/{etc/cairn/keys,var/lib/cairn,mnt/backup,media/transfer}
+  chmod 0700 "$MACHINE/var/lib/cairn"
+  (($# == 1)) || cp -a --parents "${@:2}" "$MACHINE"
+  cd "$MACHINE"
+}
+
+section() { SECTION=docs/$1; }
+grpc() { echo "127.0.0.1:$((PORT + $1))"; }
+peer() { echo "127.0.0.1:$((PORT + 200 + $1))"; }
+
+# step WORDS [OLD NEW]: runs the section's first block with WORDS, in which the reader has replaced OLD by NEW.
+step() {
+  local block script n shown="s|$MACHINE||g" code=0
+  block=$(python3 "$MANUAL/pages.py" commands "$SECTION" "$1") || exit
+  script=${block#*$'\n'}
+  (($# == 1)) || script=${script//"$2"/"$3"}
+  script=$(sed -E "s#([ =])/(etc|var|mnt|srv|media)/#\1$MACHINE/\2/#g
+    s/(one|notary).example:7401/$(grpc 1)/; s/two.example:7401/$(grpc 2)/" <<< "$script")
+  # These addresses are as long as the real ones, so columns stay aligned.
+  for n in 1 2 3 4 5 6; do shown+=";s/$(grpc $n)/192.0.2.1$n:7401/g;s/$(peer $n)/192.0.2.1$n:7601/g"; done
+  echo "@@ ${SECTION%#*} ${block%%$'\n'*}"
+  bash -eo pipefail -c "$script" 2>&1 | sed "$shown" || code=$?
+  echo @@
+  return $code
+}
+
+# says TEXT COMMAND…: whether the command prints this text, whatever its exit code.
+says() {
+  local output
+  output=$("${@:2}" 2>&1) || true
+  echo "$output"
+  [[ $output == *"$1"* ]]
+}
+
+# Like `eventually`, but prints the last attempt. Only for commands that change nothing.
+await() { eventually "$@" && cat "$MACHINE/attempt"; }
+
+# despite REASON COMMAND…: repeats a change only while it is refused for this reason.
+despite() {
+  local output end=$((SECONDS + 90))
+  until output=$("${@:2}" 2>&1); do
+    [[ $output == *"$1"* && $SECONDS -lt $end ]] || { echo "$output"; return 1; }
+    sleep 0.2
+  done
+  echo "$output"
+}
+
+# signed DRAFT N…: these offices sign with the section's commands, and the last one submits.
+signed() {
+  local draft=$1 n
+  for n in "${@:2:$#-2}"; do at "$n" "$draft"; step "entry sign"; done
+  at "${!#}" "$draft"
+  despite "too few of them would run" step --submit
+  rm "$SITE"/*/"$draft"
+}
+
+# healthy N…: waits until these nodes report no fault.
+healthy() {
+  local n
+  for n in "$@"; do eventually cairn-node status --config "$SITE/$n/etc/cairn/node.toml"; done
+}
+
+# Records a new document, which shows that the ledger certifies.
+record() {
+  echo "$((++DOCUMENTS))" > document
+  cairn evidence record --key office.key --file document --title Minutes
+}
+DOCUMENTS=0
+
+# Puts lines at the top of this node's settings.
+settings() {
+  local old
+  old=$(grep -vE '^(raft_id|joining) ' "$CAIRN_CONFIG")
+  printf '%s\n' "$@" "$old" > "$CAIRN_CONFIG"
+}
+
+lose_disk() {
+  systemctl stop cairn-node
+  rm -r "${MACHINE:?}/var/lib/cairn"
+}
+
+# The flags of `cairn member init` that keep the node of institution N in its folder and on its ports.
+places() { echo "$(peer "$1") --grpc $(grpc "$1") --data /var/lib/cairn"; }
+
+# ledger COUNT [LINE…]: follows docs/setup.md, with these lines in the plan. Any two offices can erase.
+ledger() {
+  local n all cards=()
+  mapfile -t all < <(seq "$1")
+  section setup.md#2-make-keys-card-and-settings
+  for n in "${all[@]}"; do
+    at "$n"
+    step init '"Notary office" --role notary --address notary.example:7601' \
+      "'${NAMES[n]}' --role ${ROLES[n]} --address $(places "$n")"
+    mv notary/* .
+    cards+=(--card "$MACHINE/member.card")
+  done
+  at 1
+  printf '%s\n' 'name = "Suzhou housing"' "${@:2}" "[mandate_policy]" "required = 2" \
+    "granters = [$(sed -n 's/^office_key = \(.*\)/\1,/p' "$SITE"/*/member.card)]" > plan.toml
+  cairn genesis new --plan plan.toml "${cards[@]}" --out "$SITE/genesis.bin"
+  CAIRN_NODE=$(grpc 1),$(grpc 2)
+  export CAIRN_NODE CAIRN_GENESIS=$SITE/genesis.bin
+  for n in "${all[@]}"; do at "$n"; configure; done
+  at 1
+  step init
+  healthy "${all[@]}"
+  record
+  for n in "${all[@]}"; do eventually cairn evidence show --file document --node "$(grpc "$n")"; done
+}
+
+configure() {
+  cp "$CAIRN_GENESIS" .
+  section setup.md#4-configure-the-node
+  step install
+  section setup.md#5-start-the-nodes
+  step enable
+}
+
+finish() {
+  local code=$? file
+  ((code == 0)) || echo "the drill failed at $MACHINE, in $SECTION"
+  for file in "$SITE"/*/pid; do
+    [ ! -e "$file" ] || kill -9 "$(cat "$file")"
+    eventually test ! -e "$file"
+  done
+}
+trap finish EXIT
+
+# shellcheck source=/dev/null
+. "$MANUAL/drills/$1.sh"

@@ -1,0 +1,61 @@
+//! The operators' procedures, run as they are printed. `drill.sh` explains the scripts in `drills/`.
+
+use std::path::Path;
+use std::process::Stdio;
+
+use cairn_testnet::{PortBlock, TestFolder, test_command};
+
+use super::shell::{SCRIPTS, assert_outputs};
+use crate::printed;
+
+fn drill(name: &str) {
+    let folder = TestFolder::new().unwrap();
+    let ports = PortBlock::for_test(6).unwrap();
+    let programs = Path::new(env!("CARGO_BIN_EXE_cairn-testnet")).parent();
+    let output = test_command("bash")
+        .arg(format!("{SCRIPTS}/drill.sh"))
+        .arg(name)
+        .arg(programs.unwrap())
+        .arg((ports.nodes[0].grpc.port() - 1).to_string())
+        .current_dir(folder.path())
+        .stdin(Stdio::null())
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", printed(&output));
+    assert_outputs(name, &printed(&output));
+}
+
+#[test]
+fn a_ledger_is_set_up_backed_up_and_rid_of_erased_bodies() {
+    drill("setup");
+}
+
+#[test]
+fn members_and_authors_are_changed() {
+    drill("members");
+}
+
+#[test]
+fn stolen_keys_are_replaced() {
+    drill("keys");
+}
+
+#[test]
+fn a_damaged_table_is_repaired_and_a_lost_member_is_replaced() {
+    drill("disks");
+}
+
+#[test]
+fn one_of_three_recovers_from_a_lost_disk() {
+    drill("recover");
+}
+
+#[test]
+fn two_of_three_schedule_an_edition_and_resume() {
+    drill("resume");
+}
+
+#[test]
+fn the_ledger_is_restarted_from_a_backup() {
+    drill("restart");
+}
