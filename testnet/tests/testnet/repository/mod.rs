@@ -4,6 +4,7 @@ mod docs;
 mod features;
 mod layers;
 mod layout;
+mod references;
 mod terms;
 mod visibility;
 
