@@ -42,9 +42,10 @@ const WATCHERS: usize = 128;
 const WATCHES_EACH: usize = 8;
 const READERS: usize = 20;
 const BLOCKS_EACH: usize = 100;
-/// What large blocks are made of: streams of documents, with texts as long as they may be.
-const STREAMS: usize = 8;
-const DOCUMENTS_EACH: usize = 1_000;
+/// What large blocks are made of: streams of documents, with texts as long as they may be. A public
+/// connection may have three.
+const STREAMS: usize = 3;
+const DOCUMENTS_EACH: usize = 2_500;
 const TEXT: usize = 200;
 /// After the strangers have left, the longest wait for a certificate.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);

@@ -26,6 +26,17 @@ fn a_node_is_asked_for_more_than_it_can_do_and_all_groups_are_counted() {
 }
 
 #[test]
+fn honest_clients_are_measured_beside_every_kind_of_stranger() {
+    let data = TestFolder::new().unwrap();
+    let output = testnet(data.path(), &["bench", "--strangers", "--seconds=1"]);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for row in ["watchers", "answers that nobody reads", "silent sockets"] {
+        assert!(text.contains(row), "{row}: {text}");
+    }
+}
+
+#[test]
 fn a_replica_is_measured_from_its_first_copy_to_the_surge() {
     let data = TestFolder::new().unwrap();
     let options = [
