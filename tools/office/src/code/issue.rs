@@ -4,6 +4,7 @@
 //! the same step again then issues the missing codes. Document numbers are hashed here, and written
 //! only masked.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use cairn_client::clock;
@@ -168,7 +169,11 @@ fn codes(what: &Issue, lines: &[u64]) -> Result<(Vec<Bound>, bool), Failure> {
 
 /// Divides codes among entries in the order of the map, so that each entry changes few of its pages.
 fn chunks(mut codes: Vec<Bound>) -> Vec<Vec<Bound>> {
-    codes.sort_by_cached_key(|(code, _)| map::map_key(NAMESPACE, code));
+    // An earlier release that continues this run looks up only these. They come last, so that it fails
+    // instead of taking the run for complete.
+    codes.sort_unstable();
+    let last: BTreeSet<_> = codes.chunks(MAX_CHUNK_CODES).map(|it| it[0].0).collect();
+    codes.sort_by_cached_key(|(code, _)| (last.contains(code), map::map_key(NAMESPACE, code)));
     let mut chunks: Vec<Vec<Bound>> = codes.chunks(MAX_CHUNK_CODES).map(Vec::from).collect();
     chunks.iter_mut().for_each(|chunk| chunk.sort_unstable());
     chunks
@@ -300,5 +305,32 @@ fn same_holder(
         ))
         .in_chinese("有健康码已经发给了另一个人。请使用上次的名单。")),
         _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_ledger::hash::plain;
+
+    use super::*;
+
+    #[test]
+    fn entries_follow_the_map_and_end_with_the_codes_that_earlier_releases_look_up() {
+        let mut codes = Vec::from_iter((0..10_000_u32).map(|n| (plain(&n.to_be_bytes()).0, None)));
+        let chunks = chunks(codes.clone());
+        let keys = |at: usize| chunks[at].iter().map(|it| map::map_key(NAMESPACE, &it.0));
+        assert!(keys(0).max() < keys(1).min());
+        assert!(chunks.iter().all(|chunk| chunk.is_sorted()));
+        codes.sort_unstable();
+        assert!(
+            codes
+                .iter()
+                .step_by(MAX_CHUNK_CODES)
+                .all(|it| chunks[2].contains(it))
+        );
+        assert_eq!(
+            BTreeSet::from_iter(chunks.concat()),
+            BTreeSet::from_iter(codes)
+        );
     }
 }
