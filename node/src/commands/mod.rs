@@ -131,7 +131,8 @@ enum Command {
     #[command(
         after_help = "The ledger keeps all its entries, and the node keeps recording. The node also compacts \
                       its log automatically. A member that is behind gets the snapshot afterwards, instead of \
-                      the log.\n\n  cairn-node compact --config node.toml"
+                      the log. Make a backup afterwards, because repair needs one that reaches the log.\n\n  \
+                      cairn-node compact --config node.toml"
     )]
     Compact {
         #[command(flatten)]

@@ -92,7 +92,8 @@ fn a_rotation_ends_a_stolen_office_key_in_all_roles_and_no_card_brings_it_back()
             format!("inbox list --key {key}"),
         ]
     };
-    site.ok("member rekey 4/member.card --replace office --out office");
+    let advice = site.ok("member rekey 4/member.card --replace office --out office");
+    assert!(!advice.contains("the node"), "{advice}");
     let read = site.propose("--rotate office/member.card");
     assert!(
         read.contains("the old key of Member-4 signs nothing"),

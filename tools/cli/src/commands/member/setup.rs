@@ -97,6 +97,12 @@ struct SetupView {
     raft_id: Option<u64>,
 }
 
+/// The node's folder is also created if only keys of the office are new.
+fn has_node_keys(out: &Path) -> bool {
+    let keys = out.join(NODE).join("keys").read_dir();
+    keys.is_ok_and(|mut keys| keys.next().is_some())
+}
+
 fn print(global: &Global, member: Card, out: &Path, raft_id: Option<u64>, next: &str) {
     let view = SetupView {
         member,
@@ -109,7 +115,7 @@ fn print(global: &Global, member: Card, out: &Path, raft_id: Option<u64>, next: 
             "card",
             format!("{}; it contains no secrets", view.card),
         )];
-        if out.join(NODE).exists() {
+        if has_node_keys(out) {
             lines.push(line(
                 "for the node",
                 format!("{}; no other key belongs there", view.node_folder),
@@ -168,15 +174,14 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
         Key::Office => Purpose::Author,
     });
     let card = setup::rekey(&rekey.card, &purposes.collect::<Vec<_>>(), &rekey.out)?;
-    let next = match rekey.out.join(NODE).exists() {
-        true => {
-            "a member proposes the change: cairn member propose --rotate CARD\n\
+    let next = if has_node_keys(&rekey.out) {
+        "a member proposes the change: cairn member propose --rotate CARD\n\
              or, if the node's data are lost: cairn member propose --remove N --card CARD\n\
              or, for a restart from a backup: cairn member recover --card CARD --card …\n\
              the node keeps its node.toml and genesis.bin\n\
              if only its disk is lost, try cairn-node recover with the old keys first"
-        }
-        false => "a member proposes the change: cairn member propose --rotate CARD",
+    } else {
+        "a member proposes the change: cairn member propose --rotate CARD"
     };
     print(global, card, &rekey.out, None, next);
     Ok(())
