@@ -7,7 +7,7 @@ use cairn_proto::v1::EntryKind::{
     StatusChunk, StatusOrder,
 };
 
-use crate::command::cairn;
+use crate::command::{cairn, fails};
 use crate::fake::Ledger;
 use crate::fake::genesis::{FREE_REGION as REGION, REGISTRAR, public};
 use crate::scene::live::Live;
@@ -164,19 +164,26 @@ fn a_promotion_that_is_repeated_shows_its_result_again() {
 fn issuing_continues_however_an_earlier_run_divided_the_codes() {
     let live = Live::start();
     let authority = live.key("authority");
-    let issue = |count: usize| {
+    let file = live.path("codes.csv");
+    let command = ["code", "issue", "--key", &authority, "--out", &file];
+    let issue = |count: usize, days: &str| {
         let lines: String = (1..=count).map(|n| format!("c{n:063x}\n")).collect();
-        let file = live.write("codes.csv", format!("code\n{lines}"));
-        let command = ["code", "issue", "--key", &authority, "--region", REGION];
+        live.write("codes.csv", format!("code\n{lines}"));
         let count = count.to_string();
-        let people = ["--count", &count, "--valid-days", "30", "--out", &file];
-        live.run(&[command, people].concat())["entries"].clone()
+        let people = ["--count", &count, "--valid-days", days, "--region", REGION];
+        live.run(&[command, people].concat())
     };
     // Earlier releases begin with the lowest codes, which are the first ones of all entries.
-    assert_eq!(issue(4_096), 1);
-    assert_eq!(issue(6_000), 2);
-    assert_eq!(issue(6_000), 0);
+    let first = issue(4_096, "30");
+    for entries in [2, 0] {
+        let again = issue(6_000, "60");
+        assert_eq!(again["entries"], entries);
+        assert_eq!(again["valid_until_ms"], first["valid_until_ms"]);
+    }
     for n in [4_097, 6_000] {
         live.run(&["code", "status", &format!("c{n:063x}")]);
     }
+    let elsewhere = ["--count", "6000", "--valid-days", "30", "--region", "other"];
+    let error = fails(&live.args(&[command, elsewhere].concat()), 1);
+    assert!(error.contains("name that region"), "{error}");
 }

@@ -59,7 +59,7 @@ pub struct Issued {
     pub holders: u64,
     /// Number of entries that this run submitted.
     pub entries: u64,
-    /// End of the codes' validity.
+    /// End of the codes' validity. If several runs have issued them, this is the earliest one.
     pub valid_until_ms: u64,
 }
 
@@ -89,6 +89,7 @@ pub async fn issue_to(
     let mut entries = Entries {
         session,
         valid_until_ms: system::now_ms() + what.valid_days * DAY_MS,
+        earliest_end_ms: None,
         what: &what,
         authority,
         total: codes.len() as u64,
@@ -104,7 +105,7 @@ pub async fn issue_to(
         codes: entries.total(),
         holders: holders as u64,
         entries: submitted,
-        valid_until_ms: entries.valid_until_ms,
+        valid_until_ms: entries.earliest_end_ms.unwrap_or(entries.valid_until_ms),
     })
 }
 
@@ -184,6 +185,8 @@ struct Entries<'a> {
     session: &'a Session,
     what: &'a Issue,
     valid_until_ms: u64,
+    /// Of the codes that a continued run has looked up.
+    earliest_end_ms: Option<u64>,
     authority: &'a dyn Signer,
     total: u64,
     /// The codes of each entry that is not known to be certified, in ascending order.
@@ -213,23 +216,20 @@ impl Entries<'_> {
     }
 
     async fn skip_issued(&mut self, progress: &dyn Progress) -> Result<(), Failure> {
-        let (mut issued, mut valid_until_ms) = (self.issued(), self.valid_until_ms);
+        let mut issued = self.issued();
         for chunk in &mut self.missing {
-            let mut states = states_of(self.session, chunk).await?.into_iter();
-            chunk.retain(|_| {
-                let Some(state) = states.next().flatten() else {
-                    return true;
-                };
-                (issued, valid_until_ms) = (issued + 1, state.valid_until_ms);
-                false
-            });
+            let states = states_of(self.session, chunk).await?;
+            for state in states.iter().flatten() {
+                same_region(self.what, state)?;
+                let end_ms = self.earliest_end_ms.unwrap_or(u64::MAX);
+                self.earliest_end_ms = Some(end_ms.min(state.valid_until_ms));
+                issued += 1;
+            }
+            let mut states = states.into_iter();
+            chunk.retain(|_| states.next().flatten().is_none());
             progress.at(issued, self.total);
         }
         self.missing.retain(|chunk| !chunk.is_empty());
-        // A run that has nothing left to issue reports the validity that the codes have.
-        if self.missing.is_empty() {
-            self.valid_until_ms = valid_until_ms;
-        }
         Ok(())
     }
 }
@@ -287,6 +287,18 @@ async fn states_of(
         same_holder(code, holder.as_ref(), state.as_ref())?;
     }
     Ok(states)
+}
+
+fn same_region(what: &Issue, state: &v1::CodeState) -> Result<(), Failure> {
+    let (path, region) = (what.out.display(), &state.region);
+    if *region == what.region {
+        return Ok(());
+    }
+    Err(Failure::Failed(format!(
+        "{path} has codes that are issued for the region {region}; to continue with them, name that region; \
+         for new codes, choose another file"
+    ))
+    .in_chinese(format!("上次的健康码属于地区 {region}。请填写这个地区，或另行发放。")))
 }
 
 /// Checks that a code which an earlier run issued is bound to the same holder. With another list,

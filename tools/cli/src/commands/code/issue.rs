@@ -206,7 +206,7 @@ struct Issued {
 impl Issued {
     fn table(&self) -> Vec<(String, String)> {
         let mut lines = vec![
-            line("codes", format!("{}, all green", count(self.codes))),
+            line("codes", format!("{}, issued as green", count(self.codes))),
             line("bound to holders", count(self.holders)),
             line("entries", count(self.entries)),
             line("valid until", output::timestamp(self.valid_until_ms)),
