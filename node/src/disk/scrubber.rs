@@ -5,6 +5,7 @@
 use std::collections::{BTreeSet, HashSet};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -24,6 +25,8 @@ static FINDINGS: Mutex<Findings> = Mutex::new(Findings {
     finished_ms: 0,
 });
 
+static IS_DUE: AtomicBool = AtomicBool::new(false);
+
 /// What was found since the start.
 #[derive(Debug, Clone)]
 pub struct Findings {
@@ -40,11 +43,22 @@ pub fn findings() -> Findings {
     locked().clone()
 }
 
+/// Ends the pause, because a read has failed. Otherwise the alert could come a day later.
+pub fn check_soon() {
+    IS_DUE.store(true, Ordering::Relaxed);
+}
+
+/// A pause in steps of [`MIN_PAUSE`], at least one.
+fn steps_of(pause: Duration) -> impl Iterator<Item = u64> {
+    let steps = 0..pause.as_secs() / MIN_PAUSE.as_secs();
+    steps.take_while(|step| *step == 0 || !IS_DUE.swap(false, Ordering::Relaxed))
+}
+
 /// Starts a thread that ends with the process. It keeps no database open, so it delays no stop.
 pub fn start(data: PathBuf) -> std::io::Result<()> {
     let mut pause = MIN_PAUSE;
     let scrub = move || loop {
-        for _ in 0..pause.as_secs() / MIN_PAUSE.as_secs() {
+        for _ in steps_of(pause) {
             sleep(MIN_PAUSE);
             forget_unused(&data);
         }
@@ -101,5 +115,16 @@ fn pass(data: &Path) {
     }
     if is_complete {
         locked().finished_ms = SystemClock.now_ms();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_read_ends_the_pause() {
+        check_soon();
+        assert_eq!(steps_of(MAX_PAUSE).count(), 1);
     }
 }
