@@ -83,8 +83,8 @@ pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::R
     // Every leaf was hashed again, up to the root that members signed.
     let leaves = mirrored.value["tree_size"].as_u64();
     let leaves = leaves
-        .filter(|leaves| *leaves > 0)
-        .context("the mirror is empty")?;
+        .filter(|leaves| Some(*leaves) >= replayed.value["tree_size"].as_u64())
+        .context("the mirror lacks entries that were replayed")?;
     let detail = format!(
         "{} entries in {} static files",
         thousands(leaves),

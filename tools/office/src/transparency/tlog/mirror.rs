@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_client::cause::Cause;
@@ -27,6 +28,8 @@ use super::checkpoint::published;
 
 /// Number of parallel downloads: the number of long reads that a node answers at once on one connection.
 const PARALLEL_DOWNLOADS: usize = 4;
+/// Nodes publish once a second. Without this wait, a mirror would lack an entry that was just recorded.
+const PUBLISHING_DELAY: Duration = Duration::from_millis(1_500);
 /// File name of the newest checkpoint.
 const CHECKPOINT: &str = "checkpoint";
 /// What to do about tiles that do not fit together. Those that the folder had before may be the wrong ones.
@@ -79,9 +82,12 @@ async fn update(
     let _locked = lock(&path).await?;
     let held = held(session, folder)?;
     let known = held.as_ref().map_or(0, |held| held.size);
-    let (head, note) = session
-        .first_where(|| published(session), |(head, _)| head.size >= known)
-        .await?;
+    let fetch = || session.first_where(|| published(session), |(head, _)| head.size >= known);
+    let (mut head, mut note) = fetch().await?;
+    if head.size >= known && head.size < session.checkpoint().await?.header().tree_size {
+        tokio::time::sleep(PUBLISHING_DELAY).await;
+        (head, note) = fetch().await?;
+    }
     if known > head.size {
         let (node, known, size) = (session.node(), count(known), count(head.size));
         return Err(Failure::Failed(format!(
