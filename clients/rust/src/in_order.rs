@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use cairn_proto::v1;
 
+use crate::cause_key::NOT_CERTIFIED;
 use crate::clock;
 use crate::failure::Failure;
 use crate::progress::Progress;
@@ -122,10 +123,21 @@ fn not_certified_in_time(expected: u64) -> Failure {
         "{expected} are committed, but were not all certified before the timeout; run the same \
          command again to continue"
     ))
+    .with_key(NOT_CERTIFIED)
     .in_chinese("已经记入账本，但成员机构还没有全部认证。请再点一次：同一条记录不会记两次。")
 }
 
 /// Ignores poisoning: a panic cannot leave the list of numbers inconsistent.
 fn lock(units: &Mutex<Vec<u64>>) -> MutexGuard<'_, Vec<u64>> {
     units.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_that_waited_in_vain_for_its_certificate_can_be_repeated() {
+        assert!(not_certified_in_time(3).during("ordering").is_retryable());
+    }
 }

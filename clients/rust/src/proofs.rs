@@ -155,9 +155,11 @@ async fn absent(
             "lottery {lottery_id} has no serial {serial}: it has {} rows, counted from 0",
             lottery.rows
         )),
-        Some(_) => Failure::Unknown(format!(
-            "{node} has no proof for serial {serial} of lottery {lottery_id}, although the lottery has \
-             this row. It said: {node_message}"
-        )),
+        Some(_) => Failure::Unknown(node_message.to_owned()).map(|said| {
+            format!(
+                "{node} has no proof for serial {serial} of lottery {lottery_id}, although the lottery \
+                 has this row. It said: {said}"
+            )
+        }),
     })
 }

@@ -47,6 +47,9 @@ fn recent_times(step_ms: u64) -> [u64; 2] {
 /// Whether another run can continue a step. Otherwise it would be refused in the same way.
 fn can_continue_after(failure: &Failure) -> bool {
     failure.is_retryable()
-        || matches!(failure.kind(), Failure::Failed(_))
+        || matches!(
+            failure.kind(),
+            Failure::Failed(_) | Failure::InvalidProof(_)
+        )
         || failure.refused_for() == Some(reject_reason(RejectReason::Expired))
 }

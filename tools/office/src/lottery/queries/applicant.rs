@@ -36,9 +36,9 @@ pub async fn fetch(
 async fn absent(session: &Session, lottery_id: &Hash, serial: u64, node_message: &str) -> Failure {
     let unknown = |row: RowName, why: &str| {
         let node = session.node();
-        Failure::Unknown(format!(
-            "{node} has no proof for {row} of lottery {lottery_id}, {why}. It said: {node_message}"
-        ))
+        Failure::Unknown(node_message.to_owned()).map(|said| {
+            format!("{node} has no proof for {row} of lottery {lottery_id}, {why}. It said: {said}")
+        })
     };
     let asked = RowName::Serial(serial);
     match Proven::read(session, lottery_id).await {
