@@ -45,7 +45,10 @@ pub fn findings() -> Findings {
 
 /// Ends the pause, because a read has failed. Otherwise the alert could come a day later.
 pub fn check_soon() {
-    IS_DUE.store(true, Ordering::Relaxed);
+    // Once the alert is raised, more passes would only strain a failing disk.
+    if locked().damaged.is_empty() {
+        IS_DUE.store(true, Ordering::Relaxed);
+    }
 }
 
 /// A pause in steps of [`MIN_PAUSE`], at least one.
@@ -123,8 +126,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failed_read_ends_the_pause() {
+    fn a_failed_read_ends_the_pause_unless_damage_is_known() {
         check_soon();
         assert_eq!(steps_of(MAX_PAUSE).count(), 1);
+        locked().damaged.insert("1.sst".into());
+        check_soon();
+        locked().damaged.clear();
+        assert_eq!(steps_of(MIN_PAUSE * 3).count(), 3);
     }
 }
