@@ -58,7 +58,11 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
     let cosigning = status::cosigning(session).await?;
     let is_member = |id| current.members.iter().any(|member| member.raft_id == id);
     let runs = |id| !is_member(id) || cosigning.contains(&id);
-    let warning = rules::shortfall(&current, &next, runs).map(|found| describe(&found));
+    // During an outage, the members that run show no new cosignatures either.
+    let warning = rules::shortfall(&current, &next, runs).map(|found| match cosigning.is_empty() {
+        true => outage(),
+        false => describe(&found),
+    });
     Ok(Review { changes, warning })
 }
 
@@ -73,6 +77,15 @@ pub(crate) async fn check_addresses(
     let current = in_force(session).await?;
     // The rules say what is wrong with a draft for another epoch.
     proposed(entry, &current).map_or(Ok(()), |next| super::check_addresses(&current, &next))
+}
+
+fn outage() -> Both {
+    Both::of(
+        "这个节点最近没有新的认证，因此无法知道变更后账本会不会停止。请运维人员先恢复缺席的节点：变更要由现有成员机构用现有密钥认证。",
+        "this node has no recent certificate, so it is unknown whether the ledger would stop.\n\
+         The present members have to certify the change, with their present keys.\n\
+         First bring back those that cairn-node status names as absent.",
+    )
 }
 
 fn describe(shortfall: &Shortfall) -> Both {
