@@ -52,8 +52,8 @@ impl AdminClient {
                 Err(error) => {
                     let (socket, error) = (socket.display(), anyhow::Error::from(error));
                     bail!(
-                        "no node answers at {socket}: start it first (cairn-node run), or run this command as \
-                         the node's user or as root: {}",
+                        "no node answers at {socket}: {}. Start the node if it is stopped. If it is starting, its log \
+                         says what it waits for. Run this command as the node's user or as root",
                         error.root_cause()
                     );
                 }

@@ -97,15 +97,15 @@ fn mark(folder: &DataFolder) -> anyhow::Result<()> {
         )?;
         anyhow::Ok(lost_disk::begin(Arc::new(raft))?)
     };
-    let advice =
-        "move its content elsewhere, never start a node from that, and run this command again";
     let is_marked = begin().with_context(|| {
-        format!("cannot use the Raft log in {data}. If it is damaged, {advice}")
+        format!("cannot use the Raft log in {data}. If it is damaged, move its content elsewhere, never \
+             start a node from that, and run this command again")
     })?;
     ensure!(
         is_marked,
         "{data} has this member's votes and signatures, so nothing was changed. If it is intact, start the node. If \
-         it is damaged or an old copy, {advice}"
+         it is damaged or an old copy, move nothing yet, because cairn-node repair may need it: see \
+         docs/emergencies.md#the-disk-is-lost-or-damaged"
     );
     Ok(())
 }

@@ -470,7 +470,7 @@ fn folder(location: &str, ledger: &str, writer: Option<u64>) -> anyhow::Result<L
     // The folder is not created: if its disk is not mounted, the backup would end up on this node's own disk.
     ensure!(
         FilePath::new(location).is_dir(),
-        "there is no folder {location}: mount its disk, or create the folder before the first backup"
+        "there is no folder {location}: check the path, mount its disk, or create the folder before the first backup"
     );
     if let Some(member) = writer {
         super::location::make_folders(FilePath::new(location), ledger, &member_folder(member))?;

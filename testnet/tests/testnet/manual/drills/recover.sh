@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# One of three members loses its disk, and later has to leave a machine that a thief controls.
+# Three members without backups: a damaged table, a lost disk, and a machine that a thief controls.
 recover() {
   section emergencies.md#recover-a-member
   step find
@@ -11,6 +11,18 @@ recover() {
 }
 
 ledger 3
+# A start writes the first tables.
+at 2; systemctl restart cairn-node
+systemctl stop cairn-node
+tables=(var/lib/cairn/ledger/0/*.sst)
+printf damage | dd of="${tables[-1]}" conv=notrunc,nocreat status=none
+section emergencies.md#repair-the-state-without-a-backup
+step samefile 000011.sst "${tables[-1]##*/}"
+step "-name kept"
+systemctl start cairn-node
+healthy 1 2 3
+record
+
 at 3; lose_disk
 section emergencies.md#nothing-is-recorded-or-certified
 at 1; eventually says "nothing listens there" cairn-node status
