@@ -110,7 +110,7 @@ impl Dispatcher {
         }
     }
 
-    /// Answers one request.
+    /// Answers one request. Its rarer branches are boxed, which keeps the future of a gRPC call small.
     pub async fn handle<B>(
         self: Arc<Self>,
         request: Request<B>,
@@ -127,7 +127,7 @@ impl Dispatcher {
         };
         if self.http_api.is_some() && json::is_call(&request) {
             let is_head = request.method() == tonic::codegen::http::Method::HEAD;
-            let answer = self.http(request, connection).await;
+            let answer = Box::pin(self.http(request, connection)).await;
             return match is_head {
                 true => json::without_content(answer),
                 false => answer,
@@ -261,12 +261,13 @@ impl Dispatcher {
             self.metrics.call("(rejected)", code, Duration::ZERO);
             return overloaded("this node is overloaded; ask another one").into_http();
         }
-        let dispatcher = self.clone();
-        // In a box, so that it is not copied each time that it is moved.
-        let response = Box::pin(async move { dispatcher.call(request, connection, method).await });
         match self.pools.as_ref().and_then(|pools| pools.of(work)) {
-            None => response.await,
+            // In a box, so that it is not copied each time that it is moved.
+            None => Box::pin(self.call(request, connection, method)).await,
             Some(pool) => {
+                let dispatcher = self.clone();
+                let response =
+                    Box::pin(async move { dispatcher.call(request, connection, method).await });
                 let response = AbortOnDropHandle::new(pool.spawn(response)).await;
                 response.unwrap_or_else(|_| Status::internal("the call failed").into_http())
             }

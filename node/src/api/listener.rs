@@ -240,7 +240,8 @@ impl Listener {
             let dispatcher = self.dispatcher.clone();
             async move {
                 Ok::<_, Infallible>(match admitted {
-                    Ok((request, call)) => dispatcher.handle(request, call).await,
+                    // Allocated only now: thousands of waiting calls would fill the processor's caches.
+                    Ok((request, call)) => Box::pin(dispatcher.handle(request, call)).await,
                     Err(rejection) => rejection,
                 })
             }

@@ -1,5 +1,6 @@
 //! Metrics for Prometheus, on a separate address.
 
+use std::borrow::Cow;
 use std::future::ready;
 use std::path::Path;
 use std::sync::Arc;
@@ -42,13 +43,13 @@ const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
 struct Call {
-    method: String,
-    code: String,
+    method: &'static str,
+    code: Cow<'static, str>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
 struct Method {
-    method: String,
+    method: &'static str,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -157,14 +158,14 @@ pub struct Metrics {
 
 impl Metrics {
     /// Records the duration of a call or, for a stream, the time until it began.
-    pub fn call(&self, method: &str, code: tonic::Code, took: Duration) {
-        let method = method.to_owned();
-        let of = Method {
-            method: method.clone(),
+    pub fn call(&self, method: &'static str, code: tonic::Code, took: Duration) {
+        let code = match code {
+            // Nearly every call, so it allocates nothing.
+            tonic::Code::Ok => Cow::Borrowed("Ok"),
+            code => format!("{code:?}").into(),
         };
-        let code = format!("{code:?}");
         self.calls.get_or_create(&Call { method, code }).inc();
-        let times = self.durations.0.get_or_create(&of);
+        let times = self.durations.0.get_or_create(&Method { method });
         times.observe(took.as_secs_f64());
     }
 
