@@ -68,6 +68,8 @@ pub(crate) struct Choice {
     pub nodes: Nodes,
     /// By link: until when its newest certificate was the latest one.
     as_of_ms: Vec<AtomicU64>,
+    /// By link: the highest of these times. Each of several calls at once has to notice that a node went back.
+    highest_ms: Vec<AtomicU64>,
     /// When all nodes were last found to be old, by this machine's clock.
     all_old_ms: AtomicU64,
     /// When the ledger was created: all that is known of a node without a certificate.
@@ -79,7 +81,8 @@ impl Choice {
     pub fn new(nodes: Nodes, created_ms: u64) -> Choice {
         let unknown = (0..nodes.links()).map(|_| AtomicU64::new(NOT_ASKED));
         Choice {
-            as_of_ms: unknown.collect(),
+            as_of_ms: unknown.clone().collect(),
+            highest_ms: unknown.collect(),
             nodes,
             all_old_ms: AtomicU64::new(0),
             created_ms,
@@ -199,14 +202,14 @@ impl Choice {
         F: Future<Output = Result<Dated<T>, CallError>>,
     {
         let (mut link, mut newest) = self.nodes.until_answered(what, &ask, patience).await?;
-        let before_ms = self.time(link).swap(newest.as_of_ms, Ordering::Relaxed);
+        let before_ms = self.note_time(link, newest.as_of_ms);
         let (now_ms, went_back) = (system::now_ms(), is_old(newest.as_of_ms, before_ms));
         if is_old(newest.as_of_ms, now_ms) && (went_back || !self.all_are_old(now_ms)) {
             let mut answers = self.nodes.ask_each(self.nodes.alternatives(link), &ask);
             while is_old(newest.as_of_ms, now_ms) {
                 match answers.next().await {
                     Some(Some((other, answer))) => {
-                        self.time(other).store(answer.as_of_ms, Ordering::Relaxed);
+                        self.note_time(other, answer.as_of_ms);
                         if answer.as_of_ms > newest.as_of_ms {
                             (link, newest) = (other, answer);
                         }
@@ -262,6 +265,12 @@ impl Choice {
         now_ms.abs_diff(self.all_old_ms.load(Ordering::Relaxed)) < ASK_AGAIN_MS
     }
 
+    /// Notes the time of a node's answer, and returns the highest one that it had shown before.
+    fn note_time(&self, link: Link, as_of_ms: u64) -> u64 {
+        self.time(link).store(as_of_ms, Ordering::Relaxed);
+        self.highest_ms[link.index()].fetch_max(as_of_ms, Ordering::Relaxed)
+    }
+
     fn time(&self, link: Link) -> &AtomicU64 {
         &self.as_of_ms[link.index()]
     }
@@ -269,5 +278,39 @@ impl Choice {
     /// Until when the newest certificate that a node has shown was the latest one.
     pub fn as_of(&self, link: Link) -> u64 {
         self.time(link).load(Ordering::Relaxed)
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use cairn_ledger::hash::Hash;
+    use futures::future::try_join_all;
+
+    use super::*;
+    use crate::settings::Settings;
+
+    #[tokio::test]
+    async fn in_an_outage_none_of_several_calls_takes_the_answer_of_a_node_that_went_back() {
+        const OUTAGE_MS: u64 = 1_000_000;
+        let settings = Settings::new(Hash::ZERO, ["a.invalid:1", "b.invalid:1"]);
+        let choice = Choice::new(Nodes::new(&settings).unwrap(), 0);
+        let first = choice.nodes.link().index();
+        let ask = |first_ms: u64| {
+            choice.ask_newest("asking", move |link| async move {
+                tokio::task::yield_now().await;
+                let as_of_ms = if link.index() == first {
+                    first_ms
+                } else {
+                    OUTAGE_MS
+                };
+                Ok(Dated {
+                    value: as_of_ms,
+                    as_of_ms,
+                })
+            })
+        };
+        ask(OUTAGE_MS).await.unwrap();
+        assert_eq!(try_join_all([2; 3].map(ask)).await.unwrap(), [OUTAGE_MS; 3]);
     }
 }
