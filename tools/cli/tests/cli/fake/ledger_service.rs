@@ -18,8 +18,19 @@ impl Backend {
         let entry: v1::SignedEntry = canonical::decode(entry).unwrap();
         let id = hash::plain(&entry.envelope);
         let is_new = self.ledger.status(&id).state() == v1::EntryState::Unknown;
-        if is_new && self.ledger.block_at(now_ms(), vec![entry]).is_empty() {
-            return Err(Status::failed_precondition("a block would leave this out"));
+        if is_new
+            && self
+                .ledger
+                .block_at(now_ms(), vec![entry.clone()])
+                .is_empty()
+        {
+            let message = "a block would leave this out";
+            return Err(
+                match self.ledger.dry_run(entry, now_ms()).awaited.is_empty() {
+                    true => Status::failed_precondition(message),
+                    false => error(Code::FailedPrecondition, "APPROVAL_MISSING", message),
+                },
+            );
         }
         Ok(self.ledger.status(&id))
     }
