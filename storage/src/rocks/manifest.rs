@@ -9,6 +9,7 @@ use std::path::Path;
 
 use prost::encoding::decode_varint;
 
+use crate::disk::DiskError;
 use crate::rocks::records::{self, Checksums, End};
 
 const COMPARATOR: u64 = 1;
@@ -41,6 +42,12 @@ pub(crate) fn flushed(folder: &Path) -> io::Result<Option<Flushed>> {
     let mut flushed = Flushed::default();
     let end = records::read(&manifest, Checksums::Verify, |change| flushed.add(change));
     Ok((end == End::OfFile).then_some(flushed))
+}
+
+/// Fails if RocksDB would hang in the manifest. It reports other damage itself.
+pub(super) fn check(folder: &Path) -> Result<(), DiskError> {
+    let name = name(folder).ok().flatten();
+    name.map_or(Ok(()), |name| records::refuse_recycled(&folder.join(name)))
 }
 
 /// The name of the manifest that the database in `folder` uses.

@@ -226,6 +226,7 @@ impl RocksDisk {
             Purpose::RaftLog => Some(Mutex::new(TailMarker::open(path, latch.clone())?)),
             Purpose::Ledger => None,
         };
+        manifest::check(path)?;
         wal_gaps::mark_gaps(path)?;
         let options = options(purpose, memory)
             .map_err(|error| disk_error("setting the options of the database", path, &error))?;
@@ -253,6 +254,10 @@ impl RocksDisk {
 
     /// Opens a snapshot of the state, and changes none of its files.
     pub fn open_read_only(path: &Path, memory: &Memory) -> Result<Self, DiskError> {
+        manifest::check(path)?;
+        for (_, log) in wal_gaps::logs(path).unwrap_or_default() {
+            records::refuse_recycled(&log)?;
+        }
         let failed = |error| disk_error("opening the database", path, &error);
         let options = options(Purpose::Ledger, memory).map_err(failed)?;
         let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());

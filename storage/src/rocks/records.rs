@@ -5,6 +5,11 @@
 //! continues in the next block. Space at the end of a block that is too short for a header stays
 //! zero.
 
+use std::fs;
+use std::path::Path;
+
+use crate::disk::DiskError;
+
 pub(crate) const BLOCK: usize = 32 << 10;
 pub(crate) const HEADER: usize = 7;
 
@@ -60,6 +65,39 @@ pub(crate) fn read(file: &[u8], checksums: Checksums, mut visit: impl FnMut(&[u8
         }
     }
     End::OfFile
+}
+
+/// The offset, length and type of each fragment, without a look at checksums.
+pub(crate) fn headers(file: &[u8]) -> impl Iterator<Item = (usize, usize, u8)> {
+    file.chunks(BLOCK).enumerate().flat_map(|(number, block)| {
+        let mut at = 0;
+        std::iter::from_fn(move || {
+            let [.., low, high, kind] = *block.get(at..)?.first_chunk::<HEADER>()?;
+            let (offset, len) = (
+                number * BLOCK + at,
+                usize::from(u16::from_le_bytes([low, high])),
+            );
+            at += HEADER + len;
+            Some((offset, len, kind))
+        })
+    })
+}
+
+/// The offsets of fragments with a type for recycled files. Cairn writes none, but one flipped bit makes one.
+/// RocksDB 11.8 then reads that header again for ever, before it looks at the checksum.
+pub(crate) fn recycled(file: &[u8]) -> impl Iterator<Item = usize> {
+    headers(file).filter_map(|(at, _, kind)| matches!(kind, 5..=8 | 11 | 131).then_some(at))
+}
+
+/// Fails if RocksDB would hang in this file: see [`recycled`]. It reports a file that it cannot read itself.
+pub(crate) fn refuse_recycled(path: &Path) -> Result<(), DiskError> {
+    let found = recycled(&fs::read(path).unwrap_or_default()).next();
+    found.map_or(Ok(()), |at| {
+        Err(DiskError::Corrupt {
+            place: path.display().to_string(),
+            detail: format!("the record at byte {at} has a wrong type"),
+        })
+    })
 }
 
 /// CRC-32C of type and data, masked as RocksDB stores it.

@@ -11,6 +11,8 @@
 //!   has a sequence number, so each file must continue where the one before it ends, and the first
 //!   where the tables end. RocksDB's `track_and_verify_wals` is experimental, and checks only files
 //!   that were written with it.
+//!
+//! A damaged header at which RocksDB would hang is marked, too.
 
 use std::fs::{self, File};
 use std::io;
@@ -21,7 +23,7 @@ use std::path::{Path, PathBuf};
 use crate::disk::DiskError;
 use crate::rocks::files::io_error;
 use crate::rocks::manifest;
-use crate::rocks::records::{self, BLOCK, Checksums, HEADER};
+use crate::rocks::records::{self, Checksums, HEADER};
 
 /// Marks gaps in the logs of the database in `folder`. Call it before RocksDB opens them.
 pub(crate) fn mark_gaps(folder: &Path) -> Result<(), DiskError> {
@@ -29,7 +31,7 @@ pub(crate) fn mark_gaps(folder: &Path) -> Result<(), DiskError> {
     let mut written = Vec::new();
     for (number, path) in logs(folder).map_err(&failed)? {
         let bytes = fs::read(&path).map_err(&failed)?;
-        if let Some(at) = first_gap(&bytes) {
+        for at in records::recycled(&bytes).chain(first_gap(&bytes)) {
             mark(&path, at).map_err(&failed)?;
         }
         written.extend(sequences(&bytes).map(|sequences| (number, path, sequences)));
@@ -95,18 +97,5 @@ fn sequences(log: &[u8]) -> Option<Range<u64>> {
 
 /// The offset of the first record header that is only zeros.
 fn first_gap(log: &[u8]) -> Option<usize> {
-    for (number, block) in log.chunks(BLOCK).enumerate() {
-        let mut at = 0;
-        while let Some(header) = block.get(at..at + HEADER) {
-            let [.., low, high, kind] = header else {
-                return None;
-            };
-            let len = usize::from(u16::from_le_bytes([*low, *high]));
-            if len == 0 && *kind == 0 {
-                return Some(number * BLOCK + at);
-            }
-            at += HEADER + len;
-        }
-    }
-    None
+    records::headers(log).find_map(|(at, len, kind)| ((len, kind) == (0, 0)).then_some(at))
 }

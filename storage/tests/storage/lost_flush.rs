@@ -10,8 +10,8 @@ use cairn_ledger::hash::plain;
 use cairn_ledger::state::{StateRead, Writes};
 use cairn_storage::seal::Unsealed;
 use cairn_storage::{
-    Batch, Disk, DiskRead, Durability, Limit, LogError, LogStore, Memory, Purpose, RocksDisk,
-    StateStore,
+    Batch, Disk, DiskError, DiskRead, Durability, Limit, LogError, LogStore, Memory, Purpose,
+    RocksDisk, StateStore,
 };
 
 use crate::torn_log::{copy, log_of};
@@ -222,4 +222,45 @@ fn a_damaged_manifest_is_reported_and_the_logs_stay_as_they_are() {
     let log = fs::read(log_of(&folder)).unwrap();
     assert!(RocksDisk::open(&folder, Purpose::Ledger, &Memory::new()).is_err());
     assert!(fs::read(log_of(&folder)).unwrap() == log);
+}
+
+/// With the types of recycled files, RocksDB alone never returns.
+#[test]
+fn a_wrong_type_of_a_record_is_damage_and_makes_no_start_hang() {
+    let live = tempfile::tempdir().unwrap();
+    let disk = open(live.path(), Purpose::Ledger);
+    let store = state(disk.clone());
+    flush(&disk);
+    let left = Left::of(&disk, |height| commit(&store, 0, height));
+    let memory = Memory::new();
+    for kind in (5..=12).chain(130..=132) {
+        let retype = |file: &Path, header: usize| {
+            let mut bytes = fs::read(file).unwrap();
+            bytes[header + 6] = kind;
+            fs::write(file, bytes).unwrap();
+        };
+        let (folder, (log, at)) = (left.whole(), &left.writes[2]);
+        retype(&folder.join(log), usize::try_from(*at).unwrap());
+        drop(RocksDisk::open_read_only(&folder, &memory));
+        assert_blocks(
+            &state(open(&folder, Purpose::Ledger)),
+            2,
+            &format!("type {kind}"),
+        );
+
+        let folder = left.whole();
+        let name = fs::read_to_string(folder.join("CURRENT")).unwrap();
+        let manifest = folder.join(name.trim_end());
+        let first_len = fs::read(&manifest).unwrap()[4];
+        retype(&manifest, 7 + usize::from(first_len));
+        for opened in [
+            RocksDisk::open_read_only(&folder, &memory),
+            RocksDisk::open(&folder, Purpose::Ledger, &memory),
+        ] {
+            assert!(
+                matches!(opened, Err(DiskError::Corrupt { .. })),
+                "type {kind}: {opened:?}"
+            );
+        }
+    }
 }
