@@ -204,14 +204,18 @@ fn a_log_that_continues_the_tables_is_kept_whatever_they_end_with() {
     }
 }
 
-/// Its numbers cannot be trusted, and a log that was changed because of them would be lost.
-#[test]
-fn a_damaged_manifest_is_reported_and_the_logs_stay_as_they_are() {
+fn unflushed_blocks() -> Left {
     let live = tempfile::tempdir().unwrap();
     let disk = open(live.path(), Purpose::Ledger);
     let store = state(disk.clone());
     flush(&disk);
-    let left = Left::of(&disk, |height| commit(&store, 0, height));
+    Left::of(&disk, |height| commit(&store, 0, height))
+}
+
+/// Its numbers cannot be trusted, and a log that was changed because of them would be lost.
+#[test]
+fn a_damaged_manifest_is_reported_and_the_logs_stay_as_they_are() {
+    let left = unflushed_blocks();
     let folder = left.without(1, false);
     let name = fs::read_to_string(folder.join("CURRENT")).unwrap();
     let manifest = folder.join(name.trim_end());
@@ -227,11 +231,7 @@ fn a_damaged_manifest_is_reported_and_the_logs_stay_as_they_are() {
 /// With the types of recycled files, RocksDB alone never returns.
 #[test]
 fn a_wrong_type_of_a_record_is_damage_and_makes_no_start_hang() {
-    let live = tempfile::tempdir().unwrap();
-    let disk = open(live.path(), Purpose::Ledger);
-    let store = state(disk.clone());
-    flush(&disk);
-    let left = Left::of(&disk, |height| commit(&store, 0, height));
+    let left = unflushed_blocks();
     let memory = Memory::new();
     for kind in (5..=12).chain(130..=132) {
         let retype = |file: &Path, header: usize| {
