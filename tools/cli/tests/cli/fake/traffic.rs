@@ -1,10 +1,21 @@
-//! Counts the bytes that nodes send to their clients.
+//! Counts the bytes with which nodes answer their clients.
+//!
+//! A stream counts as far as the client asked for it. How much arrives before a client leaves depends on timing.
 
-use std::io::{self, Read as _, Write as _};
-use std::net::{Shutdown, TcpListener, TcpStream};
+use std::convert::Infallible;
+use std::iter;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
+use std::task::{Context, Poll};
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use futures::{FutureExt as _, StreamExt as _, TryFutureExt as _, TryStreamExt as _, stream};
+use http_body_util::{BodyStream, StreamBody};
+use tonic::body::Body;
+use tonic::codegen::http::{Request, Response};
+use tonic::codegen::{Service, StdError};
+use tonic::service::Routes;
 
 use super::Node;
 
@@ -12,9 +23,14 @@ use super::Node;
 pub struct Traffic(Arc<AtomicUsize>);
 
 impl Traffic {
-    /// Addresses, separated by commas, that lead to these nodes.
-    pub fn to(&self, nodes: &[Node]) -> String {
-        Vec::from_iter(nodes.iter().map(|node| self.relay(node))).join(",")
+    /// Starts a member's node with the ledger of `node`, and counts its answers.
+    pub fn beside(&self, node: &Node, member: u8) -> Node {
+        node.beside(member, |routes| {
+            let router = Routes::default().into_axum_router();
+            router
+                .fallback_service(Counted(routes, self.clone()))
+                .into()
+        })
     }
 
     /// The bytes since the last call.
@@ -22,35 +38,42 @@ impl Traffic {
         self.0.swap(0, Ordering::Relaxed)
     }
 
-    fn relay(&self, node: &Node) -> String {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let (url, node, traffic) = (
-            listener.local_addr().unwrap().to_string(),
-            node.url.replace("http://", ""),
-            self.clone(),
-        );
-        thread::spawn(move || -> io::Result<()> {
-            loop {
-                let ends = Arc::new([listener.accept()?.0, TcpStream::connect(&node)?]);
-                for (from, counter) in [Traffic::default(), traffic.clone()]
-                    .into_iter()
-                    .enumerate()
-                {
-                    let ends = ends.clone();
-                    thread::spawn(move || counter.copy(&ends[from], &ends[1 - from]));
-                }
-            }
+    fn count(self, body: Body) -> Body {
+        let frames = BodyStream::new(body).inspect_ok(move |frame| {
+            let len = frame.data_ref().map_or(0, Bytes::len);
+            self.0.fetch_add(len, Ordering::Relaxed);
         });
-        url
+        let mut frames = frames.fuse();
+        let ready: Vec<_> = iter::from_fn(|| frames.next().now_or_never()?).collect();
+        Body::new(StreamBody::new(stream::iter(ready).chain(frames)))
+    }
+}
+
+#[derive(Clone)]
+struct Counted(Routes, Traffic);
+
+impl<B> Service<Request<B>> for Counted
+where
+    B: hyper::body::Body<Data = Bytes> + Send + 'static,
+    B::Error: Into<StdError>,
+{
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Response<Body>, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
     }
 
-    fn copy(&self, mut from: &TcpStream, mut to: &TcpStream) -> io::Result<()> {
-        to.set_nodelay(true)?;
-        let mut buffer = [0; 16 << 10];
-        while let Ok(len @ 1..) = from.read(&mut buffer) {
-            self.0.fetch_add(len, Ordering::Relaxed);
-            to.write_all(&buffer[..len])?;
-        }
-        to.shutdown(Shutdown::Both)
+    fn call(&mut self, request: Request<B>) -> Self::Future {
+        let traffic = self.1.clone();
+        let count = |answer: Response<Body>| {
+            // Wrapping the empty body of an error would add a frame after its status.
+            answer.map(|body| match hyper::body::Body::is_end_stream(&body) {
+                true => body,
+                false => traffic.count(body),
+            })
+        };
+        self.0.call(request).map_ok(count).boxed()
     }
 }

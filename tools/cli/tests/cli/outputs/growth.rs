@@ -76,8 +76,10 @@ fn received(mut ledger: Ledger, names: &Names) -> BTreeMap<String, usize> {
         BTreeMap::new(),
     );
     let nodes = [Node::start, Node::for_auditors]
-        .map(|start| [1, 2].map(|member| start(&ledger).of_member(member)));
-    let [public, auditors] = nodes.each_ref().map(|nodes| traffic.to(nodes));
+        .map(|start| [1, 2].map(|member| traffic.beside(&start(&ledger), member)));
+    let [public, auditors] = nodes
+        .each_ref()
+        .map(|[one, other]| format!("{},{}", one.url, other.url));
     files::write(Path::new(&scene.path("")), &mut ledger, names);
     let runs = RUNS
         .iter()
