@@ -338,7 +338,7 @@ impl std::str::FromStr for PeerFlag {
 pub struct Witness {
     /// Its public key, in the form that its operator publishes.
     pub key: NamedKey,
-    /// The URL of its `add-checkpoint` endpoint.
+    /// Its base URL, without `/add-checkpoint`.
     pub url: String,
 }
 
