@@ -33,6 +33,8 @@ section emergencies.md#replace-a-nodes-keys
 step rekey
 step propose
 signed node.draft 1 2
-at 3; install -m 0400 new-node/node/keys/*.key etc/cairn/keys
+at 3; cp new-node/node/keys/*.key node/keys
+section emergencies.md#recover-a-member
+step shred
 settings "raft_id = 3"
 recover
