@@ -1,0 +1,2 @@
+@rem Says that Linux is needed.
+@"%~dp0..\tools\test.cmd"
