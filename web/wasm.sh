@@ -27,11 +27,12 @@ prepare() {
 
 # Compiles a crate: compile cairn-web. Afterwards $program is the file.
 compile() {
-  # No path of this machine is in the program, so that its hash is the same wherever it is built.
-  local rust home root flags
-  rust=$(rustc --print sysroot) home=${CARGO_HOME:-$HOME/.cargo} root=$(cd .. && pwd)
+  # No path of this machine is in the program, so that its hash is the same wherever it is built. Cargo names
+  # the clone's files by relative paths. A flag with the clone's path would keep other clones from reusing the libraries.
+  local rust home flags
+  rust=$(rustc --print sysroot) home=${CARGO_HOME:-$HOME/.cargo}
   program="${CARGO_TARGET_DIR:-../target}/$wasm/web/${1//-/_}.wasm"
-  flags="--remap-path-prefix=$home=/cargo --remap-path-prefix=$rust=/rust --remap-path-prefix=$root=/cairn"
+  flags="--remap-path-prefix=$home=/cargo --remap-path-prefix=$rust=/rust"
   RUSTFLAGS=$flags cargo build --quiet --locked --profile web --target "$wasm" -p "$1"
 }
 

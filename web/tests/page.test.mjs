@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { after, before, test } from "./time-limit.mjs";
+import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot, visitors } from "./browser.mjs";
 import { connection } from "./connection.mjs";
@@ -55,6 +56,11 @@ test("the first visit has less than 400 kB", () => {
     0,
   );
   assert.ok(numbers.firstVisitBytes < 400_000, `${numbers.firstVisitBytes} bytes`);
+});
+
+test("the program has no path of this clone, which would change the page's hash", () => {
+  const program = readFileSync("generated/cairn_bg.wasm");
+  for (const folder of ["../target", "../ledger/src", "src"]) assert.ok(!program.includes(resolve(folder)), folder);
 });
 
 test("the hall sees every stage as it happens, also when the node behind the screen dies", async () => {
