@@ -1,7 +1,6 @@
 //! The guide for auditors, and the examples in the help of `cairn audit`, run as they are printed.
 //!
-//! grpcurl is not in Debian 12, so its examples have a test of their own. The JSON that it prints is also tested
-//! without it, in `tools/cli/tests/cli/search/grpcurl.rs`.
+//! The JSON that grpcurl prints is also tested without that program, in `tools/cli/tests/cli/search/grpcurl.rs`.
 
 use std::path::Path;
 use std::process::Command;
@@ -28,34 +27,25 @@ cairn proof verify old.json
 cairn proof verify new.json --held old.json
 "#;
 
-/// What the examples print, each with the word by which the program that it needs is recognised.
-const EXPECTED: [(&str, &str); 17] = [
-    ("grpcurl", "minutes.txt is the document that was recorded"),
-    ("grpcurl", "in receipt.json, of"),
-    ("grpcurl", "write it in Base64"),
-    ("grpcurl", "\"reason\": \"FIELD_INVALID\""),
-    ("grpc_tools", "extends it"),
-    ("grpc_tools", "in old.json, of"),
-    (
-        "sqlite3",
-        "Riverside Epidemic Control Office  OUTSIDE_MANDATE",
-    ),
-    ("sqlite3", "red     1       188"),
-    ("", "Station Road Pharmacy"),
-    (
-        "",
-        "7 entries (0 rejected): the list is proven to be complete",
-    ),
-    (
-        "",
-        "1 entry (1 rejected): the list is proven to be complete",
-    ),
-    ("", "3 states"),
-    ("", "0 new entries in"),
-    ("", "all agree"),
-    ("", "\"type\":\"order\""),
-    ("", "\"status\":\"red\""),
-    ("", "is deleted"),
+/// What the examples print.
+const EXPECTED: [&str; 17] = [
+    "minutes.txt is the document that was recorded",
+    "in receipt.json, of",
+    "write it in Base64",
+    "\"reason\": \"FIELD_INVALID\"",
+    "extends it",
+    "in old.json, of",
+    "Riverside Epidemic Control Office  OUTSIDE_MANDATE",
+    "red     1       188",
+    "Station Road Pharmacy",
+    "7 entries (0 rejected): the list is proven to be complete",
+    "1 entry (1 rejected): the list is proven to be complete",
+    "3 states",
+    "0 new entries in",
+    "all agree",
+    "\"type\":\"order\"",
+    "\"status\":\"red\"",
+    "is deleted",
 ];
 
 fn succeeds(program: &str, arguments: &[&str]) -> bool {
@@ -87,19 +77,8 @@ fn help_examples(words: &[&str]) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "needs SQLite and gRPC for Python: tools/test --all"]
+#[ignore = "needs grpcurl, SQLite and gRPC for Python: tools/test --all"]
 fn the_guide_and_the_examples_of_the_help_run_as_printed() {
-    assert_outputs("auditing", &run_guide(&["grpcurl"]));
-}
-
-#[test]
-#[ignore = "needs grpcurl: tools/test --all"]
-fn the_examples_with_grpcurl_run_as_printed() {
-    run_guide(&["sqlite3", "grpc_tools"]);
-}
-
-/// Runs the examples, except those with the programs that are `left_out`, and returns what they printed.
-fn run_guide(left_out: &[&str]) -> String {
     let has_grpc = |python: &&str| succeeds(python, &["-c", "import grpc, grpc_tools.protoc"]);
     // Debian's packages are for its own Python, which need not be the first one.
     let python = ["python3", "/usr/bin/python3"].into_iter().find(has_grpc);
@@ -109,7 +88,6 @@ fn run_guide(left_out: &[&str]) -> String {
     assert!(examples.len() >= 15, "{examples:?}");
     steps.extend(examples);
     steps.extend([ERRORS, CLIENT_CHECKS].map(str::to_owned));
-    steps.retain(|step| !left_out.iter().any(|name| step.contains(name)));
     // The real script would compile first.
     assert!(repository().join("testnet/scenarios/auditing").exists());
     let prelude = format!(
@@ -119,11 +97,8 @@ fn run_guide(left_out: &[&str]) -> String {
         python.unwrap_or("python3"),
     );
     let output = Checkout::new().run(&[prelude, steps.concat(), stop].concat());
-    for (_, expected) in EXPECTED
-        .iter()
-        .filter(|(needs, _)| !left_out.contains(needs))
-    {
+    for expected in EXPECTED {
         assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
     }
-    output
+    assert_outputs("auditing", &output);
 }

@@ -28,7 +28,7 @@ fn testnet(data: &Path, arguments: &[&str]) -> Output {
     testnet_command(data, arguments).output().unwrap()
 }
 
-/// Whether tests have their full sizes and wait in real time, as in `tools/test --campaigns`.
+/// Whether tests have their full sizes and wait in real time, as with `tools/test --full`.
 fn is_full() -> bool {
     std::env::var_os("CAIRN_TEST_FULL").is_some()
 }

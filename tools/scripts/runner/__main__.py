@@ -1,11 +1,16 @@
 """Tests Cairn; changes no file that git tracks.
 
-  tools/test               format, the fast tests without real nodes, short simulations, and five real clusters
+  tools/test               format, the fast tests without real nodes, short simulations, and some real clusters
   tools/test --all         that, and all else that a change must pass: lints, faults, client packages, pages
-  tools/test --campaigns   long runs and full sizes, with a new seed; takes hours, and continues where it stopped
+  tools/test --campaigns   long runs with a new seed; takes up to three hours, and continues where it stopped
   tools/test --quick       format, clippy, and the fast tests without real nodes
   tools/test --stage NAME  one stage or campaign; may be repeated. --list names them
   tools/test NAME          the Rust tests of any stage whose name contains NAME; also takes options of nextest
+
+  --full    gives tests and campaigns their full sizes; --campaigns then takes about six hours
+  --cache   shares the compiled dependencies with other clones on this machine, as CI does
+
+Before you finish a feature, also run the tests with real nodes that --all leaves out: tools/test --stage extended
 
 Example: tools/test --stage clippy --stage unit
 
@@ -20,10 +25,12 @@ import signal
 import subprocess
 import sys
 
+import cache
 import campaigns
 import rust
 import stages
 from needs import NEXTEST
+from report import StageResult
 from run import Run
 
 #: Other variables that begin with CAIRN_ belong to a ledger with which somebody works.
@@ -33,6 +40,8 @@ OWN_SETTINGS = ("CAIRN_TEST_", "CAIRN_TESTNET_PORTS", "CAIRN_SIM_", "CAIRN_CACHE
 def parse() -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser("tools/test", "see tools/test --help", add_help=False, allow_abbrev=False)
     parser.add_argument("-h", "--help", action="store_true")
+    parser.add_argument("--full", action="store_true")
+    parser.add_argument("--cache", action="store_true")
     modes = parser.add_mutually_exclusive_group()
     for flag in ("--all", "--campaigns", "--quick", "--list"):
         modes.add_argument(flag, action="store_true")
@@ -40,6 +49,8 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     options, names = parser.parse_known_args()
     if names and (options.all or options.campaigns or options.stage or options.list):
         parser.error(f"{' '.join(names)}: give names of tests and options of nextest alone, as in: tools/test backup")
+    if options.cache and (names or options.campaigns):
+        parser.error("--cache works only with stages, as in: tools/test --all --cache")
     return options, names
 
 
@@ -56,6 +67,14 @@ def prepare() -> None:
 
 
 def run_selected(run: Run, options: argparse.Namespace, names: list[str]) -> None:
+    def save_cache(stage: StageResult) -> None:
+        if options.cache and stage.name in stages.COMPILING:
+            cache.save()
+
+    if options.full:
+        os.environ["CAIRN_TEST_FULL"] = "1"
+    if options.cache:
+        cache.restore()
     if options.campaigns:
         campaigns.resume(run)
     elif names:
@@ -64,7 +83,7 @@ def run_selected(run: Run, options: argparse.Namespace, names: list[str]) -> Non
         known = {**stages.ALL, **campaigns.long_runs(campaigns.new_seed())}
         tier = stages.ALL if options.all else stages.QUICK if options.quick else stages.DEFAULT
         chosen = {name: known[name] for name in stages.with_builds(options.stage or list(tier))}
-        run.stages(stages.compiling_ahead(chosen))
+        run.stages(stages.working_ahead(chosen), save_cache)
         if tier is stages.DEFAULT and not options.stage:
             run.report.note = "tools/test --all adds: " + ", ".join(name for name in stages.ALL if name not in tier)
 

@@ -11,10 +11,12 @@ from pathlib import Path
 
 import rust
 import stages
-from needs import DENY, GO, MOTO, MOUNTS, NAMESPACES, Need
+from needs import CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, VENV, Need
+from report import StageResult
 from run import Run, Stage, say
 
-PROGRESS = Path("target/campaigns.json")
+#: Outside of the clone, so that a new clone of the same sources continues, too.
+PROGRESS = CACHE / "campaigns"
 RELEASES = Path("tools/scripts/releases.txt")
 
 
@@ -36,32 +38,43 @@ def program(line: str) -> Stage:
     return stage
 
 
+def is_full() -> bool:
+    return "CAIRN_TEST_FULL" in os.environ
+
+
+def size(ordinary: int, full: int) -> int:
+    return full if is_full() else ordinary
+
+
 def long_runs(seed: int) -> dict[str, Stage]:
     chaos = f"testnet/chaos --seed {seed}"
     releases = RELEASES.read_text(encoding="utf-8").split()
     return {
+        "extended": lambda run: rust.stage(run, "extended"),
         "long-tests": lambda run: rust.stage(run, "long-tests"),
-        "simulations": program(f"sim --seeds 300 --from {seed}"),
+        # With fewer seeds, a rare situation may not occur, which fails the campaign.
+        "simulations": program(f"sim --seeds {size(300, 1000)} --from {seed}"),
         "planted": program("sim --planted"),
-        "fuzz": program(f"cairn-fuzz --seed {seed}"),
-        "kills": command(chaos),
-        "damage": command(f"{chaos} --damage"),
+        "fuzz": program(f"cairn-fuzz --seed {seed} --seconds {size(5, 30)}"),
+        "kills": command(f"{chaos} --kills {size(50, 200)} --failovers {size(10, 30)}"),
+        "damage": command(f"{chaos} --damage --flips {size(200, 1000)}"),
         "torn": command(f"{chaos} --torn 20"),
         "clocks": command(f"{chaos} --clocks 12"),
         "rolling": command(f"{chaos} --rolling 5"),
-        "cuts": command(f"{chaos} --cuts 20", NAMESPACES),
-        "unfit-leader": command(f"{chaos} --unfit-leader 20", NAMESPACES),
+        "cuts": command(f"{chaos} --cuts {size(10, 20)}", NAMESPACES),
+        "unfit-leader": command(f"{chaos} --unfit-leader {size(10, 20)}", NAMESPACES),
         "full-disk": command(f"{chaos} --full-disk", MOUNTS),
-        "grow": command(f"{chaos} --grow 1000000"),
-        "admin": command(f"{chaos} --admin 500"),
-        "long": command(f"{chaos} --long 60"),
+        "grow": command(f"{chaos} --grow {size(100_000, 1_000_000)}" + ("" if is_full() else " --copies 4")),
+        # A ledger needs all of its 125 steps to get through the editions.
+        "admin": command(f"{chaos} --admin {size(250, 500)}"),
+        "long": command(f"{chaos} --long {size(10, 60)}"),
         "surge": command("testnet/scenarios/surge"),
         **{f"upgrade-{release}": command(f"testnet/upgrade {release}") for release in releases},
         "tlog": command("testnet/tlog", GO),
-        "backup-s3": command("testnet/backup-s3", MOTO),
+        "backup-s3": command("testnet/backup-s3", VENV, CURL),
         "alerts": command("packaging/monitoring/check"),
         "api": command("tools/api"),
-        "dependencies": command("cargo deny check", DENY),
+        "dependencies": command("tools/scripts/dependencies", DENY),
         "install": command("clients/test --install", *stages.WASM),
         "windows": command("tools/windows --test", *stages.PAGES),
         "packaging": command("packaging/test", MOUNTS),
@@ -71,31 +84,40 @@ def long_runs(seed: int) -> dict[str, Stage]:
 
 def sources() -> str:
     """Identifies what is tested: results for other sources do not count."""
-    changes = subprocess.run("git rev-parse HEAD: && git diff HEAD", shell=True, capture_output=True, check=False)
-    return hashlib.sha256(changes.stdout).hexdigest()
+    line = "git rev-parse HEAD: && git diff HEAD && git ls-files -o --exclude-standard | git hash-object --stdin-paths"
+    changes = subprocess.run(line, shell=True, capture_output=True, check=False)
+    return hashlib.sha256(changes.stdout).hexdigest()[:16]
 
 
 def resume(run: Run) -> None:
-    progress = json.loads(PROGRESS.read_bytes()) if PROGRESS.exists() else {}
-    if progress.get("sources") != sources():
-        if progress:
-            say("The sources have changed, so the campaigns begin again.\n")
-        progress = {"sources": sources(), "seed": new_seed(), "passed": []}
+    file = PROGRESS / f"{sources()}{'-full' if is_full() else ''}.json"
+    try:
+        progress = json.loads(file.read_bytes())
+        seed, passed = progress["seed"], [StageResult(*stage) for stage in progress["passed"]]
+    except (FileNotFoundError, ValueError):
+        seed, passed = new_seed(), []
 
-    def save(*passed: str) -> None:
-        progress["passed"] += [name for name in passed if name not in stages.BUILT_BY.values()]
-        PROGRESS.parent.mkdir(exist_ok=True)
-        PROGRESS.with_suffix(".new").write_text(json.dumps(progress), encoding="utf-8")
-        PROGRESS.with_suffix(".new").replace(PROGRESS)
+    def save(*ended: StageResult) -> None:
+        passed.extend(it for it in ended if it.result == "passed" and it.name not in stages.BUILT_BY.values())
+        PROGRESS.mkdir(parents=True, exist_ok=True)
+        file.with_suffix(".new").write_text(json.dumps({"seed": seed, "passed": passed}), encoding="utf-8")
+        file.with_suffix(".new").replace(file)
+
+    def left() -> list[str]:
+        # `unit` has the property-based tests. At their ordinary sizes, the other stages would only repeat CI.
+        wanted = [*(stages.BUILT_BY if is_full() else ["unit"]), *long_runs(seed)]
+        return [name for name in wanted if all(name != stage.name for stage in passed)]
 
     save()
-    seed, earlier = progress["seed"], ", ".join(progress["passed"]) or "nothing"
-    os.environ.update(CAIRN_TEST_FULL="1", PROPTEST_RNG_SEED=str(seed))
-    say(f"Campaigns with CAIRN_TEST_FULL=1 PROPTEST_RNG_SEED={seed}. Passed earlier: {earlier}.\n")
-    run.report.note = f"The seed is {seed}. The same command runs what has not passed; delete {PROGRESS} to begin again."
+    os.environ["PROPTEST_RNG_SEED"] = str(seed)
+    earlier = ", ".join(stage.name for stage in passed) or "nothing"
+    say(f"Campaigns with PROPTEST_RNG_SEED={seed}. Passed earlier, with these sources and sizes: {earlier}.\n")
+    run.report.stages += [stage._replace(result="passed earlier") for stage in passed]
+    run.report.note = f"The seed is {seed}. The same command runs what has not passed; delete {file} to begin again."
     known = {**stages.ALL, **long_runs(seed)}
-    left = [name for name in [*stages.BUILT_BY, *long_runs(seed)] if name not in progress["passed"]]
-    run.stages({name: known[name] for name in stages.with_builds(left)}, save)
-    if set(left) <= set(progress["passed"]):
-        PROGRESS.unlink()
+    run.stages({name: known[name] for name in stages.with_builds(left())}, save)
+    if not left():
+        file.unlink()
         run.report.note = f"All campaigns have passed with the seed {seed}."
+    elif not run.report.failed:
+        run.report.note = f"All campaigns have passed, except for what was skipped. {run.report.note}"

@@ -74,6 +74,7 @@ JAVA_PACKAGES = (
 )
 JAVA = debian(JAVA_PACKAGES, f"dpkg-query --status {JAVA_PACKAGES}")
 LINTERS = debian("shellcheck python3-venv", "command -v shellcheck && python3 -c 'import ensurepip'")
+VENV = debian("python3-venv", "python3 -c 'import ensurepip'")
 NODE = debian("nodejs npm", has_node(18))
 CLANG = debian("clang", "command -v clang")
 CHROMIUM = debian(
@@ -99,6 +100,6 @@ MOUNTS = Need(
     "command -v mkfs.ext4 && unshare --mount mount -t tmpfs none /tmp",
     "unshare --mount true 2>/dev/null && tools/setup --packages e2fsprogs mount",
 )
-MOTO = Need("moto: pip install 'moto[server]'", "python3 -c 'import moto.server'")
 GO = debian("golang-go golang-golang-x-mod-dev", "command -v go && test -d /usr/share/gocode/src/golang.org/x/mod")
-DENY = Need("cargo-deny", "cargo deny --version", "cargo install --locked --debug cargo-deny")
+DENY = conda_forge("cargo-deny", "cargo-deny=0.19.0", "cargo deny --version")
+DENY.install += " || cargo install --locked --debug cargo-deny@0.19.0"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import textwrap
 from dataclasses import dataclass, field
+from typing import NamedTuple
 from xml.etree import ElementTree
 
 SLOWEST = 20
@@ -24,10 +25,16 @@ def first_error(output: str) -> str:
     return "\n".join(line[:400] for line in lines)
 
 
+class StageResult(NamedTuple):
+    name: str
+    result: str
+    seconds: float = 0
+    processor_seconds: float = 0
+
+
 @dataclass
 class Report:
-    #: Seconds, name and result.
-    stages: list[tuple[float, str, str]] = field(default_factory=list)
+    stages: list[StageResult] = field(default_factory=list)
     #: Seconds and name.
     passed: list[tuple[float, str]] = field(default_factory=list)
     #: These three have a name, and an error or a reason.
@@ -56,9 +63,10 @@ class Report:
     def summary(self) -> str:
         lines = ["", "The slowest tests:"] if self.passed else []
         lines += [f"{clock(seconds)}  {name}" for seconds, name in sorted(self.passed, reverse=True)[:SLOWEST]]
-        lines += ["", "Stages:"]
-        lines += [f"{clock(seconds)}  {name:<18}{result}" for seconds, name, result in self.stages]
-        lines += [f"{clock(sum(stage[0] for stage in self.stages))}  in all", ""]
+        lines += ["", "Stages, with their time and the machine's processor time:"]
+        seconds, busy = sum(it.seconds for it in self.stages), sum(it.processor_seconds for it in self.stages)
+        lines += [f"{clock(it.seconds)} {clock(it.processor_seconds)}  {it.name:<18}{it.result}" for it in self.stages]
+        lines += [f"{clock(seconds)} {clock(busy)}  in all", ""]
         for word, results in (("SKIPPED", self.skipped), ("FLAKY", self.flaky), ("FAILED", self.failed)):
             lines += [f"{word}: {name}\n{textwrap.indent(text, '    ')}" for name, text in results]
         if self.skipped and self.fails_on_skips:

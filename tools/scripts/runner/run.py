@@ -8,13 +8,13 @@ import shlex
 import shutil
 import signal
 import subprocess
-import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
+from commands import Finished, SecondLane, execute, new_folder
 from needs import Need
-from report import Report, clock, first_error
+from report import Report, StageResult, clock, first_error
 
 Stage = Callable[["Run"], object]
 #: With this exit code, a suite says that some of its tests could not run, and that none failed.
@@ -31,6 +31,12 @@ def say(text: str) -> None:
         out.write(text.encode())
 
 
+def processor_seconds() -> float:
+    """Of the whole machine, because nodes that run in the background count for no parent."""
+    user, nice, system = Path("/proc/stat").read_text(encoding="ascii").split()[1:4]
+    return (int(user) + int(nice) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
 class Run:
     def __init__(self, may_repeat: bool) -> None:
         self.may_repeat = may_repeat
@@ -38,52 +44,35 @@ class Run:
         self.began = time.monotonic()
         self.folders: list[Path] = []
         self.idle_work: subprocess.Popen[bytes] | None = None
+        self.second_lane = SecondLane()
 
-    def stages(self, stages: Mapping[str, Stage], on_pass: Callable[[str], None] = lambda _name: None) -> None:
+    def stages(self, stages: Mapping[str, Stage], on_end: Callable[[StageResult], None] = lambda _: None) -> None:
         """Goes on after a failed test, so that one run shows all failures."""
         is_built, report = True, self.report
         for name, stage in stages.items():
             if not is_built:
-                report.stages.append((0, name, "not run"))
+                report.stages.append(StageResult(name, "not run"))
                 continue
             began, failed, skipped = time.monotonic(), len(report.failed), len(report.skipped)
             say(f"\n[{clock(began - self.began)}] {name}\n")
-            result = "interrupted"
+            result, busy = "interrupted", processor_seconds()
             try:
                 stage(self)
                 result = "FAILED" if report.failed[failed:] else "incomplete" if report.skipped[skipped:] else "passed"
             except BuildFailed:
                 is_built, result = False, "FAILED"
             finally:
-                report.stages.append((time.monotonic() - began, name, result))
-            if result == "passed":
-                on_pass(name)
+                report.stages.append(StageResult(name, result, time.monotonic() - began, processor_seconds() - busy))
+            on_end(report.stages[-1])
 
-    def execute(self, command: Sequence[str]) -> tuple[int, str]:
-        """Returns the exit code and the output. The command's temporary files and its output stay until `discard`."""
-        folder = Path(tempfile.mkdtemp(prefix="cairn-"))
-        self.folders.append(folder)
-        environment = {**os.environ, "TMPDIR": str(folder), "CAIRN_TEST_KEEP": "1"}
-        environment["CAIRN_TESTNET_DATA"] = str(folder / "data")
-        log = folder / "output.log"
-        # A file, because a pipe would stay open for as long as any process that a failed test has left behind.
-        with log.open("ab") as writer, log.open(encoding="utf-8", errors="replace") as reader:
-            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=writer, stderr=writer)
-            try:
-                while process.poll() is None:
-                    say(reader.read())
-                    time.sleep(0.1)
-            except KeyboardInterrupt:
-                # The command got Ctrl-C, too. After a second signal, nextest would kill tests that still clean up.
-                with contextlib.suppress(subprocess.TimeoutExpired):
-                    process.wait(10)
-                raise
-            finally:
-                end_processes(folder)
-                process.wait()
-                say(reader.read())
-            reader.seek(0)
-            return process.returncode, reader.read()
+    def execute(self, command: Sequence[str]) -> Finished:
+        """The command's temporary files and its output stay until `discard`."""
+        if (finished := self.second_lane.take(command)) is not None:
+            self.folders.append(finished.folder)
+            say(finished.output)
+            return finished
+        self.folders.append(new_folder())
+        return execute(command, self.folders[-1], os.environ, say)
 
     def begin_idle_work(self, line: str) -> None:
         """Runs a shell command only while a processor is idle. It fills caches, so a later stage reports its errors."""
@@ -115,7 +104,7 @@ class Run:
         return not missing
 
     def build(self, line: str) -> None:
-        code, output = self.execute(shlex.split(line))
+        code, output, *_ = self.execute(shlex.split(line))
         if code != 0:
             self.report.failed.append((line, first_error(output)))
             raise BuildFailed
@@ -125,13 +114,15 @@ class Run:
         """Runs a command that counts as one test."""
         if not self.has(line, needs):
             return
-        began, errors = time.monotonic(), list[str]()
+        errors = list[str]()
         for _ in range(2 if is_repeatable and self.may_repeat else 1):
             say(f"$ {line}\n")
-            code, output = self.execute(shlex.split(line))
+            code, output, seconds, folder = self.execute(shlex.split(line))
             if code in (0, INCOMPLETE):
                 break
-            errors.append(f"{first_error(output)}\nIts output and files are in {self.folders[-1]}")
+            errors.append(f"{first_error(output)}\nIts output and files are in {folder}")
+            # A second attempt has the machine to itself.
+            self.second_lane.wait()
         else:
             self.report.failed.append((line, errors[0]))
             return
@@ -141,28 +132,11 @@ class Run:
             reasons = [text for text in output.splitlines() if text.startswith("SKIPPED: ")]
             self.report.skipped.append((f"a part of {line}", "\n".join(reasons)))
         else:
-            self.report.passed.append((time.monotonic() - began, line))
+            self.report.passed.append((seconds, line))
 
     def finish(self) -> int:
         self.end_idle_work(waits=False)
+        self.second_lane.stop()
         self.report.note = "".join(f"Logs are kept in {folder}\n" for folder in self.folders) + self.report.note
         say(self.report.summary())
         return self.report.exit_code()
-
-
-def end_processes(folder: Path) -> None:
-    """Ends what a command has left running. Nodes leave its process group, but inherit its temporary folder."""
-    variable = b"\0TMPDIR=" + os.fsencode(folder)
-    signalled, deadline = set[Path](), time.monotonic() + 30
-    is_running = True
-    while is_running:
-        is_running = False
-        for process in Path("/proc").glob("[0-9]*"):
-            with contextlib.suppress(OSError):
-                if variable in b"\0" + (process / "environ").read_bytes():
-                    is_late = time.monotonic() > deadline
-                    if is_late or process not in signalled:
-                        os.kill(int(process.name), signal.SIGKILL if is_late else signal.SIGTERM)
-                    signalled.add(process)
-                    is_running = not is_late
-        time.sleep(0.1 if is_running else 0)

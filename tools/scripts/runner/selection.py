@@ -14,6 +14,8 @@ NODE = "cairn-node::node "
 TESTNET = "cairn-testnet::testnet "
 SIM = "cairn-sim::simulation "
 CLI = "cairn-tools::cli "
+LOTTERY = "cairn-ledger apps::lottery::rules::tests::"
+CODES = "cairn-ledger apps::health_codes::code::tests::"
 
 #: These have #[ignore], so that plain cargo reports them as not run.
 NEEDS = {
@@ -23,8 +25,18 @@ NEEDS = {
     TESTNET + "chaos::a_node_whose_disk_is_full_": [MOUNTS],
     TESTNET + "operators::platform::": [MOUNTS, NAMESPACES],
     TESTNET + "manual::tutorial::the_example_of_every_method_": [GRPCURL, CURL],
-    TESTNET + "auditing::the_guide_": [SQLITE, PYTHON_GRPC, CURL],
-    TESTNET + "auditing::the_examples_with_grpcurl_": [GRPCURL, CURL],
+    TESTNET + "auditing::the_guide_": [SQLITE, PYTHON_GRPC, GRPCURL, CURL],
+}
+
+#: Tests with real nodes that CI leaves to the stage `extended`, each with a faster test in CI for the same fault.
+#: Tests of lost data, privacy and dishonest nodes do not belong here.
+GUARDED_BY = {
+    TESTNET + "scenarios::a_voided_attempt_": LOTTERY + "attempts::who_voids_after_the_draw_",
+    TESTNET + "scenarios::who_does_not_come_": LOTTERY + "attacks::who_withholds_the_last_contribution_",
+    TESTNET + "scenarios::a_draw_for_which_nobody_waited_": SIM + "lotteries::the_leader_certifies_a_close_",
+    TESTNET + "scenarios::a_district_is_released_": CODES + "check_ins::seven_days_in_a_row_",
+    TESTNET + "scenarios::a_gate_judges_passes_": CLI + "passes::a_pass_goes_from_a_node_through_a_gate_",
+    TESTNET + "scenarios::phones_see_an_order_": NODE + "replicas::replicas_answer_like_members_",
 }
 
 STAGES = {
@@ -99,6 +111,7 @@ STAGES = {
         NODE + "power_loss::",
         NODE + "recovery::",
     ],
+    "extended": list(GUARDED_BY),
     "nodes": [NODE, TESTNET],
 }
 
@@ -109,7 +122,7 @@ def stage_of(test: str) -> str:
 
 def unused(tests: list[str]) -> list[str]:
     """The patterns without a test. A test that was renamed must not change its stage unnoticed."""
-    patterns = [*NEEDS, *(pattern for patterns in STAGES.values() for pattern in patterns)]
+    patterns = [*NEEDS, *GUARDED_BY.values(), *(pattern for patterns in STAGES.values() for pattern in patterns)]
     return [pattern for pattern in patterns if not any(test.startswith(pattern) for test in tests)]
 
 

@@ -1,7 +1,7 @@
-"""The stages of tools/test. They run in turn.
+"""The stages of tools/test. They run in turn, except that --all begins `pages` together with `packages`.
 
 Tests with real nodes mostly wait, so --all compiles for later stages meanwhile, with the processor time that they leave.
-It does so only beside stages that repeat a failed test.
+The compilers have the policy SCHED_IDLE, so a node that wakes up takes their processor at once.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import subprocess
 
 import rust
-from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, WASM32, Need
+from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, WASM32
 from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
@@ -35,9 +35,19 @@ def build(run: Run) -> None:
         run.build("clients/javascript/build")
 
 
-def suites(run: Run, script: str, *needs: Need) -> None:
-    for suite in subprocess.check_output([script, "--list"], text=True).split():
-        run.test(f"{script} --no-build {suite}", *needs, is_repeatable=True)
+def suites(script: str) -> list[str]:
+    return [f"{script} --no-build {suite}" for suite in subprocess.check_output([script, "--list"], text=True).split()]
+
+
+def pages(run: Run) -> None:
+    for suite in suites("web/test"):
+        run.test(suite, *PAGES, is_repeatable=True)
+
+
+def begin_pages(run: Run) -> None:
+    if all(need.provide() for need in PAGES):
+        for suite in suites("web/test"):
+            run.second_lane.add(suite.split())
 
 
 def packages(run: Run) -> None:
@@ -46,7 +56,8 @@ def packages(run: Run) -> None:
     GRPCURL.provide()
     NODE_20.provide()
     CHROMIUM.provide()
-    suites(run, "clients/test", *WASM, CURL)
+    for suite in suites("clients/test"):
+        run.test(suite, *WASM, CURL, is_repeatable=True)
 
 
 DEFAULT: dict[str, Stage] = {
@@ -63,28 +74,30 @@ ALL: dict[str, Stage] = {
     "nodes": lambda run: rust.stage(run, "nodes"),
     "build": build,
     "packages": packages,
-    "pages": lambda run: suites(run, "web/test", *PAGES),
+    "pages": pages,
     "clippy": lambda run: run.test(CLIPPY),
     "documentation": documentation,
 }
 #: What is compiled from the beginning of a stage on, and the stage that needs it and waits for it.
 AHEAD = {
-    "nodes": ("web/build && clients/javascript/build", "build"),
-    "packages": (f"{CLIPPY}; tools/scripts/rustdoc", "clippy"),
+    "slow": (f"web/build && clients/javascript/build; {CLIPPY}", "build"),
+    "packages": ("tools/scripts/rustdoc", "clippy"),
 }
 QUICK = {name: ALL[name] for name in ("format", "clippy", "unit")}
 #: The stages with tests, and the stage that builds what they use.
 BUILT_BY = {
-    **dict.fromkeys(("unit", "cluster", "slow", "faults", "nodes"), "compile"),
+    **dict.fromkeys(("unit", "cluster", "slow", "faults", "nodes", "extended", "long-tests"), "compile"),
     **dict.fromkeys(("packages", "pages"), "build"),
 }
+#: The stages after which more dependencies are compiled, and no compiler runs.
+COMPILING = ("compile", "build")
 
 
 def with_builds(names: list[str]) -> list[str]:
     return list(dict.fromkeys(stage for name in names for stage in (BUILT_BY.get(name, name), name)))
 
 
-def compiling_ahead(chosen: dict[str, Stage]) -> dict[str, Stage]:
+def working_ahead(chosen: dict[str, Stage]) -> dict[str, Stage]:
     """The same stages, which begin and await the work of `AHEAD` if both of its stages are among them."""
     ahead = {name: work for name, work in AHEAD.items() if name in chosen and work[1] in chosen}
 
@@ -94,6 +107,9 @@ def compiling_ahead(chosen: dict[str, Stage]) -> dict[str, Stage]:
                 run.end_idle_work(waits=True)
             if name in ahead:
                 run.begin_idle_work(ahead[name][0])
+            # Both use the packages from npm, which `lints` has installed by now.
+            if name == "packages" and list(chosen) == list(ALL):
+                begin_pages(run)
             chosen[name](run)
 
         return stage

@@ -36,6 +36,14 @@ class RunnerTest(unittest.TestCase):
         mock.patch.dict(os.environ).start()
         for module in ("run", "campaigns"):
             mock.patch(f"{module}.say").start()
+        os.environ.pop("CAIRN_TEST_FULL", None)
+
+    def use_campaigns(self, long_runs):
+        mock.patch("campaigns.long_runs", long_runs).start()
+        mock.patch("campaigns.new_seed", side_effect=[1, 2, 3]).start()
+        mock.patch("campaigns.PROGRESS", self.folder / "progress").start()
+        mock.patch("stages.ALL", {"unit": campaigns.command("true")}).start()
+        mock.patch("stages.BUILT_BY", {}).start()
 
     def test_a_suite_is_repeated_only_where_allowed_and_keeps_its_first_error_and_logs(self):
         line = "sh -c 'mkdir tried || exit 0; echo FAIL: first; touch $TMPDIR/node.log; exit 1'"
@@ -56,7 +64,8 @@ class RunnerTest(unittest.TestCase):
         Path("Cargo.toml").write_text('package = { name = "flaky", edition = "2024" }\nlib.path = "lib.rs"')
         Path("lib.rs").write_text(FLAKY_CRATE)
         Path(".config").mkdir()
-        Path(".config/nextest.toml").write_text('profile.default.junit.path = "junit.xml"')
+        profiles = [f'profile.{name}.junit.path = "../junit.xml"' for name in ("default", "pairs")]
+        Path(".config/nextest.toml").write_text("\n".join(profiles))
         shutil.copy(self.root / "rust-toolchain.toml", ".")
         subprocess.check_call(["cargo", "generate-lockfile", "--quiet", "--offline"])
         os.environ["NEXTEST_RETRIES"] = "5"
@@ -82,17 +91,41 @@ class RunnerTest(unittest.TestCase):
     def test_a_failed_build_ends_the_run_and_a_failed_test_does_not(self):
         run, passes = Run(True), campaigns.command("true")
         run.stages({"a": campaigns.command("false"), "b": passes, "c": lambda run: run.build("false"), "d": passes})
-        self.assertEqual([it[2] for it in run.report.stages], ["FAILED", "passed", "FAILED", "not run"])
+        self.assertEqual([it.result for it in run.report.stages], ["FAILED", "passed", "FAILED", "not run"])
 
     def test_work_for_a_later_stage_runs_when_idle_and_is_awaited(self):
         os.mkfifo("turn")
         mock.patch("stages.AHEAD", {"a": ("read line <turn; chrt --pid $$ >policy", "b")}).start()
         first, second = campaigns.command("sh -c 'echo >turn'"), campaigns.command("grep SCHED_IDLE policy")
         run = Run(False)
-        run.stages(stages.compiling_ahead({"a": first, "b": second}))
-        self.assertEqual([it[2] for it in run.report.stages], ["passed", "passed"])
-        run.stages(stages.compiling_ahead({"a": campaigns.command("true")}))
+        run.stages(stages.working_ahead({"a": first, "b": second}))
+        self.assertEqual([it.result for it in run.report.stages], ["passed", "passed"])
+        run.stages(stages.working_ahead({"a": campaigns.command("true")}))
         self.assertIsNone(run.idle_work)
+
+    def test_a_suite_of_the_second_lane_has_other_ports_and_counts_like_any_other(self):
+        os.environ["CAIRN_TESTNET_PORTS"] = "20000"
+        os.mkfifo("turn")
+        Path("passes").write_text("read line <turn; echo passes $CAIRN_TESTNET_PORTS >>ran")
+        Path("fails").write_text("echo fails $CAIRN_TESTNET_PORTS >>ran; echo FAIL: why; false")
+        run = Run(True)
+        for name in ("fails", "passes"):
+            run.second_lane.add(["sh", name])
+        for line in ("sh -c 'echo >turn'", "sh fails", "sh passes"):
+            run.test(line, is_repeatable=True)
+        self.assertEqual(Path("ran").read_text().splitlines(), ["fails 21200", "passes 21200", "fails 20000"])
+        self.assertRegex(run.report.summary(), "(?s)FAILED: sh fails\n    FAIL: why.*2 passed, 1 failed")
+
+    def test_the_second_lane_ends_with_the_run(self):
+        os.environ["CAIRN_TESTNET_PORTS"] = "20000"
+        subprocess.check_call(["mkfifo", "up", "never"])
+        run = Run(True)
+        run.second_lane.add(["flock", "lock", "sh", "-c", "echo >up; read line <>never"])
+        run.second_lane.add(["touch", "later"])
+        Path("up").read_text()
+        run.finish()
+        self.assertEqual(subprocess.call(["flock", "--wait", "60", "lock", "true"]), 0)
+        self.assertEqual(sorted(os.listdir()), ["lock", "never", "up"])
 
     def test_only_the_processes_of_a_command_end_with_it(self):
         with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as other:
@@ -105,16 +138,32 @@ class RunnerTest(unittest.TestCase):
         def long_runs(seed):
             return {name: campaigns.command(f"sh -c 'echo {name}{seed} >>ran; test -e {name}'") for name in "ab"}
 
-        mock.patch("campaigns.long_runs", long_runs).start()
-        mock.patch("campaigns.new_seed", side_effect=[1, 2, 3]).start()
-        mock.patch("stages.BUILT_BY", {}).start()
+        self.use_campaigns(long_runs)
         for sources, repaired in (("old", "a"), ("old", "a"), ("new", "a"), ("new", "b"), ("new", "b")):
             Path(repaired).touch()
             with mock.patch("campaigns.sources", return_value=sources):
                 campaigns.resume(Run(False))
         self.assertEqual(Path("ran").read_text().split(), ["a1", "b1", "b1", "a2", "b2", "b2", "a3", "b3"])
 
+    def test_an_interrupted_campaign_continues_but_not_at_another_size(self):
+        first, second = mock.Mock(), mock.Mock(side_effect=[KeyboardInterrupt, None, None])
+        self.use_campaigns(lambda _: {"first": first, "second": second})
+        self.assertRaises(KeyboardInterrupt, campaigns.resume, Run(False))
+        with mock.patch.dict(os.environ, CAIRN_TEST_FULL="1"):
+            campaigns.resume(Run(False))
+        self.assertEqual(first.call_count, 2)
+        run = Run(False)
+        campaigns.resume(run)
+        self.assertEqual((first.call_count, second.call_count), (2, 3))
+        self.assertRegex(run.report.summary(), "(?s)first +passed earlier.*second +passed.*passed with the seed 1")
+
+    def test_a_test_that_left_ci_has_a_guard_that_did_not(self):
+        for moved, guard in selection.GUARDED_BY.items():
+            self.assertEqual(selection.stage_of(moved), "extended")
+            self.assertIn(selection.stage_of(guard), stages.ALL)
+            self.assertIn(guard, selection.unused([moved]))
+
     def test_all_begins_with_the_default_and_has_every_stage_of_rust_tests(self):
         self.assertEqual(stages.with_builds(list(stages.ALL))[: len(stages.DEFAULT)], list(stages.DEFAULT))
-        self.assertEqual(set(selection.STAGES) - set(stages.ALL), {"manual", "long-tests"})
+        self.assertEqual(set(selection.STAGES) - set(stages.ALL), {"manual", "long-tests", "extended"})
         self.assertEqual({selection.stage_of(pattern) for pattern in selection.NEEDS} & set(stages.DEFAULT), set())
