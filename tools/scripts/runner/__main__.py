@@ -2,12 +2,12 @@
 
   tools/test               format, the fast tests without real nodes, short simulations, and some real clusters
   tools/test --all         that, and all else that a change must pass: lints, faults, client packages, pages
-  tools/test --campaigns   long runs with a new seed; takes up to three hours, and continues where it stopped
+  tools/test --campaigns   long runs with a new seed; takes about three hours, and continues where it stopped
   tools/test --quick       format, clippy, and the fast tests without real nodes
   tools/test --stage NAME  one stage or campaign; may be repeated. --list names them
   tools/test NAME          the Rust tests of any stage whose name contains NAME; also takes options of nextest
 
-  --full    gives tests and campaigns their full sizes; --campaigns then takes about six hours
+  --full    gives tests and campaigns their full sizes; --campaigns then takes at least twice as long
   --cache   shares the compiled dependencies with other clones on this machine, as CI does
 
 Before you finish a feature, also run the tests with real nodes that --all leaves out: tools/test --stage extended
@@ -48,7 +48,8 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     modes.add_argument("--stage", action="append", choices=[*stages.ALL, *campaigns.long_runs(0)])
     options, names = parser.parse_known_args()
     if names and (options.all or options.campaigns or options.stage or options.list):
-        parser.error(f"{' '.join(names)}: give names of tests and options of nextest alone, as in: tools/test backup")
+        advice = "Repeat --stage for each stage. Give names of tests and options of nextest alone: tools/test backup"
+        parser.error(f"{' '.join(names)} is no option of tools/test. {advice}")
     if options.cache and (names or options.campaigns):
         parser.error("--cache works only with stages, as in: tools/test --all --cache")
     return options, names
@@ -68,12 +69,14 @@ def prepare() -> None:
 
 def run_selected(run: Run, options: argparse.Namespace, names: list[str]) -> None:
     def save_cache(stage: StageResult) -> None:
-        if options.cache and stage.name in stages.COMPILING:
+        if uses_cache and stage.name in stages.COMPILING:
             cache.save()
 
     if options.full:
         os.environ["CAIRN_TEST_FULL"] = "1"
-    if options.cache:
+    # A build that did not begin with the cache may lack most of it, and must not replace it.
+    uses_cache = options.cache and not (cache.TARGET / "debug").exists()
+    if uses_cache:
         cache.restore()
     if options.campaigns:
         campaigns.resume(run)

@@ -64,7 +64,7 @@ def restore() -> None:
     newest = FOLDER / "newest"
     with optional("read"), locked():
         size = sum(file.lstat().st_size for file in newest.rglob("*"))
-        if not 0 < size < MAX_BYTES or (TARGET / "debug").exists():
+        if not 0 < size < MAX_BYTES:
             return
         with copied(newest, TARGET / "restored") as copy:
             for folder in copy.iterdir():

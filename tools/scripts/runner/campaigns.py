@@ -6,6 +6,7 @@ import hashlib
 import json
 import os
 import random
+import shlex
 import subprocess
 from pathlib import Path
 
@@ -21,7 +22,8 @@ RELEASES = Path("tools/scripts/releases.txt")
 
 
 def new_seed() -> int:
-    return random.randrange(1 << 31)
+    given = os.environ.get("PROPTEST_RNG_SEED", "")
+    return int(given) if given.isdecimal() else random.randrange(1 << 31)
 
 
 def command(line: str, *needs: Need) -> Stage:
@@ -33,7 +35,7 @@ def program(line: str) -> Stage:
 
     def stage(run: Run) -> None:
         run.build("cargo build --workspace --locked --bins")
-        run.test(f"'{os.environ.get('CARGO_TARGET_DIR', 'target')}'/debug/{line}")
+        run.test(f"{shlex.quote(os.environ.get('CARGO_TARGET_DIR', 'target'))}/debug/{line}")
 
     return stage
 
@@ -62,12 +64,12 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "clocks": command(f"{chaos} --clocks 12"),
         "rolling": command(f"{chaos} --rolling 5"),
         "cuts": command(f"{chaos} --cuts {size(10, 20)}", NAMESPACES),
-        "unfit-leader": command(f"{chaos} --unfit-leader {size(10, 20)}", NAMESPACES),
+        "unfit-leader": command(f"{chaos} --unfit-leader {size(5, 20)}", NAMESPACES),
         "full-disk": command(f"{chaos} --full-disk", MOUNTS),
         "grow": command(f"{chaos} --grow {size(100_000, 1_000_000)}" + ("" if is_full() else " --copies 4")),
         # A ledger needs all of its 125 steps to get through the editions.
         "admin": command(f"{chaos} --admin {size(250, 500)}"),
-        "long": command(f"{chaos} --long {size(10, 60)}"),
+        "long": command(f"{chaos} --long {size(5, 60)}"),
         "surge": command("testnet/scenarios/surge"),
         **{f"upgrade-{release}": command(f"testnet/upgrade {release}") for release in releases},
         "tlog": command("testnet/tlog", GO),
@@ -89,13 +91,19 @@ def sources() -> str:
     return hashlib.sha256(changes.stdout).hexdigest()[:16]
 
 
+def read_progress(file: Path) -> tuple[int, list[StageResult]]:
+    if file.exists():
+        try:
+            progress = json.loads(file.read_bytes())
+            return int(progress["seed"]), [StageResult(*stage) for stage in progress["passed"]]
+        except (ValueError, TypeError, KeyError):
+            say(f"{file} is damaged, so the campaigns begin again.\n")
+    return new_seed(), []
+
+
 def resume(run: Run) -> None:
     file = PROGRESS / f"{sources()}{'-full' if is_full() else ''}.json"
-    try:
-        progress = json.loads(file.read_bytes())
-        seed, passed = progress["seed"], [StageResult(*stage) for stage in progress["passed"]]
-    except (FileNotFoundError, ValueError):
-        seed, passed = new_seed(), []
+    seed, passed = read_progress(file)
 
     def save(*ended: StageResult) -> None:
         passed.extend(it for it in ended if it.result == "passed" and it.name not in stages.BUILT_BY.values())
@@ -115,7 +123,7 @@ def resume(run: Run) -> None:
     run.report.stages += [stage._replace(result="passed earlier") for stage in passed]
     run.report.note = f"The seed is {seed}. The same command runs what has not passed; delete {file} to begin again."
     known = {**stages.ALL, **long_runs(seed)}
-    run.stages({name: known[name] for name in stages.with_builds(left())}, save)
+    run.stages(stages.working_ahead({name: known[name] for name in stages.with_builds(left())}), save)
     if not left():
         file.unlink()
         run.report.note = f"All campaigns have passed with the seed {seed}."

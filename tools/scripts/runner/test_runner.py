@@ -157,6 +157,13 @@ class RunnerTest(unittest.TestCase):
         self.assertEqual((first.call_count, second.call_count), (2, 3))
         self.assertRegex(run.report.summary(), "(?s)first +passed earlier.*second +passed.*passed with the seed 1")
 
+    def test_damaged_progress_is_reported_and_a_given_seed_is_used(self):
+        os.environ["PROPTEST_RNG_SEED"] = "17"
+        for text in ("", "[]", '{"seed": 1}', '{"seed": null, "passed": []}', '{"seed": 1, "passed": [["unit"]]}'):
+            Path("progress").write_text(text)
+            self.assertEqual(campaigns.read_progress(Path("progress")), (17, []))
+        self.assertEqual(campaigns.say.call_count, 5)
+
     def test_a_test_that_left_ci_has_a_guard_that_did_not(self):
         for moved, guard in selection.GUARDED_BY.items():
             self.assertEqual(selection.stage_of(moved), "extended")
