@@ -16,7 +16,7 @@ from needs import CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, VENV, Need
 from report import StageResult
 from run import Run, Stage, say
 
-#: Outside of the clone, so that a new clone of the same sources continues, too.
+#: Outside the clone, so that a new clone of the same sources continues, too.
 PROGRESS = CACHE / "campaigns"
 RELEASES = Path("tools/scripts/releases.txt")
 

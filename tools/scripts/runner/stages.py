@@ -100,7 +100,7 @@ def with_builds(names: list[str]) -> list[str]:
 
 
 def working_ahead(chosen: dict[str, Stage]) -> dict[str, Stage]:
-    """The same stages, which begin and await the work of `AHEAD` if both of its stages are among them."""
+    """The same stages, with the work of `AHEAD` whose two stages are among them. With all stages, `pages` begins early."""
     ahead = {name: work for name, work in AHEAD.items() if name in chosen and work[1] in chosen}
 
     def changed(name: str) -> Stage:
