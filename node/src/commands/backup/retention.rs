@@ -1,4 +1,4 @@
-//! Deletes an institution's old backups, also those under its former numbers.
+//! Deletes a node's old backups, and those that its institution made under former numbers.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,13 @@ const DAY_MS: u64 = 86_400_000;
 /// Which backups stay.
 #[derive(Debug, clap::Args)]
 pub struct Retention {
-    /// Afterwards, delete all but the newest N backups of this node and of its institution's former numbers
+    /// Afterwards, delete all of this node's backups but the newest N
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     keep: Option<u32>,
-    /// Afterwards, delete those of them that are older than this; the newest good one stays
+    /// Let --keep also count and delete the backups of this institution's former numbers
+    #[arg(long, requires = "keep")]
+    include_former: bool,
+    /// Afterwards, delete older backups of this node and of its institution's former numbers; the newest good one stays
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..))]
     keep_days: Option<u32>,
 }
@@ -45,6 +48,7 @@ impl Retention {
             .backups
             .iter()
             .filter(|it| is_own(it.manifest.member, &it.institution));
+        let own = Vec::from_iter(own);
         // A former number may also have the files of an interrupted backup.
         let sets = (0..epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
         let numbers = sets
@@ -53,7 +57,7 @@ impl Retention {
             .chain([me]);
         let numbers = numbers.filter(|it| is_own(*it, &history::institution(epochs, *it)));
         let mut heights = BTreeMap::from_iter(numbers.map(|member| (member, Vec::new())));
-        for old in self.expired(&Vec::from_iter(own), new, verified) {
+        for old in self.expired(&own, new, verified) {
             heights.entry(old.member).or_default().push(old.height);
         }
         let (mut backups, mut freed) = (0, 0);
@@ -70,7 +74,22 @@ impl Retention {
             "removed    {backups} older backups, {}",
             HumanBytes(freed)
         ));
+        let uncounted = own
+            .iter()
+            .filter(|it| !self.counts(&it.manifest, new))
+            .count();
+        if uncounted > 0 && self.keep_days.is_none() {
+            log::print_warning(&format!(
+                "{uncounted} backups of this institution's former numbers stay, and may have bodies that were erased \
+                 since. To delete them, add --keep-days or --include-former"
+            ));
+        }
         Ok(())
+    }
+
+    /// Whether `--keep` applies to `backup`. A former number may have the only copy of blocks that a restart dropped.
+    fn counts(&self, backup: &Manifest, new: &Manifest) -> bool {
+        self.include_former || backup.member == new.member
     }
 
     /// Those of `own`, which has the best one last, that have to go.
@@ -80,6 +99,7 @@ impl Retention {
         new: &Manifest,
         verified: Option<u64>,
     ) -> Vec<&'a Manifest> {
+        let mut counted = 0_u32;
         let is_expired = |(place, backup): &(u32, &&Backup)| {
             let it = &backup.manifest;
             // The new one is not the best if this node is behind.
@@ -89,9 +109,10 @@ impl Retention {
             // No checksum covers the first of these times.
             let made_ms = it.made_ms.max(it.header().timestamp_ms);
             let is_old = |days| new.made_ms.saturating_sub(made_ms) > u64::from(days) * DAY_MS;
-            !stays
-                && (self.keep.is_some_and(|keep| *place >= keep)
-                    || self.keep_days.is_some_and(is_old))
+            let counts = self.counts(it, new);
+            counted += u32::from(counts);
+            let is_surplus = counts && self.keep.is_some_and(|keep| counted > keep);
+            !stays && (is_surplus || self.keep_days.is_some_and(is_old))
         };
         (0..)
             .zip(own.iter().rev())
@@ -106,6 +127,24 @@ mod tests {
     use cairn_ledger::hash::Hash;
 
     use super::*;
+
+    #[test]
+    fn keep_neither_counts_nor_deletes_backups_of_former_numbers() {
+        let all = [(1, 10), (4, 20), (4, 30), (1, 35), (4, 40)].map(|(member, height)| Backup {
+            manifest: Manifest::new(&Hash::ZERO, member, height, height * DAY_MS),
+            standing: Standing::Present,
+            institution: None,
+        });
+        for (keep_days, expected) in [(None, &[20][..]), (Some(25), &[20, 10])] {
+            let retention = Retention {
+                keep: Some(2),
+                include_former: false,
+                keep_days,
+            };
+            let expired = retention.expired(&all.each_ref(), &all[4].manifest, None);
+            assert_eq!(Vec::from_iter(expired.iter().map(|it| it.height)), expected);
+        }
+    }
 
     #[test]
     fn the_new_the_best_and_the_verified_backup_stay_whatever_their_age() {
@@ -128,8 +167,12 @@ mod tests {
             (Some(1), None, Some(90), &[20, 10, 90]),
             (Some(4), Some(38), None, &[10, 90]),
         ] {
-            let expired =
-                Retention { keep, keep_days }.expired(&all.each_ref(), &all[3].manifest, verified);
+            let retention = Retention {
+                keep,
+                include_former: keep.is_some(),
+                keep_days,
+            };
+            let expired = retention.expired(&all.each_ref(), &all[3].manifest, verified);
             assert_eq!(Vec::from_iter(expired.iter().map(|it| it.height)), expected);
         }
     }

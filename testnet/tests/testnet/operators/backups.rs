@@ -159,12 +159,18 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
             .iter()
             .for_each(|it| drop(fs::remove_file(it.join("epochs"))));
     }
+    let kept = first("backup --to place --keep 1");
+    assert_eq!(files(&ledger.join("member-1/backups")).len(), 2, "{kept}");
+    says(&kept, "2 backups of this institution's former numbers stay");
     // Another institution's backups stay, and those of the own former number go.
     says(
-        &site.node(2, &format!("backup --to place --keep 1 {}", new(2))),
+        &site.node(
+            2,
+            &format!("backup --to place --keep 1 --include-former {}", new(2)),
+        ),
         "removed    0 older",
     );
-    first("backup --to place --keep 1");
+    first("backup --to place --keep 1 --include-former");
     assert_eq!(files(&ledger.join("member-1/files")), Vec::<PathBuf>::new());
     says(&first("backups --from place --verify"), "is intact");
 }
