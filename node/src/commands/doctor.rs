@@ -79,7 +79,7 @@ fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
     };
     for check in preflight::checks(&config) {
         let result = match check.name {
-            "data folder" => check
+            preflight::DATA_FOLDER => check
                 .result
                 .and_then(|found| data_folder(&config.data).map(|()| found)),
             _ => check.result,

@@ -59,7 +59,13 @@ enum Command {
     #[command(after_help = EXAMPLE)]
     Run(Flags),
     /// Run the checks of the start, and print what would be served; changes nothing, and opens no database
-    Check(Flags),
+    Check {
+        #[command(flatten)]
+        flags: Flags,
+        /// Fail instead of warning if this machine lacks an address, a name or a disk, or cannot make the data folder
+        #[arg(long)]
+        strict: bool,
+    },
     /// Form the cluster of the genesis members: once, on one running node, when all are up
     #[command(after_help = SOCKET_HELP)]
     Init {
@@ -304,7 +310,7 @@ pub fn main() -> ExitCode {
     let cli = Cli::from_arg_matches(&command.get_matches());
     let result = match cli.unwrap_or_else(|error| error.exit()).command {
         Command::Run(flags) => run(flags),
-        Command::Check(flags) => check(flags),
+        Command::Check { flags, strict } => check(flags, strict),
         Command::Init { flags, wait } => init(flags, Duration::from_secs(wait)),
         Command::Status {
             flags,
@@ -414,9 +420,14 @@ fn run(flags: Flags) -> anyhow::Result<()> {
     process::run(config)
 }
 
-fn check(flags: Flags) -> anyhow::Result<()> {
+fn check(flags: Flags, is_strict: bool) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
-    for warning in [preflight::require(&config)?, config.warnings()].concat() {
+    let warnings = if is_strict {
+        preflight::require(&config)?
+    } else {
+        preflight::require_settings(&config)?
+    };
+    for warning in [warnings, config.warnings()].concat() {
         log::print_warning(&warning);
     }
     let (chain, role) = match &config.role {

@@ -47,6 +47,9 @@ const REPLICA_PARTS: [&str; 2] = ["lock", "map"];
 #[error("{0}. Until then, a node that is started waits")]
 pub(super) struct Late(String);
 
+/// The name of the check of the data folder.
+pub const DATA_FOLDER: &str = "data folder";
+
 /// The result of one check.
 pub struct Check {
     /// As `doctor` prints it.
@@ -71,7 +74,7 @@ pub fn checks(config: &Config) -> Vec<Check> {
         }
     };
     let required = [
-        ("data folder", folder(config, chain_id.as_ref())),
+        (DATA_FOLDER, folder(config, chain_id.as_ref())),
         ("ledger", ledger),
         ("settings", files(config)),
         ("ports", sockets(config)),
@@ -88,8 +91,27 @@ pub fn checks(config: &Config) -> Vec<Check> {
 
 /// Fails if the node cannot start, and otherwise returns the warnings.
 pub fn require(config: &Config) -> anyhow::Result<Vec<String>> {
+    warnings(checks(config))
+}
+
+/// Like [`require`], but only warns of what is normal early at boot, or on another machine than the node's:
+/// whatever the start waits for, and a data folder that is absent and cannot be made.
+pub fn require_settings(config: &Config) -> anyhow::Result<Vec<String>> {
+    let found = config.data.symlink_metadata();
+    let is_absent = found.is_err_and(|error| error.kind() == ErrorKind::NotFound);
+    let mut checks = checks(config);
+    for check in &mut checks {
+        let is_late = check.result.as_ref().is_err_and(|error| error.is::<Late>());
+        if is_late || (is_absent && check.name == DATA_FOLDER) {
+            check.is_required = false;
+        }
+    }
+    warnings(checks)
+}
+
+fn warnings(checks: Vec<Check>) -> anyhow::Result<Vec<String>> {
     let mut warnings = Vec::new();
-    for check in checks(config) {
+    for check in checks {
         match check.result {
             Err(error) if check.is_required => return Err(error),
             Err(error) => warnings.push(format!("{}: {error:#}", check.name)),

@@ -13,6 +13,13 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     for id in 1..=4 {
         cluster.run_ok("check", id, &[]).await;
     }
+    // The settings of another machine: this address is reserved for documentation.
+    let args = ["--grpc", "192.0.2.77:7401", "--strict"];
+    for (args, expected) in [(&args[..2], 0), (&args[..], 1)] {
+        let (code, text) = cluster.run("check", 1, args).await;
+        assert_eq!(code, Some(expected), "{text}");
+        assert!(text.contains("does not have that address"), "{text}");
+    }
 
     // Alone a node certifies nothing, and says so with a stable reason.
     cluster.start(2).await;

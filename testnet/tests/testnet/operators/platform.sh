@@ -96,19 +96,24 @@ done <<END
 CAIRN_COSIGN_KEY=open/cosign.key defaultMode: 0440
 CAIRN_COSIGN_KEY=closed/cosign.key defaultMode: 0440
 CAIRN_DATA=roots cannot write in
-CAIRN_DATA=roots/below cannot write in
 CAIRN_DATA=frozen Read-only file system
 CAIRN_DATA=newer a newer version
 CAIRN_ADMIN=roots/admin.sock cannot make the socket
 CAIRN_GRPC=127.0.0.11:80 ports below 1024
 END
+# As on another machine, where the data folder is absent.
+with=(CAIRN_DATA=roots/below)
+says "cannot write in" node 1 check
+refuses "cannot write in" node 1 check --strict
+for command in run doctor; do refuses "cannot write in" node 1 $command; done
 with=(CAIRN_MEMORY_MIB=100000000)
 says "lower memory_mib" node 1 check
 with=()
-says "fit together" node 1 check
+says "fit together" node 1 check --strict
 
 step "an address and a name come late"
-refuses "does not have that address" node 1 check --offices 192.0.2.1:7451
+says "does not have that address" node 1 check --offices 192.0.2.1:7451
+refuses "does not have that address" node 1 check --strict --offices 192.0.2.1:7451
 start 1 "" --offices 192.0.2.1:7451
 soon "does not have that address" cat 1.log
 start 2
