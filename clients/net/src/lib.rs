@@ -5,6 +5,7 @@
 //! | `certificates` | reads a certificate and its chain from a file |
 //! | `http` | the HTTP client for beacons, witnesses and webhooks |
 //! | `proxy` | chooses its proxy |
+//! | `tls_fault` | classifies the errors of TLS connections |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
@@ -13,3 +14,4 @@ pub mod certificates;
 pub mod http;
 #[cfg(feature = "http")]
 mod proxy;
+pub mod tls_fault;

@@ -2,12 +2,12 @@
 //! TLS on one side only, and a server that is no node.
 
 use std::error::Error;
-use std::io;
 use std::time::Duration;
 
+use cairn_net::tls_fault::{TlsFault, causes};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
-use tokio_rustls::rustls::{self, CertificateError};
+use tokio_rustls::rustls::CertificateError;
 use tonic::Status;
 use tonic::codegen::http::{StatusCode, Uri};
 
@@ -90,39 +90,24 @@ fn other_protocol(address: &str, first: &[u8]) -> Option<Diagnosis> {
 }
 
 fn find(error: &(dyn Error + 'static)) -> Option<(Cause, String)> {
-    if let Some(tls) = error.downcast_ref::<rustls::Error>() {
-        return match tls {
-            rustls::Error::InvalidCertificate(why) => Some(server_certificate_fault(why)),
-            // What came back is no TLS.
-            rustls::Error::InvalidMessage(_) => Some((Cause::NoTls, String::new())),
-            _ => None,
-        };
+    match TlsFault::find(error) {
+        Some(TlsFault::ServerCertificate(why)) => Some(server_certificate_fault(why)),
+        Some(TlsFault::NotTls) => Some((Cause::NoTls, String::new())),
+        Some(TlsFault::NoClientCertificate) => {
+            let message = "it serves only clients with a certificate that its operator has listed";
+            Some((Cause::NoClientCertificate, message.to_owned()))
+        }
+        Some(TlsFault::UnknownClientCertificate) => {
+            let message = "it does not accept this client certificate; its operator has to list the certificate \
+                           under auditors in node.toml";
+            Some((Cause::BadCertificate, message.to_owned()))
+        }
+        // Perhaps the first bytes of a TLS alert, read as the length of an HTTP/2 frame.
+        None => causes(error)
+            .filter_map(|cause| cause.downcast_ref::<h2::Error>())
+            .any(|http2| http2.reason() == Some(h2::Reason::FRAME_SIZE_ERROR))
+            .then(|| (Cause::OnlyTls, String::new())),
     }
-    // Perhaps the first bytes of a TLS alert, read as the length of an HTTP/2 frame.
-    let http2 = error.downcast_ref::<h2::Error>();
-    if http2.is_some_and(|error| error.reason() == Some(h2::Reason::FRAME_SIZE_ERROR)) {
-        return Some((Cause::OnlyTls, String::new()));
-    }
-    let io = error.downcast_ref::<io::Error>();
-    if let Some(rejected) = io.and_then(|error| rejected(&error.to_string())) {
-        return Some(rejected);
-    }
-    // An error inside an I/O error is not its source.
-    let inner = io.and_then(io::Error::get_ref);
-    let found = inner.and_then(|inner| find(inner));
-    found.or_else(|| error.source().and_then(find))
-}
-
-/// What the node's TLS alert says about the client's certificate. HTTP/2 keeps only the text of an alert.
-fn rejected(error: &str) -> Option<(Cause, String)> {
-    if error.ends_with("alert: CertificateRequired") {
-        let message = "it serves only clients with a certificate that its operator has listed";
-        return Some((Cause::NoClientCertificate, message.to_owned()));
-    }
-    let message = "it does not accept this client certificate; its operator has to list the certificate \
-                   under auditors in node.toml";
-    let unknown = error.ends_with("alert: UnknownCA");
-    unknown.then(|| (Cause::BadCertificate, message.to_owned()))
 }
 
 fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
@@ -159,7 +144,10 @@ fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::io;
+
     use futures::FutureExt as _;
+    use tokio_rustls::rustls;
 
     use super::*;
 

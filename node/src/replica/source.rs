@@ -2,12 +2,14 @@
 //!
 //! The files are read for each connection, so a renewed certificate needs no restart.
 
-use std::error::Error as _;
+use std::error::Error;
+use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
 use cairn_net::certificates;
+use cairn_net::tls_fault::{TlsFault, causes};
 use cairn_platform::text_file::read_pem;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
@@ -130,39 +132,73 @@ impl Source for RemoteSource {
 
 /// Why a source failed, with what to do if the settings are the likely cause.
 pub fn describe(status: &Status) -> String {
-    let causes = std::iter::successors(status.source(), |cause| (*cause).source());
-    let cause = causes.last().map(ToString::to_string);
-    let cause = cause.unwrap_or_else(|| status.message().to_owned());
-    let advice = if cause.contains("alert: UnknownCA") {
-        "; its operator has to list this replica's certificate under [replicas.certificates]"
-    } else if cause.contains("invalid peer certificate") {
-        "; follow.ca must have its certificate or its issuer's, and follow.sources a name in it"
-    } else if cause.contains("corrupt message") {
-        "; follow.sources must name the port of its listener [replicas]"
-    } else if cause.contains("Connection refused") {
-        "; is that node running, and was it restarted after [replicas] was added?"
-    } else if cause.contains("connection closed") || cause.contains("broken pipe") {
-        // In TLS 1.3, a client's certificate is rejected after the client has begun to send, so the alert can be lost.
-        "; if this repeats, ask its operator whether [replicas.certificates] lists this replica's certificate"
-    } else {
-        ""
+    let Some(error) = status.source() else {
+        return status.message().to_owned();
     };
-    format!("{cause}{advice}")
+    let cause = causes(error).last().unwrap_or(error);
+    format!("{cause}{}", advice(error))
+}
+
+fn advice(error: &(dyn Error + 'static)) -> &'static str {
+    let has = |kind: ErrorKind| {
+        causes(error)
+            .filter_map(|cause| cause.downcast_ref::<io::Error>())
+            .any(|cause| cause.kind() == kind)
+    };
+    let is_closed = causes(error)
+        .filter_map(|cause| cause.downcast_ref::<hyper::Error>())
+        .any(|cause| cause.is_canceled() || cause.is_closed());
+    match TlsFault::find(error) {
+        Some(TlsFault::UnknownClientCertificate | TlsFault::NoClientCertificate) => {
+            "; its operator has to list this replica's certificate under [replicas.certificates]"
+        }
+        Some(TlsFault::ServerCertificate(_)) => {
+            "; follow.ca must have its certificate or its issuer's, and follow.sources a name in it"
+        }
+        Some(TlsFault::NotTls) => "; follow.sources must name the port of its listener [replicas]",
+        None if has(ErrorKind::ConnectionRefused) => {
+            "; is that node running, and was it restarted after [replicas] was added?"
+        }
+        // In TLS 1.3, a client's certificate is rejected after the client has begun to send, so the alert can be lost.
+        None if is_closed || has(ErrorKind::BrokenPipe) => {
+            "; if this repeats, ask its operator whether [replicas.certificates] lists this replica's certificate"
+        }
+        None => "",
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use tokio_rustls::rustls::{self, CertificateError, InvalidMessage};
+
     use super::*;
 
     #[test]
     fn a_failed_connection_names_the_setting_to_check() {
-        for (cause, setting) in [
-            ("Connection refused (os error 111)", "[replicas]"),
-            ("connection closed", "[replicas.certificates]"),
-            ("closed because of a broken pipe", "[replicas.certificates]"),
+        let untrusted = rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer);
+        let not_tls = rustls::Error::InvalidMessage(InvalidMessage::InvalidContentType);
+        for (error, setting) in [
+            (io::Error::from(ErrorKind::ConnectionRefused), "[replicas]"),
+            (ErrorKind::BrokenPipe.into(), "[replicas.certificates]"),
+            (
+                io::Error::other("received fatal alert: UnknownCA"),
+                "under [replicas.certificates]",
+            ),
+            (io::Error::other(untrusted), "follow.ca"),
+            (
+                io::Error::other(not_tls),
+                "follow.sources must name the port",
+            ),
         ] {
-            let text = describe(&Status::unavailable(cause));
-            assert!(text.starts_with(cause) && text.contains(setting), "{text}");
+            let cause = error.to_string();
+            let text = describe(&Status::from_error(Box::new(error)));
+            assert!(text.starts_with(&cause) && text.contains(setting), "{text}");
         }
+    }
+
+    #[test]
+    fn the_words_in_a_sources_answer_choose_no_advice() {
+        let message = "invalid peer certificate";
+        assert_eq!(describe(&Status::unavailable(message)), message);
     }
 }
