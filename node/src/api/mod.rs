@@ -66,6 +66,7 @@ use self::readiness::{follow_health, health_service};
 use self::services::{admin, audit, code, inbox, ledger, lottery, replica, replica_admin};
 use crate::backend::Backend;
 use crate::config::Config;
+use crate::disk::scrubber::Scrubber;
 use crate::inbox::Inbox;
 use crate::index::Index;
 use crate::monitoring::metrics::Metrics;
@@ -93,6 +94,8 @@ pub struct ApiServer {
     pub site: Arc<Site>,
     /// The settings, for the operator.
     pub config: Arc<Config>,
+    /// Knows which files are damaged.
+    pub scrubber: Scrubber,
     /// Ends listeners and streams.
     pub stop: CancellationToken,
 }
@@ -242,6 +245,7 @@ impl ApiServer {
                     chain: chain.clone(),
                     peers: member.peers.clone(),
                     config: self.config.clone(),
+                    scrubber: self.scrubber.clone(),
                 };
                 routes = routes.add_service(AdminServiceServer::new(admin.clone()));
                 routes = routes.add_service(RecoveryServiceServer::new(admin.clone()));
@@ -256,6 +260,7 @@ impl ApiServer {
                 let admin = replica_admin::ReplicaAdminApi {
                     replica: replica.clone(),
                     config: self.config.clone(),
+                    scrubber: self.scrubber.clone(),
                 };
                 routes = routes.add_service(AdminServiceServer::new(admin.clone()));
                 routes = routes.add_service(ReplicaAdminServiceServer::new(admin));

@@ -9,7 +9,8 @@ use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
 use super::{faults, memory, watchdog};
 use crate::config::{Config, TlsFiles};
-use crate::disk::{self, last_runs, scrubber};
+use crate::disk::scrubber::Scrubber;
+use crate::disk::{self, last_runs};
 use crate::tls::{ClientCertificates, Tls};
 
 /// A certificate that expires within this time should be renewed.
@@ -46,8 +47,8 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
 }
 
 /// What this process has found out about its data and its threads.
-pub fn data_faults(config: &Config) -> Vec<Fault> {
-    let damaged = scrubber::findings().damaged.into_iter().map(|path| {
+pub fn data_faults(config: &Config, scrubber: &Scrubber) -> Vec<Fault> {
+    let damaged = scrubber.findings().damaged.into_iter().map(|path| {
         let path = path.display();
         Fault {
             text: format!("the file {path} is damaged: see docs/emergencies.md, A file is damaged"),

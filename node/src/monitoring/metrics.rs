@@ -27,6 +27,7 @@ use tokio::sync::Semaphore;
 use super::machine;
 use crate::backend::Backend;
 use crate::config::Config;
+use crate::disk::scrubber::Scrubber;
 use crate::disk::usage::{self, Usage};
 use crate::disk::{self, last_runs};
 use crate::log;
@@ -420,7 +421,13 @@ impl Metrics {
         );
     }
 
-    fn observe(&self, backend: &Backend, config: &Config, certificates: &[(&'static str, Tls)]) {
+    fn observe(
+        &self,
+        backend: &Backend,
+        config: &Config,
+        scrubber: &Scrubber,
+        certificates: &[(&'static str, Tls)],
+    ) {
         let data = &config.data;
         set(
             &self.resident_memory,
@@ -435,7 +442,7 @@ impl Metrics {
         self.dropped_lines
             .inner()
             .store(log::dropped_lines(), Ordering::Relaxed);
-        let found = disk::scrubber::findings();
+        let found = scrubber.findings();
         set(&self.damaged_files, found.damaged.len() as u64);
         set(&self.last_scrub, found.finished_ms / 1000);
         set(&self.disk_free, disk::free(data).unwrap_or(0));
@@ -543,6 +550,7 @@ pub async fn serve(
     metrics: Arc<Metrics>,
     backend: Backend,
     config: Arc<Config>,
+    scrubber: Scrubber,
     certificates: Vec<(&'static str, Tls)>,
 ) {
     let registry = Arc::new(metrics.registry(&backend));
@@ -560,7 +568,7 @@ pub async fn serve(
                 continue;
             }
         };
-        metrics.observe(&backend, &config, &certificates);
+        metrics.observe(&backend, &config, &scrubber, &certificates);
         let registry = registry.clone();
         tokio::spawn(async move {
             let scrape = tokio::time::timeout(SCRAPE_DEADLINE, answer(stream, &registry));

@@ -5,12 +5,13 @@ use cairn_proto::v1::{Fault, GetReplicaStatusResponse};
 use super::{faults, machine};
 use crate::config::Config;
 use crate::disk;
+use crate::disk::scrubber::Scrubber;
 
 /// All that is wrong with the replica that has this status, and with its machine.
-pub fn all(config: &Config, status: &GetReplicaStatusResponse) -> Vec<Fault> {
+pub fn all(config: &Config, scrubber: &Scrubber, status: &GetReplicaStatusResponse) -> Vec<Fault> {
     let mut faults = of_replica(status);
     faults.extend(disk::free(&config.data).ok().and_then(faults::low_space));
-    faults.extend(machine::data_faults(config));
+    faults.extend(machine::data_faults(config, scrubber));
     faults.extend(machine::certificate_faults(config));
     faults
 }

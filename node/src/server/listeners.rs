@@ -26,7 +26,8 @@ use crate::api::{
 };
 use crate::backend::Backend;
 use crate::config::{Config, FollowConfig, Witness};
-use crate::disk::{CLOSE_TIMEOUT, backup_lock, scrubber};
+use crate::disk::scrubber::Scrubber;
+use crate::disk::{CLOSE_TIMEOUT, backup_lock};
 use crate::monitoring::memory;
 use crate::monitoring::metrics::{self, Metrics};
 use crate::tls::{ClientCertificates, Tls};
@@ -133,6 +134,7 @@ impl Listeners {
         let (stop, metrics) = (CancellationToken::new(), Arc::<Metrics>::default());
         let services = Arc::new(ApiServer {
             config: Arc::new(config.clone()),
+            scrubber: Scrubber::default(),
             backend,
             member,
             site: Arc::new(site(config, &chain)?),
@@ -174,6 +176,7 @@ impl Listeners {
                     services.metrics.clone(),
                     services.backend.clone(),
                     services.config.clone(),
+                    services.scrubber.clone(),
                     certificates.clone(),
                 ));
             }
@@ -186,7 +189,7 @@ impl Listeners {
                 tokio::spawn(publisher.run());
             }
             tokio::spawn(memory::watch(services.backend.clone(), config.memory));
-            scrubber::start(config.data.clone())?;
+            services.scrubber.clone().start(config.data.clone())?;
             tokio::spawn(reloader.follow(config));
             for (_, tls) in certificates {
                 tokio::spawn(tls.follow());

@@ -16,6 +16,7 @@ use tonic::{Code, Request, Response, Status};
 use super::reader::Reader;
 use crate::api::errors::{Failure, invalid, no_view, reason, unreadable};
 use crate::config::Config;
+use crate::disk::scrubber::Scrubber;
 use crate::disk::usage::Usage;
 use crate::inbox::Inbox;
 use crate::log;
@@ -32,6 +33,7 @@ pub struct AdminApi {
     pub peers: Arc<Peers>,
     /// The node's settings.
     pub config: Arc<Config>,
+    pub scrubber: Scrubber,
 }
 
 impl AdminApi {
@@ -139,7 +141,7 @@ impl AdminService for AdminApi {
             recovery: status.recovery.map(|it| it.to_string()).unwrap_or_default(),
             unanswered: status.unanswered,
             can_resume: status.can_resume,
-            data_faults: machine::data_faults(&self.config),
+            data_faults: machine::data_faults(&self.config, &self.scrubber),
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // This reads files, so it runs on a blocking thread. That fails only during shutdown.

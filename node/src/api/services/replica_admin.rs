@@ -12,6 +12,7 @@ use tonic::{Request, Response, Status};
 use super::admin::set_log_levels;
 use crate::api::errors::members_only;
 use crate::config::Config;
+use crate::disk::scrubber::Scrubber;
 use crate::monitoring::{replica_faults, standing};
 use crate::replica::Replica;
 
@@ -21,14 +22,17 @@ pub struct ReplicaAdminApi {
     pub replica: Arc<Replica>,
     /// The node's settings.
     pub config: Arc<Config>,
+    pub scrubber: Scrubber,
 }
 
 impl ReplicaAdminApi {
     async fn status(&self) -> v1::GetReplicaStatusResponse {
         let mut status = self.replica.status();
-        let (config, reported) = (self.config.clone(), status.clone());
+        let (api, reported) = (self.clone(), status.clone());
         // This reads files, so it runs on a blocking thread. That fails only during shutdown.
-        let faults = tokio::task::spawn_blocking(move || replica_faults::all(&config, &reported));
+        let faults = tokio::task::spawn_blocking(move || {
+            replica_faults::all(&api.config, &api.scrubber, &reported)
+        });
         status.faults = faults.await.unwrap_or_default();
         status
     }
