@@ -95,8 +95,7 @@ impl Ledger {
 }
 
 fn to_act(act: &v1::AuthorityAct) -> Act {
-    let kind = act.kind().as_str_name();
-    let kind = kind.strip_prefix("ACT_KIND_").unwrap_or(kind);
+    let kind = act.kind().short_name();
     Act {
         kind: kind.to_ascii_lowercase().replace('_', " "),
         time_ms: act.timestamp_ms as f64,

@@ -277,10 +277,7 @@ impl HeldCode {
         let rule: Option<v1::RegionRuleState> = self.message(&rule_key(state));
         let rule = rule.and_then(|state| state.rule).unwrap_or_default();
         let next = facts.until_ms.map(|at_ms| CodeFacts::at(state, at_ms));
-        let role = rule
-            .appeals_role()
-            .as_str_name()
-            .trim_start_matches("ROLE_");
+        let role = rule.appeals_role().short_name();
         let role = Some(role).filter(|_| rule.appeals_role != 0);
         let (appeal, appeal_number, decision_leaf) = self.appeal(&facts).unwrap_or_default();
         let (released_by, released_at_ms) = match facts.set_by {

@@ -126,8 +126,7 @@ impl Ledger {
 impl Entry {
     fn of(entry: &VerifiedEntry, body: &[u8]) -> Entry {
         let envelope = &entry.envelope;
-        let kind = envelope.kind().as_str_name();
-        let kind = kind.strip_prefix("ENTRY_KIND_").unwrap_or(kind);
+        let kind = envelope.kind().short_name();
         let approvals = entry.signers.iter();
         let approvals = approvals.filter(|(_, purpose)| *purpose == SignaturePurpose::Approval);
         let signers = std::iter::once(&envelope.author).chain(approvals.map(|(key, _)| key));

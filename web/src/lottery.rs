@@ -484,9 +484,7 @@ pub(crate) fn title(rules: &v1::LotteryOpen) -> String {
 }
 
 pub(crate) fn stage(stage: LotteryStage) -> String {
-    let name = stage.as_str_name();
-    let name = name.strip_prefix("LOTTERY_STAGE_").unwrap_or(name);
-    name.to_ascii_lowercase()
+    stage.short_name().to_ascii_lowercase()
 }
 
 #[cfg(test)]

@@ -55,9 +55,7 @@ pub struct FirstAuthor {
 }
 
 fn role_key(role: v1::Role) -> String {
-    let name = role.as_str_name();
-    let name = name.strip_prefix("ROLE_").unwrap_or(name);
-    name.to_ascii_lowercase().replace('_', "-")
+    role.short_name().to_ascii_lowercase().replace('_', "-")
 }
 
 #[wasm_bindgen]

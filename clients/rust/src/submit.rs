@@ -90,8 +90,7 @@ pub fn state_label(state: EntryState) -> &'static str {
 
 /// The name of a reject reason, as in the formats.
 pub fn reject_reason(reason: v1::RejectReason) -> &'static str {
-    let name = reason.as_str_name();
-    name.strip_prefix("REJECT_REASON_").unwrap_or(name)
+    reason.short_name()
 }
 
 /// Describes a rejection: the reason's name and explanation, and details from the rules.

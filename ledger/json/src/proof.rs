@@ -280,7 +280,7 @@ pub fn certificate(checkpoint: &CertifiedCheckpoint) -> Value {
         .map(|(member, cosignature)| {
             json!({
                 "institution": member.institution,
-                "role": words::word(member.role().as_str_name().trim_start_matches("ROLE_")),
+                "role": words::word(member.role().short_name()),
                 "cosigned_at_ms": cosignature.cosigned_at_ms,
             })
         });

@@ -56,9 +56,7 @@ impl Denied {
             Denied::UnknownKey => "SIGNER_UNKNOWN",
             Denied::Clock => "MESSAGE_TIME_WRONG",
             Denied::NotInvolved(_) => "SENDER_NOT_INVOLVED",
-            Denied::Rejected(reason, _) => {
-                reason.as_str_name().trim_start_matches("REJECT_REASON_")
-            }
+            Denied::Rejected(reason, _) => reason.short_name(),
         }
     }
 }

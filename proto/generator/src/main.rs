@@ -9,6 +9,7 @@
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
 //! A test fails where the files are not what this program writes.
 //!
+//! `rust` writes the messages and services.
 //! `pins` reads `schema.toml`, and `labels` reads `labels.toml`. `http` makes the table of HTTP addresses, and `openapi` describes them, with
 //! limits and examples from `openapi_requests`, and what nodes add to answers from `openapi_facts`. `terms` reads
 //! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`. `page_fields` writes the fields of
@@ -23,6 +24,7 @@ mod openapi_requests;
 mod page_fields;
 mod pins;
 mod reference;
+mod rust;
 mod terms;
 
 use std::collections::HashMap;
@@ -100,14 +102,7 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
         reference::rejections(&descriptors)?,
     )?;
 
-    tonic_prost_build::configure()
-        .out_dir(out)
-        .bytes(".")
-        // Released with these traits. prost leaves them out for a message with a list of messages.
-        .type_attribute(".cairn.v1.PlaceState", "#[derive(Eq, Hash)]")
-        .client_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
-        .server_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
-        .compile_fds(descriptors)?;
+    write(out.join(rust::FILE), rust::source(&descriptors)?)?;
     Ok(())
 }
 

@@ -225,8 +225,7 @@ impl Known {
 }
 
 fn refused((reason, message): (RejectReason, String)) -> JsError {
-    let reason = reason.as_str_name().trim_start_matches("REJECT_REASON_");
-    error_of("Refused", reason, message)
+    error_of("Refused", reason.short_name(), message)
 }
 
 impl Known {

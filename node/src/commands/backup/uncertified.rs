@@ -79,8 +79,7 @@ fn describe(state: &StateStore, signed: &v1::SignedEntry) -> anyhow::Result<Stri
     let envelope: v1::Envelope = canonical::decode(&signed.envelope)?;
     let author = signers::signer(state, &envelope.author)?.unwrap_or_default();
     let author = signers::author(state, &author)?.map_or_else(String::new, |author| author.name);
-    let kind = envelope.kind().as_str_name();
-    let kind = kind.trim_start_matches("ENTRY_KIND_").to_lowercase();
+    let kind = envelope.kind().short_name().to_lowercase();
     let id = hash::plain(&signed.envelope);
     let until = date(envelope.not_after_ms);
     Ok(format!("{kind:<20} until {until}  {id}  {author}"))

@@ -7,7 +7,7 @@ use super::read;
 
 /// A kind as the documents write it, such as `code-issue` with its quotes.
 fn quoted(kind: &Kind) -> String {
-    let name = kind.kind.as_str_name().trim_start_matches("ENTRY_KIND_");
+    let name = kind.kind.short_name();
     format!("`{}`", name.to_lowercase().replace('_', "-"))
 }
 

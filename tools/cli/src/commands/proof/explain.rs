@@ -330,8 +330,7 @@ fn lottery_label(
         .rules
         .as_ref()
         .map_or("", |rules| rules.title.as_str());
-    let stage = state.stage().as_str_name();
-    let stage = stage.strip_prefix("LOTTERY_STAGE_").unwrap_or(stage);
+    let stage = state.stage().short_name();
     let (stage, rows) = (stage.to_lowercase(), count(state.rows));
     let mut facts = vec![format!(
         "lottery {id}, {title}, is {stage} with {rows} rows"

@@ -1,0 +1,60 @@
+//! The messages and services in Rust: what tonic generates, with two additions.
+
+use std::error::Error;
+use std::fmt::Write as _;
+use std::fs;
+
+use prost_types::FileDescriptorSet;
+
+use crate::constant;
+
+/// tonic names the file after the package.
+pub const FILE: &str = "cairn.v1.rs";
+
+const DEFAULT_BODY: &str = r#" {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }"#;
+
+/// The content of [`FILE`].
+pub fn source(descriptors: &FileDescriptorSet) -> Result<String, Box<dyn Error>> {
+    let out = tempfile::tempdir()?;
+    tonic_prost_build::configure()
+        .out_dir(out.path())
+        .bytes(".")
+        // Released with these traits. prost leaves them out for a message with a list of messages.
+        .type_attribute(".cairn.v1.PlaceState", "#[derive(Eq, Hash)]")
+        .client_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
+        .server_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
+        .compile_fds(descriptors.clone())?;
+    let mut text = add_default_bodies(&fs::read_to_string(out.path().join(FILE))?);
+    for found in descriptors.file.iter().flat_map(|file| &file.enum_type) {
+        let (name, prefix) = (found.name(), constant(found.name()));
+        writeln!(
+            text,
+            r#"impl {name} {{
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {{
+        let name = self.as_str_name();
+        name.strip_prefix("{prefix}_").unwrap_or(name)
+    }}
+}}"#
+        )?;
+    }
+    Ok(text)
+}
+
+/// Gives each method of a server's trait a body, unless it returns a stream, so that a new method breaks no
+/// implementation. tonic's `generate_default_stubs` would remove the released associated types of the streams.
+fn add_default_bodies(source: &str) -> String {
+    // The methods of clients begin with `pub`.
+    const METHOD: &str = "\n        async fn ";
+    let parts = source.split(METHOD).enumerate();
+    let parts = parts.map(|(place, part)| match part.split_once(';') {
+        Some((signature, rest)) if place > 0 && !signature.contains("Self::") => {
+            format!("{signature}{DEFAULT_BODY}{rest}")
+        }
+        _ => part.to_owned(),
+    });
+    Vec::from_iter(parts).join(METHOD)
+}
