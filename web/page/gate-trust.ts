@@ -2,7 +2,7 @@
 //
 // Both are stored, and shared with the device's other tabs. With a network, the trust file is renewed by itself.
 
-import { Gate, type ScanResult } from "../generated/cairn.js";
+import { Gate, Renewal, type ScanResult } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
 import { fill, h } from "./dom.js";
 import { details, notice } from "./parts.js";
@@ -11,6 +11,8 @@ import { moment, t } from "./words.js";
 
 const TRUST = "cairn.trust";
 const SCANNED = "cairn.scanned";
+/** The evidence of rollbacks. */
+const ROLLBACK = "cairn.rollback";
 /** How often the warnings are looked at, and a renewal that failed is tried again. */
 const TICK_MS = 30_000;
 /** The time between renewals. */
@@ -25,6 +27,9 @@ export class Trusted {
   readonly warnings = h("div", { class: "spot" });
   /** Until when the gate works. */
   readonly end = h("p", { class: "hint" });
+  /** The trust file in use, and the evidence. A private window stores neither. */
+  private file: Uint8Array = new Uint8Array();
+  private rollback = "";
   private warned = "";
   private triedMs = 0;
   private renewedMs = 0;
@@ -41,11 +46,12 @@ export class Trusted {
     }, TICK_MS);
     signal.addEventListener("abort", () => clearInterval(ticks));
     addEventListener("online", () => setTimeout(() => this.renewSoon(), URGENT_MS), { signal });
-    addEventListener("storage", ({ key }) => (key === TRUST || key === SCANNED) && this.load(), { signal });
+    addEventListener("storage", ({ key }) => [TRUST, SCANNED, ROLLBACK].includes(key ?? "") && this.load(), { signal });
   }
 
   /** Takes what the device has stored. */
   load(): void {
+    this.rollback = stored(ROLLBACK);
     try {
       this.use(new TextEncoder().encode(stored(TRUST)));
     } catch {
@@ -65,12 +71,32 @@ export class Trusted {
     const newest = await this.session?.checkpoint();
     if (!this.session || !newest || newest instanceof Unknown) return undefined;
     try {
-      this.take(this.session.ledger.trustFile(new TextEncoder().encode(stored(TRUST))));
-      this.renewedMs = Date.now();
+      await this.renewFrom(this.session);
     } catch {
       // The gate goes on with the file that it has, and warns before its end.
     }
     return newest.asOfMs;
+  }
+
+  private async renewFrom(session: Session): Promise<void> {
+    const kept = this.file;
+    const renewal = new Renewal(session.ledger, kept);
+    for (let request = renewal.request(); request; request = renewal.request()) {
+      const taken: unknown = await session.fetch(renewal.method, request, (answer) => renewal.take(session.ledger, answer));
+      if (taken instanceof Unknown) return;
+    }
+    // Another tab, or a person, has replaced the file meanwhile.
+    if (kept !== this.file) return;
+    const { trust, evidence } = renewal.finish(this.rollback);
+    this.keepEvidence(evidence);
+    if (trust) this.take(trust);
+    this.renewedMs = Date.now();
+  }
+
+  private keepEvidence(evidence: string): void {
+    if (evidence !== this.rollback) store(ROLLBACK, evidence);
+    this.rollback = evidence;
+    this.warn();
   }
 
   /** Renews in the background. A file of another ledger that somebody has chosen stays. */
@@ -92,6 +118,7 @@ export class Trusted {
     const isFirst = !this.gate;
     this.gate?.renew(trust, pinned);
     this.gate ??= new Gate(trust, pinned);
+    this.file = trust;
     if (stored(SCANNED)) this.gate.restore(stored(SCANNED));
     this.warn();
     if (isFirst) this.opened(this.gate);
@@ -101,8 +128,8 @@ export class Trusted {
     if (!this.gate) return;
     const [{ alarm }, end, endsSoon] = [this.gate, moment(this.gate.notAfterMs), this.gate.endsSoon(Date.now())];
     // Screen readers would read them again.
-    if (this.warned === [alarm, end, endsSoon].join()) return;
-    this.warned = [alarm, end, endsSoon].join();
+    if (this.warned === [alarm, end, endsSoon, this.rollback].join()) return;
+    this.warned = [alarm, end, endsSoon, this.rollback].join();
     this.end.textContent = t(
       `不联网可用到 ${end}。只放行一小时内更新过的绿码。`,
       `It works without a network until ${end}. Green passes that are at most an hour old are let through.`,
@@ -115,10 +142,17 @@ export class Trusted {
       `本设备须在 ${end} 之前联网一次或换用新的信任文件，否则无法查验。`,
       `This device checks no pass after ${end}, unless it goes online or gets a new trust file.`,
     );
-    const evidence = () => details(t("详情", "Details"), h("textarea", { readonly: true, rows: 6, "aria-label": t("证据", "Evidence") }, `${alarm}\n${stored(SCANNED)}`));
+    const rolledBack = t(
+      "账本被回滚：已经认证的记录不见了，通行码显示的状态可能不实。查验照常进行。请把详情中的证据交给各成员机构。",
+      "The ledger was rolled back: certified entries are gone, and passes may show a false status. The gate stays open. Give the evidence under Details to the institutions.",
+    );
+    const evidence = (text: string, ...more: HTMLElement[]) =>
+      details(t("详情", "Details"), h("textarea", { readonly: true, rows: 6, "aria-label": t("证据", "Evidence") }, text), ...more);
+    const remove = h("button", { type: "button", on: { click: () => this.keepEvidence("") } }, t("证据已交出，删除", "It is handed over: delete it"));
     fill(
       this.warnings,
-      alarm !== "" && notice("no", h("p", { id: "alarm" }, conflict), evidence()),
+      alarm !== "" && notice("no", h("p", { id: "alarm" }, conflict), evidence(`${alarm}\n${stored(SCANNED)}`)),
+      this.rollback !== "" && notice("no", h("p", { id: "rollback" }, rolledBack), evidence(this.rollback, remove)),
       endsSoon && notice("care", h("p", { id: "ends-soon" }, ending)),
     );
   }

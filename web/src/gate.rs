@@ -8,15 +8,10 @@ use std::ops::RangeInclusive;
 use cairn_ledger::pass::gate::{self, Conflict, GatePolicy, Proven, Scan};
 use cairn_ledger::pass::rejection::{IdCardError, Rejection, name};
 use cairn_ledger::trust::Trust;
-use cairn_proto::v1;
 use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
-use crate::ledger::Ledger;
 use crate::text::escape;
-
-/// How long a gate goes on without a node.
-const LIFETIME_MS: u64 = 30 * 86_400_000;
 
 /// Verifies passes with a trust file.
 #[wasm_bindgen]
@@ -193,88 +188,6 @@ impl GateResult {
             age_ms: proven.map(|proven| proven.age_ms as f64),
             region: proven.map_or(String::new(), |proven| escape(&proven.state.region)),
             asks_for_card: reason.is_some_and(|reason| card.contains(reason)),
-        }
-    }
-}
-
-#[wasm_bindgen]
-impl Ledger {
-    /// Creates a trust file from the known data, for a gate that has none. It is valid for thirty
-    /// days after the newest checkpoint. If the file that the device has `kept` is further, that one
-    /// is returned: only the higher certificate reveals passes from a rollback.
-    #[wasm_bindgen(js_name = trustFile)]
-    pub fn trust_file(&self, kept: &[u8]) -> Result<Vec<u8>, JsError> {
-        let newest = self.newest();
-        let newest = newest.ok_or_else(|| Rejected::new("no checkpoint is known yet"))?;
-        let checkpoint = newest.to_proto();
-        if let Ok(trust) = Trust::read(kept)
-            && trust.own().newest().header().height > newest.header().height
-            // This fails for another ledger, and for the new members after a restart.
-            && trust.own().epochs().certify(&checkpoint).is_ok()
-        {
-            return Ok(kept.to_vec());
-        }
-        let mut epoch_changes = Vec::new();
-        self.pinned.complete(&mut epoch_changes, Some(&checkpoint));
-        let trust = Trust::of(v1::TrustFile {
-            ledgers: vec![v1::TrustedLedger {
-                genesis: self.chain.bytes.clone(),
-                epoch_changes,
-                checkpoint: Some(checkpoint),
-            }],
-            not_after_ms: newest.latest_as_of_ms().saturating_add(LIFETIME_MS),
-            rejections: Vec::new(),
-            ..Default::default()
-        })?;
-        Ok(trust.write().to_vec())
-    }
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use cairn_ledger::{canonical, checkpoint, file};
-    use ed25519_dalek::SigningKey;
-    use prost::Message as _;
-
-    use super::*;
-
-    const RECEIPT: &[u8] = include_bytes!("../../ledger/vectors/receipt.proof");
-
-    /// The page's ledger after a node has shown a block at this height, cosigned at this time.
-    fn showing(height: u64, at_ms: u64) -> Ledger {
-        let proof: v1::ProofFile = file::read("CAIRN PROOF", RECEIPT).unwrap();
-        let mut ledger = Ledger::of(&proof.genesis, "").unwrap();
-        let header = proof.receipt.unwrap().checkpoint.unwrap().header;
-        let header = v1::Header::decode(header).unwrap();
-        let header = canonical::encode(&v1::Header { height, ..header });
-        let (chain, hash) = (&ledger.chain, checkpoint::header_hash(&header));
-        // The keys of the vectors consist of one repeated byte.
-        let keys = (0..=u8::MAX).map(|byte| SigningKey::from_bytes(&[byte; 32]));
-        let all = keys.map(|key| checkpoint::cosign(&key, &chain.id, &hash, at_ms));
-        let members = &chain.members.members;
-        let of_members = all.filter(|it| members.iter().any(|m| m.cosign_key == it.public_key));
-        let mut cosignatures: Vec<_> = of_members.collect();
-        cosignatures.sort_by(|a, b| a.public_key.cmp(&b.public_key));
-        let response = v1::GetCheckpointResponse {
-            checkpoint: Some(v1::Checkpoint {
-                header,
-                cosignatures,
-            }),
-            ..Default::default()
-        };
-        ledger.checkpoint(&response.encode_to_vec()).unwrap();
-        ledger
-    }
-
-    #[test]
-    fn a_lower_block_does_not_replace_the_trust_file_of_the_device() {
-        let kept = showing(84, 1_000).trust_file(&[]).unwrap();
-        assert_eq!(showing(81, 60_000).trust_file(&kept).unwrap(), kept);
-        for height in [84, 85] {
-            let renewed = showing(height, 60_000).trust_file(&kept).unwrap();
-            let renewed = Trust::read(&renewed).unwrap();
-            assert_eq!(renewed.own().newest().latest_as_of_ms(), 60_000);
         }
     }
 }

@@ -13,8 +13,8 @@
 //! - Lotteries: `lottery` (the state), `preparation` (what came before the draw), `standing` (one applicant's
 //!   result), `facts` (attempts, who could choose, replaced flats), `others` (the organiser's other draws),
 //!   `winners` (pages of a ranking), `prizes` (who chose which flat) and `draw` (the whole draw, repeated).
-//! - Health codes: `holder` makes a holder's pass, `gate` verifies passes, `acts` lists an authority's acts, and
-//!   `orders` reads an order.
+//! - Health codes: `holder` makes a holder's pass, `gate` verifies passes, `trust` renews the gate's file, `acts`
+//!   lists an authority's acts, and `orders` reads an order.
 //! - Audits: `overview` says what the ledger is, `log` proves single entries, `value` any value of the map, and
 //!   `proof_file` verifies files.
 //! - Shared: `certificate`, `error` and `text`.
@@ -40,6 +40,7 @@ mod proof_file;
 mod requests;
 mod standing;
 mod text;
+mod trust;
 mod value;
 mod winners;
 

@@ -2,12 +2,13 @@
 
 import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
-import { id, index } from "./given.js";
+import { type Bytes, id, index, text } from "./given.js";
 import { type Checkpoint, certified, page } from "./log.js";
 import { type Judge, Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
-import { Known, loading, type Wanted } from "./program.js";
+import { Known, loading, NextTrust, type Wanted } from "./program.js";
 import { type Entry, type Facts, type Proof, verify } from "./proof.js";
 import { age, CHECKPOINT, type Dated, Recent, tooOld } from "./recent.js";
+import { completeTrust } from "./trust.js";
 
 /** How long a node waits for the certificate of an entry. */
 const CERTIFIED_MS = 10_000;
@@ -397,10 +398,17 @@ export class Ledger {
     throw tooOld(answer, "this may have changed since");
   }
 
-  /** The ledger's members with their proof, with which a `Gate` verifies passes for so many days. */
-  async trustFile(days = 30): Promise<string> {
-    const { answer } = this.#notTooOld(await this.#recent.checkpoint(this.#nodes.deadline()));
-    return checked(Usage, () => this.#known.trustFile(answer, index("days", days)));
+  /**
+   * The ledger's members, rejections and recognitions, with which a `Gate` verifies passes for so many days. `previous` is the
+   * gate's present file: a warning names what that knew and the new one lacks. If the members have rolled it back,
+   * `InvalidProof` is thrown with the reason "FORK": keep it as evidence, and call again without it.
+   */
+  async trustFile(days = 30, { previous }: { previous?: string | Bytes } = {}): Promise<string> {
+    const until = this.#nodes.deadline();
+    const present = previous === undefined ? undefined : text("the trust file", previous);
+    const { answer } = this.#notTooOld(await this.#recent.checkpoint(until));
+    const next = checked(Usage, () => new NextTrust(this.#known, answer, index("days", days), present));
+    return completeTrust(next, this.#nodes, (namespace, key) => this.#value(namespace, key, until), until);
   }
 
   /** How many entries are recorded. Whoever only wants new ones follows the log from there. */

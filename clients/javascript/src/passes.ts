@@ -37,6 +37,7 @@ export type Policy = {
   regions?: string[];
   id_card?: boolean;
   rejections_of?: string[];
+  recognitions_of?: string[];
   paper?: { max_age_s: number; id_card?: boolean };
   recognised?: { chain_id: string; regions?: string[]; until: string | Date }[];
 };

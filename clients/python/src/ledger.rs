@@ -7,7 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, entries, keyed, nodes, proofs, session, single};
+use cairn_client::{drafts, entries, keyed, nodes, proofs, session, single, trust};
 use cairn_json::{pass, proof, write};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::{canonical, verify};
@@ -218,12 +218,28 @@ impl Session {
     }
 
     /// A trust file for gates, and until when nothing newer was certified.
-    fn trust_file(&self, py: Python<'_>, days: u64) -> PyResult<(Vec<u8>, u64)> {
-        let newest = self.wait(py, self.session.checkpoint())?;
-        let changes = self.session.epoch_changes();
-        let file = pass::trust_file(&self.session.chain, &changes, &newest, days);
-        let file = file.map_err(|error| pass_error(py, &error))?;
-        Ok((file.to_vec(), newest.latest_as_of_ms()))
+    fn trust_file(
+        &self,
+        py: Python<'_>,
+        days: u64,
+        previous: Option<&[u8]>,
+    ) -> PyResult<(Vec<u8>, u64)> {
+        let source = pass::export_for(days).map_err(|error| pass_error(py, &error))?;
+        let present = previous.map(|file| pass::read_trust(&self.session.chain.id, file));
+        let present = present
+            .transpose()
+            .map_err(|error| pass_error(py, &error))?;
+        let next = self.wait(
+            py,
+            trust::fetch(&self.session, present.as_ref(), source, &[]),
+        )?;
+        let next = next.finish_without_evidence();
+        let next = next.map_err(|refusal| raised(py, &trust::refused(&refusal)))?;
+        for notice in &next.notices {
+            log_warning(&notice.to_string());
+        }
+        let as_of_ms = next.trust.own().newest().latest_as_of_ms();
+        Ok((next.trust.write().to_vec(), as_of_ms))
     }
 
     /// Verified entries from a leaf on, as JSON, and the leaf after them.

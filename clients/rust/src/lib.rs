@@ -25,6 +25,7 @@
 //! | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
 //! | | `index`, `inclusion` | searches in the members' indexes; proofs of many entries |
 //! | | `history` | whether checkpoints are of one history |
+//! | | `trust` | the proofs for a gate's next trust file |
 //! | | `streams` | blocks and checkpoints in order, across nodes |
 //! | session | `session` | the pinned ledger, and the verification of answers |
 //! | | `receipts` | proofs of values and entries |
@@ -98,6 +99,8 @@ pub mod streams;
 pub mod submit;
 pub mod system;
 pub mod text;
+#[doc(hidden)]
+pub mod trust;
 
 pub use cairn_json as json;
 pub use cairn_json::{duration, peer_id};

@@ -31,6 +31,8 @@ pub struct PolicyFile<Time> {
     id_card: bool,
     #[serde(default)]
     rejections_of: Vec<String>,
+    #[serde(default)]
+    recognitions_of: Vec<String>,
     paper: Option<PaperTable>,
     #[serde(default = "Vec::new")]
     recognised: Vec<RecognisedTable<Time>>,
@@ -54,6 +56,7 @@ impl<Time> From<PolicyFile<Time>> for GatePolicy {
                 id_card: paper.id_card,
             }),
             rejections_of: file.rejections_of,
+            recognitions_of: file.recognitions_of,
         }
     }
 }

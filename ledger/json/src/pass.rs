@@ -14,7 +14,7 @@ use cairn_ledger::pass::gate::{Gate, Proven, Verdict};
 use cairn_ledger::pass::rejection::{Rejection, name};
 use cairn_ledger::pass::{PackError, Pass};
 use cairn_ledger::spelling::entered;
-use cairn_ledger::trust::{MAX_LIFETIME_MS, Trust};
+use cairn_ledger::trust::{MAX_LIFETIME_MS, NextTrust, Source, Trust};
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_proto::v1;
 use serde::Serialize;
@@ -124,42 +124,50 @@ pub fn make(
 }
 
 /// The trust file of one ledger, which gates may use for so many `days` after the checkpoint `newest`.
-/// `epoch_changes` begin at the genesis, and may go beyond the checkpoint.
+/// `epoch_changes` begin at the genesis, and may go beyond the checkpoint. It has no rejections or recognitions.
 pub fn trust_file(
     chain: &Chain,
     epoch_changes: &[v1::EpochChange],
     newest: &CertifiedCheckpoint,
     days: u64,
 ) -> Result<Bytes, PassError> {
+    let next = NextTrust::from_nodes(None, export_for(days)?, chain, epoch_changes, newest);
+    Ok(next
+        .map_err(invalid)?
+        .finish()
+        .map_err(invalid)?
+        .trust
+        .write())
+}
+
+/// An export of a file that lasts so many days.
+#[doc(hidden)]
+pub fn export_for(days: u64) -> Result<Source, PassError> {
     let most = MAX_LIFETIME_MS / DAY_MS;
     if !(1..=most).contains(&days) {
         return Err(PassError::Usage(format!("days must be from 1 to {most}")));
     }
-    let epochs = usize::try_from(newest.header().epoch).unwrap_or(usize::MAX);
-    let trust = Trust::of(v1::TrustFile {
-        ledgers: vec![v1::TrustedLedger {
-            genesis: chain.bytes.clone(),
-            epoch_changes: epoch_changes.iter().take(epochs).cloned().collect(),
-            checkpoint: Some(newest.to_proto()),
-        }],
-        not_after_ms: newest.latest_as_of_ms().saturating_add(days * DAY_MS),
-        rejections: Vec::new(),
-        ..Default::default()
-    });
-    Ok(trust.map_err(invalid)?.write())
+    let lifetime_ms = days * DAY_MS;
+    Ok(Source::Export { lifetime_ms })
 }
 
 /// A gate with a trust file of the ledger `pinned`, and a policy with the keys of `gate.toml`.
 pub fn gate(pinned: &Hash, trust: &[u8], policy: Map<String, Value>) -> Result<Gate, PassError> {
     let policy: PolicyFile<String> =
         read::settings(policy).map_err(|why| PassError::Usage(format!("the policy: {why}")))?;
+    Ok(Gate::new(read_trust(pinned, trust)?, policy.into()))
+}
+
+/// Verifies a trust file of the ledger `pinned`.
+#[doc(hidden)]
+pub fn read_trust(pinned: &Hash, trust: &[u8]) -> Result<Trust, PassError> {
     let trust = Trust::read(trust).map_err(|error| invalid(format!("the trust file: {error}")))?;
     let found = trust.own().chain().id;
     if found != *pinned {
         let message = format!("the trust file is of the ledger {found}, and you pinned {pinned}");
         return Err(PassError::Invalid(message));
     }
-    Ok(Gate::new(trust, policy.into()))
+    Ok(trust)
 }
 
 /// The pass in a text from a scanner, which may be a link that contains it.

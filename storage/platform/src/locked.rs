@@ -4,6 +4,7 @@
 use std::fs::{self, File, OpenOptions};
 use std::io::{Error, ErrorKind, Read as _, Result, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use crate::{private_file, system};
 
@@ -21,7 +22,7 @@ pub fn lock_folder(folder: &Path) -> Result<File> {
 #[derive(Debug)]
 pub struct Locked {
     path: PathBuf,
-    _folder: Option<File>,
+    folder: Option<Arc<File>>,
 }
 
 impl Locked {
@@ -38,8 +39,18 @@ impl Locked {
         };
         Ok(Locked {
             path: path.to_owned(),
-            _folder: lock,
+            folder: lock.map(Arc::new),
         })
+    }
+
+    /// The same lock for a file that is only changed together with this one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn beside(&self, path: &Path) -> Locked {
+        Locked {
+            path: path.to_owned(),
+            folder: self.folder.clone(),
+        }
     }
 
     /// The file.

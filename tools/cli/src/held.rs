@@ -3,7 +3,9 @@
 use std::path::Path;
 
 use cairn_client::file;
+use cairn_client::session::Session;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::trust::Trust;
 use cairn_ledger::{canonical, epochs, rollback};
 use cairn_office::audit::grpc_json;
 use cairn_proto::v1;
@@ -12,12 +14,17 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::output::{count, entries, line, many, timestamp};
 
-/// Reads a checkpoint, as `checkpoint show --out` writes it or as grpcurl prints it. It is not verified.
+/// Reads a checkpoint, as `checkpoint show --out` writes it, as grpcurl prints it, or from the trust file in a gate's
+/// evidence. It is not verified.
 pub fn read(path: &Path) -> Result<v1::Checkpoint, Failure> {
     let invalid = |why: String| {
         Failure::InvalidProof(format!("{} is not a checkpoint: {why}", path.display()))
     };
-    let error = match canonical::decode(&file::read(path)?) {
+    let bytes = file::read(path)?;
+    if let Ok(trust) = Trust::read(&bytes) {
+        return Ok(trust.own().newest().to_proto());
+    }
+    let error = match canonical::decode(&bytes) {
         Ok(checkpoint) => return Ok(checkpoint),
         Err(error) => error.to_string(),
     };
@@ -35,6 +42,22 @@ pub fn check_no_rollback(a: &CertifiedCheckpoint, b: &CertifiedCheckpoint) -> Re
              each node), and tell the members"
         )))
     })
+}
+
+/// The failure if `held` does not verify because the members went back to before the change that led to it.
+pub fn rollback_across_change(
+    session: &Session,
+    held: &v1::Checkpoint,
+    newest: &CertifiedCheckpoint,
+) -> Option<Failure> {
+    let known = epochs::Epochs::follow(&session.chain, &session.epoch_changes()).ok()?;
+    let institutions = rollback::across_change(&session.chain, &known, held, newest)?;
+    Some(Failure::Fork(format!(
+        "a rollback, or wrong clocks: it follows a change of members that the nodes no longer have; {} cosigned it, \
+         and later block {}. Keep the file, and tell the members",
+        institutions.join(", "),
+        newest.header().height
+    )))
 }
 
 /// The text of a file that begins like a JSON object, in whichever encoding a shell saved it.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cairn_json::{lottery_rules, newer, pass, proof, read, words};
+use cairn_json::{lottery_rules, newer, proof, read, words};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::{self, Draft, again};
@@ -14,13 +14,12 @@ use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
 use crate::offline::draft;
-use crate::passes::pass_error;
 use crate::{Answer, error_of, id, key, object};
 
 /// A ledger that is pinned.
 #[wasm_bindgen]
 pub struct Known {
-    pinned: Pinned,
+    pub(crate) pinned: Pinned,
     /// The edition of the rules in the newest checkpoint that was verified.
     edition: Option<u32>,
 }
@@ -85,14 +84,6 @@ impl Known {
         let (header, as_of_ms) = (checkpoint.header(), checkpoint.latest_as_of_ms());
         self.edition = self.edition.max(Some(header.rules_version));
         Ok(json!({"size": header.tree_size, "latestAsOfMs": as_of_ms}).to_string())
-    }
-
-    /// A trust file for gates, from a node's answer with its newest checkpoint.
-    #[wasm_bindgen(js_name = trustFile)]
-    pub fn trust_file(&self, answer: &str, days: f64) -> Result<String, JsError> {
-        let (chain, changes) = (self.pinned.chain(), self.pinned.epochs().changes_after(0));
-        let file = pass::trust_file(chain, changes, &self.certified(answer)?, days as u64);
-        Ok(String::from_utf8_lossy(&file.map_err(|error| pass_error(&error))?).into_owned())
     }
 
     /// Verifies the entries of a listing that begins at `start`, with the inclusion proofs of the same leaves.
@@ -229,7 +220,7 @@ fn refused((reason, message): (RejectReason, String)) -> JsError {
 }
 
 impl Known {
-    fn certified(&self, answer: &str) -> Result<CertifiedCheckpoint, JsError> {
+    pub(crate) fn certified(&self, answer: &str) -> Result<CertifiedCheckpoint, JsError> {
         let answer = Answer::<v1::GetCheckpointResponse>::read(answer)?;
         let certified = self
             .pinned

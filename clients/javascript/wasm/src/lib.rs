@@ -7,12 +7,14 @@
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: makes passes, and verifies them as a gate does.
+//! - `trust`: the next trust file of a gate.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod ledger;
 mod offline;
 mod passes;
+mod trust;
 
 use std::fmt::Display;
 

@@ -12,7 +12,7 @@ from typing import Any, Literal
 
 from . import _cairn
 from ._cairn import Key, Session
-from ._given import File, json_of, not_negative
+from ._given import File, content_of, json_of, not_negative
 from .errors import Unknown, Usage
 from .proof import Proof
 
@@ -228,9 +228,15 @@ class Ledger:
                 cause="OLD_ANSWER",
             )
 
-    def trust_file(self, days: int = 30) -> bytes:
-        """The ledger's members with their proof, with which a `Gate` verifies passes for so many days."""
-        file, as_of_ms = self._session.trust_file(not_negative("days", days))
+    def trust_file(self, days: int = 30, *, previous: bytes | File | None = None) -> bytes:
+        """The ledger's members, rejections and recognitions, with which a `Gate` verifies passes for so many days.
+
+        `previous` is the gate's present file, as its bytes or its path. What that knew and the new one lacks is logged as a
+        warning. If the members have rolled it back, `InvalidProof` is raised with the reason "FORK": keep it as evidence, and
+        call again without it.
+        """
+        present = None if previous is None else content_of(previous)
+        file, as_of_ms = self._session.trust_file(not_negative("days", days), present)
         self._check_age(as_of_ms)
         return file
 

@@ -19,7 +19,7 @@ use cairn_proto::v1;
 
 use crate::crypto::hash::Hash;
 use crate::data::chain::{self, Chain};
-use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
+use crate::data::checkpoint::{self, CertifiedCheckpoint, CertifyError};
 use crate::encoding::duration;
 use crate::encoding::file::{self, FileError};
 use crate::engine::genesis::GenesisError;
@@ -56,6 +56,38 @@ pub fn between<'a>(a: &'a CertifiedCheckpoint, b: &'a CertifiedCheckpoint) -> Op
         // Under `detect_only`, members that are cut off can be a quorum of their own.
         && rollback.members().next().is_some();
     is_proven.then_some(rollback)
+}
+
+/// The institutions that cosigned `held`, whose members `epochs` lack, and `newest` afterwards. If the members went
+/// back across a change, no node can prove that change any more, but they are still known by their keys.
+/// None unless there are two, so that one institution cannot raise an alarm.
+pub fn across_change<'a>(
+    chain: &Chain,
+    epochs: &Epochs,
+    held: &v1::Checkpoint,
+    newest: &'a CertifiedCheckpoint,
+) -> Option<Vec<&'a str>> {
+    let (CertifyError::UnknownEpoch { .. } | CertifyError::WrongMembers { .. }) =
+        epochs.certify(held).err()?
+    else {
+        return None;
+    };
+    let (members, hash) = (
+        epochs.set(newest.header().epoch)?,
+        checkpoint::header_hash(&held.header),
+    );
+    // A restart lawfully drops changes.
+    let restarted_ms = epochs.last_restart().map_or(0, |it| it.restarted_at_ms);
+    let cosigned_both = newest.cosigned().filter(|(member, newest_ms)| {
+        held.cosignatures.iter().any(|it| {
+            (restarted_ms..newest_ms.saturating_sub(TOLERANCE_MS)).contains(&it.cosigned_at_ms)
+                && checkpoint::verify_cosignature(members, &chain.id, &hash, it) == Ok(*member)
+        })
+    });
+    let institutions: Vec<_> = cosigned_both
+        .map(|(it, _)| it.institution.as_str())
+        .collect();
+    (institutions.len() >= 2).then_some(institutions)
 }
 
 impl<'a> Rollback<'a> {

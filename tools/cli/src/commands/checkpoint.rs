@@ -114,10 +114,13 @@ async fn extends_held(
 ) -> Result<(CertifiedCheckpoint, Held), Failure> {
     let name = path.display();
     // First, so that a recent node is asked for the members of the held checkpoint.
-    session.checkpoint().await?;
-    let held = held::read(path)?;
-    let held = session.with_each_node(|| session.certify(&held)).await;
-    let held = held.map_err(|failure| failure.during(&name.to_string()))?;
+    let first = session.checkpoint().await?;
+    let stated = held::read(path)?;
+    let held = session.with_each_node(|| session.certify(&stated)).await;
+    let held = held.map_err(|failure| {
+        let rollback = held::rollback_across_change(session, &stated, &first);
+        rollback.unwrap_or(failure).during(&name.to_string())
+    })?;
     let holds = held.header().height;
     let ask = || async {
         let newest = session.checkpoint().await?;

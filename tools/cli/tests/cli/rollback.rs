@@ -4,13 +4,13 @@ use std::fs;
 
 use cairn_client::system::now_ms;
 use cairn_ledger::canonical;
-use cairn_proto::v1::CodeStatus;
+use cairn_proto::v1::{self, CodeStatus};
 
 use crate::command::{cairn, fails, json, stdout_of};
 use crate::fake::genesis::MEMBERS;
 use crate::fake::{Ledger, Node};
 use crate::monitor::auditor::{Auditor, changeable, wait_until};
-use crate::monitor::stories::{city, order, restarted};
+use crate::monitor::stories::{city, document, order, restarted};
 use crate::scene::Scene;
 use crate::scene::city::{pass, trust_file};
 use crate::scene::codes::DAY;
@@ -128,6 +128,19 @@ fn a_gate_rejects_the_lower_pass_and_keeps_its_trust_file() {
     let export = ["trust", "export", "--out", &trust];
     assert!(fails(&Node::start(&rolled_back).args(&export), 12).contains(FINDING));
     assert_eq!(fs::read(&trust).unwrap(), trust_file(&red));
+    let (evidence, id) = (format!("{trust}.rollback"), scene.id());
+    assert_eq!(
+        fs::read_to_string(&evidence)
+            .unwrap()
+            .matches(FINDING)
+            .count(),
+        1
+    );
+    let verify = ["audit", "evidence", "verify", &evidence, "--chain-id", &id];
+    assert_eq!(
+        json(&verify)["rollback"]["higher_height"],
+        red.header().height
+    );
 
     let verdicts = |trust: &str, passes: &[(&Ledger, u8)]| {
         let texts = passes.iter().map(|(it, n)| pass(it, *n).to_text() + "\n");
@@ -155,4 +168,74 @@ fn a_gate_rejects_the_lower_pass_and_keeps_its_trust_file() {
     // A gate that has the lower certificate takes the higher one.
     json(&["trust", "update", &trust, "--trust", &lower]);
     assert_eq!(verdicts(&lower, &passes[..1]), ["FORK"]);
+}
+
+/// Records documents, each in a block of its own, until the log has this size.
+fn grown(mut ledger: Ledger, size: u64) -> Ledger {
+    for leaf in ledger.header().tree_size..size {
+        let entry = document(&mut ledger, &leaf.to_string(), v1::Visibility::Public);
+        ledger.record(entry);
+    }
+    ledger
+}
+
+#[test]
+fn a_rollback_that_has_passed_the_lost_block_raises_an_alarm_and_the_gate_stays_open() {
+    // A power of two needs another proof.
+    for size in [8, 11, 16] {
+        let [before, red, _] = ledgers();
+        let scene = Scene::of(grown(red, size));
+        let (trust, rewritten) = (scene.trust(), grown(before, 20));
+        let (export, evidence) = (
+            ["trust", "export", "--out", &trust],
+            format!("{trust}.rollback"),
+        );
+
+        let liar = Node::start(&grown(scene.ledger.clone(), 20));
+        liar.hook(|backend, request: v1::GetConsistencyProofRequest| {
+            let mut answer = backend.get_consistency_proof(request)?;
+            answer.proof.as_mut().unwrap().path[0] = vec![0; 32].into();
+            Ok(answer)
+        });
+        assert!(fails(&liar.args(&export), 10).contains("did not prove"));
+        let honest = Node::start(&liar.ledger());
+        let shown = json(&[&liar.args(&export)[..], &["--node", &honest.url]].concat());
+        assert!(shown["warnings"].is_null() && !fs::exists(&evidence).unwrap());
+
+        let (node, trust) = (Node::start(&rewritten), scene.trust());
+        assert!(fails(&node.args(&export), 12).contains("a rollback"));
+        let shown = json(&node.args(&export));
+        assert_eq!(shown["ledgers"][0]["height"], rewritten.header().height);
+        let (text, now) = (pass(&rewritten, 2).to_text(), rewritten.now.to_string());
+        let judged = json(&["pass", "verify", &text, "--trust", &trust, "--now-ms", &now]);
+        assert_eq!(judged["warnings"][0]["reason"], "ROLLBACK");
+        fails(&node.args(&["checkpoint", "show", "--held", &evidence]), 12);
+    }
+}
+
+#[test]
+fn a_rollback_across_a_change_of_members_is_a_rollback() {
+    let [before, mut changed, rolled_back] = ledgers();
+    changed.change_members(|set| set.members[0].address = "/ip4/10.0.0.9/tcp/7400".to_owned());
+    let scene = Scene::of(changed.clone());
+    let (trust, held) = (
+        scene.trust(),
+        scene.write("held.bin", canonical::encode(&changed.checkpoint())),
+    );
+    let (show, export) = (
+        ["checkpoint", "show", "--held", &held],
+        ["trust", "export", "--out", &trust],
+    );
+    let behind = Node::start(&before);
+    assert!(!fails(&behind.args(&show), 10).contains(FINDING));
+    assert!(json(&behind.args(&export))["warnings"].is_null());
+    for ledger in [
+        rolled_back.clone(),
+        grown(rolled_back, 20).cosigned(&MEMBERS, changed.now + MINUTE),
+    ] {
+        let node = Node::start(&ledger);
+        assert!(fails(&node.args(&show), 12).contains(FINDING));
+        fails(&node.args(&export), 12);
+        assert_eq!(fs::read(&trust).unwrap(), trust_file(&changed));
+    }
 }

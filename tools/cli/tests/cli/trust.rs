@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::command::{fails, json};
+use crate::fake::Node;
 use crate::scene::Scene;
 use crate::scene::city::trust_file;
 use crate::scene::codes::{DAY, code};
@@ -79,9 +80,34 @@ fn a_rejection_that_the_map_does_not_hold_is_not_exported() {
     let (rejection, out) = (format!("suzhou/{}", code(7)), city.path("gate.trust"));
     let args = ["trust", "export", "--out", &out, "--rejection", &rejection];
     let stderr = fails(&city.node().args(&args), 3);
-    assert!(
-        stderr.contains("did not record that it rejects"),
-        "{stderr}"
-    );
+    assert!(stderr.contains("by suzhou is not recorded"), "{stderr}");
     assert!(!std::path::Path::new(&out).exists());
+}
+
+#[test]
+fn an_update_never_lengthens_the_lifetime_nor_shortens_it_for_good() {
+    let city = Scene::city();
+    let (gate, brought) = (city.trust(), city.path("brought.trust"));
+    let mut ledger = city.ledger.clone();
+    for (day, days, ends) in [(1, "366", 31), (30, "2", 32), (31, "30", 61)] {
+        ledger.advance_to(city.start() + day * DAY);
+        let export = ["trust", "export", "--out", &brought, "--days", days];
+        json(&Node::start(&ledger).args(&export));
+        let shown = json(&["trust", "update", &brought, "--trust", &gate]);
+        assert_eq!(shown["not_after_ms"], city.start() + ends * DAY);
+        assert_eq!(shown["notices"][0]["reason"] == "LIFETIME_KEPT", day == 1);
+    }
+}
+
+#[test]
+fn an_export_names_a_ledger_that_it_removes_and_keeps_the_higher_block() {
+    let (city, nanjing) = (Scene::city(), Scene::city());
+    let (out, theirs) = (city.path("both.trust"), nanjing.trust());
+    let export = ["trust", "export", "--out", &out, "--with", &theirs];
+    let ahead = json(&Node::start(&city.later(2, city.start())).args(&export));
+    assert!(ahead["notices"].is_null());
+    let shown = json(&city.node().args(&export[..4]));
+    assert_eq!(shown["ledgers"][0], ahead["ledgers"][0]);
+    assert_eq!(shown["notices"][0]["reason"], "NODES_BEHIND");
+    assert_eq!(shown["notices"][1]["reason"], "LEDGER_REMOVED");
 }

@@ -41,6 +41,7 @@ accept = ["green", "yellow"]
 regions = ["suzhou"]
 id_card = true
 rejections_of = ["suzhou"]
+recognitions_of = ["wuxi"]
 [paper]
 max_age_s = 604800
 id_card = false
@@ -69,6 +70,7 @@ until = 2027-01-31T08:00:00+08:00
                 id_card: false,
             }),
             rejections_of: vec!["suzhou".to_owned()],
+            recognitions_of: vec!["wuxi".to_owned()],
         };
         assert_eq!(parse(WHOLE).unwrap(), policy);
         // A pass on paper needs the ID card, unless the policy disables that.

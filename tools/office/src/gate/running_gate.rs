@@ -4,7 +4,6 @@
 //! that cannot be used closes no running gate: it goes on with what it had, and warns.
 
 use std::collections::BTreeMap;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
@@ -17,7 +16,6 @@ use cairn_ledger::trust::Trust;
 use serde::Serialize;
 
 use super::{gate_policy, trust};
-use crate::files::private_file;
 
 /// A file that may be replaced at any time. It is read by its name, and compared by its content:
 /// links may be swapped, and copies keep their time.
@@ -57,6 +55,8 @@ impl Watched {
 pub enum Concern {
     /// Members have certified a scanned change, and something that contradicts it.
     Conflict,
+    /// Members have certified a history that contradicts a trust file.
+    Rollback,
     /// The trust file ends within days, or has ended.
     TrustEnds,
     /// The trust file was replaced by one that cannot be used.
@@ -79,10 +79,23 @@ pub struct Warning {
 }
 
 impl Warning {
+    /// The alarm of the trust file `path`, which lasts until somebody takes the evidence away.
+    pub fn of_rollback(path: &Path) -> Option<Warning> {
+        let evidence = trust::evidence_path(path);
+        evidence.exists().then(|| Warning {
+            reason: Concern::Rollback,
+            message: format!(
+                "a rollback or a fork: the members have certified another history, so passes may show a false \
+                 status. The gate stays open. Give {} to the institutions, and then move it elsewhere",
+                evidence.display()
+            ),
+        })
+    }
+
     /// The word that stands before the message.
     pub fn level(&self) -> &'static str {
         match self.reason {
-            Concern::Conflict => "alarm",
+            Concern::Conflict | Concern::Rollback => "alarm",
             _ => "warning",
         }
     }
@@ -194,16 +207,7 @@ impl RunningGate {
     }
 
     fn store(&mut self, locked: &Locked, text: String) -> Result<(), Failure> {
-        let written = private_file::update(locked, |file| {
-            // Whoever may use the trust file needs this one, too. If that fails, this gate still has it.
-            if let Ok(trust) = self.trust.path.metadata() {
-                let _ = file.get_ref().set_permissions(trust.permissions());
-                let _ = cairn_platform::owner::keep(file.get_ref(), &self.trust.path);
-            }
-            file.write_all(text.as_bytes())
-        });
-        let name = locked.path().display();
-        written.map_err(|error| Failure::Failed(format!("cannot write {name}: {error}")))?;
+        trust::write(locked, &self.trust.path, text.as_bytes())?;
         self.scanned.content = Some(text.into_bytes());
         Ok(())
     }
@@ -251,6 +255,7 @@ impl RunningGate {
         });
         let all = conflicts.chain(end).chain(self.problems.clone());
         all.map(|(reason, message)| Warning { reason, message })
+            .chain(Warning::of_rollback(&self.trust.path))
             .collect()
     }
 }

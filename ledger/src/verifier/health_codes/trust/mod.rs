@@ -7,8 +7,12 @@
 //! policy says which ledgers are accepted ([`crate::pass::gate`]). The first trust file of a gate
 //! is trusted as it is: compare its chain id.
 
+mod history;
 mod life;
+mod next;
+mod notice;
 mod rejections;
+mod statements;
 mod update;
 
 use std::collections::BTreeSet;
@@ -25,13 +29,21 @@ use crate::engine::genesis::GenesisError;
 use crate::governance::epochs::{EpochError, Epochs};
 use crate::verifier::rollback::TOLERANCE_MS;
 
-#[doc(hidden)]
-pub use rejections::ProvenRecognition;
 pub use rejections::{Rejections, RejectionsError};
 pub use update::UpdateError;
+#[doc(hidden)]
+pub use {
+    history::{Alarm, Refusal},
+    next::{MembersChanged, NextTrust, Renewed, Source},
+    notice::Notice,
+    rejections::ProvenRecognition,
+    statements::{MapKey, STATEMENT_KINDS},
+};
 
 /// What a trust file begins with.
 const FILE_LABEL: &str = "CAIRN TRUST";
+/// Earlier releases reject unknown fields, but ignore a second block.
+const SUPPLEMENT_LABEL: &str = "CAIRN TRUST SUPPLEMENT";
 /// Ledgers in one file: each takes a few kilobytes, and a pass names its own by four bytes.
 pub const MAX_LEDGERS: usize = 64;
 /// The longest validity of a file after its newest checkpoint. It is long enough for gates that are
@@ -192,6 +204,22 @@ impl TrustedLedger {
         &self.newest
     }
 
+    fn height(&self) -> u64 {
+        self.newest.header().height
+    }
+
+    fn as_of_ms(&self) -> u64 {
+        self.newest.latest_as_of_ms()
+    }
+
+    fn to_proto(&self) -> v1::TrustedLedger {
+        v1::TrustedLedger {
+            genesis: self.chain.bytes.clone(),
+            epoch_changes: self.epochs.changes_after(0).to_vec(),
+            checkpoint: Some(self.newest.to_proto()),
+        }
+    }
+
     pub(crate) fn tag(&self) -> ChainTag {
         chain_tag(&self.chain.id)
     }
@@ -264,14 +292,23 @@ impl TrustedLedger {
 #[derive(Debug, Clone)]
 pub struct Trust {
     file: v1::TrustFile,
+    supplement: v1::TrustSupplement,
     ledgers: Vec<TrustedLedger>,
     rejections: Rejections,
     recognitions: Vec<ProvenRecognition>,
+    other_recognitions: Vec<ProvenRecognition>,
 }
 
 impl Trust {
     /// Believes what the file proves.
     pub fn of(file: v1::TrustFile) -> Result<Trust, TrustError> {
+        Trust::supplemented(file, v1::TrustSupplement::default())
+    }
+
+    fn supplemented(
+        file: v1::TrustFile,
+        supplement: v1::TrustSupplement,
+    ) -> Result<Trust, TrustError> {
         if !(1..=MAX_LEDGERS).contains(&file.ledgers.len()) {
             return Err(TrustError::Ledgers("there must be 1 to 64"));
         }
@@ -300,6 +337,8 @@ impl Trust {
         Ok(Trust {
             rejections,
             recognitions,
+            other_recognitions: ProvenRecognition::read(&ledgers[0], &supplement.recognitions)?,
+            supplement,
             ledgers,
             file,
         })
@@ -307,12 +346,23 @@ impl Trust {
 
     /// Reads a trust file.
     pub fn read(bytes: &[u8]) -> Result<Trust, TrustError> {
-        Trust::of(file::read(FILE_LABEL, bytes)?)
+        let supplement = match file::read(SUPPLEMENT_LABEL, bytes) {
+            Err(FileError::Other(_)) => v1::TrustSupplement::default(),
+            read => read?,
+        };
+        Trust::supplemented(file::read(FILE_LABEL, bytes)?, supplement)
     }
 
     /// The bytes of the file.
     pub fn write(&self) -> Bytes {
-        file::write(FILE_LABEL, &self.file)
+        let main = file::write(FILE_LABEL, &self.file);
+        if self.supplement == v1::TrustSupplement::default() {
+            return main;
+        }
+        // It comes first, so that a file which is cut short does not look whole.
+        [file::write(SUPPLEMENT_LABEL, &self.supplement), main]
+            .concat()
+            .into()
     }
 
     /// The gate's own ledger.
@@ -335,10 +385,22 @@ impl Trust {
         &self.rejections
     }
 
-    /// The recognitions that a gate follows, also those that have ended.
+    /// The recognitions that an export has named, also those that have ended.
     #[doc(hidden)]
     pub fn recognitions(&self) -> &[ProvenRecognition] {
         &self.recognitions
+    }
+
+    /// The recognitions that nobody has named.
+    #[doc(hidden)]
+    pub fn other_recognitions(&self) -> &[ProvenRecognition] {
+        &self.other_recognitions
+    }
+
+    /// The proofs of all rejections and recognitions.
+    fn proofs(&self) -> impl Iterator<Item = &v1::MapReceipt> {
+        let named = self.file.rejections.iter().chain(&self.file.recognitions);
+        named.chain(&self.supplement.recognitions)
     }
 
     /// As it travels.

@@ -23,7 +23,7 @@ use crate::data::map;
 use crate::encoding::canonical;
 
 /// Rejections in one file, and recognitions: each takes more than a kilobyte.
-const MAX_REJECTIONS: usize = 1_000;
+pub(super) const MAX_REJECTIONS: usize = 1_000;
 
 /// Why rejections are not believed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -99,6 +99,8 @@ pub struct ProvenRecognition {
     pub recognition: v1::Recognition,
     /// If it was revoked, or its proof is older than the file: the time of that proof.
     pub ended_ms: Option<u64>,
+    /// Whether it is proven to be revoked.
+    pub is_revoked: bool,
 }
 
 impl ProvenRecognition {
@@ -113,18 +115,11 @@ impl ProvenRecognition {
             Ok(ProvenRecognition {
                 recognition: state.recognition.ok_or(RejectionsError::NotThere)?,
                 ended_ms: has_ended.then(|| header_of(receipt).timestamp_ms),
+                is_revoked: state.revoked,
             })
         };
         receipts.iter().map(read).collect()
     }
-}
-
-/// The proofs of both lists, by key, and of two about one key the later one.
-pub(super) fn merged(known: &[v1::MapReceipt], newer: &[v1::MapReceipt]) -> Vec<v1::MapReceipt> {
-    let mut both: Vec<&v1::MapReceipt> = newer.iter().chain(known).collect();
-    both.sort_by_cached_key(|receipt| header_of(receipt).height);
-    let by_key: BTreeMap<_, _> = both.into_iter().map(|it| (&it.key, it)).collect();
-    by_key.into_values().cloned().collect()
 }
 
 /// Whether the rejection may have been ended between its proof and the newest checkpoint of `own`.
@@ -132,12 +127,12 @@ pub(super) fn may_have_ended(own: &TrustedLedger, rejection: &v1::MapReceipt) ->
     RECOGNITION_ACTS.is_in(own.newest().header().rules_version) && is_older(own, rejection)
 }
 
-fn is_older(own: &TrustedLedger, receipt: &v1::MapReceipt) -> bool {
+pub(super) fn is_older(own: &TrustedLedger, receipt: &v1::MapReceipt) -> bool {
     header_of(receipt).height < own.newest().header().height
 }
 
 /// The header of a proof that is verified.
-fn header_of(receipt: &v1::MapReceipt) -> v1::Header {
+pub(super) fn header_of(receipt: &v1::MapReceipt) -> v1::Header {
     let checkpoint = receipt.checkpoint.as_ref();
     let header = checkpoint.and_then(|it| canonical::decode(&it.header).ok());
     header.unwrap_or_default()
@@ -154,7 +149,7 @@ fn check_form(receipts: &[v1::MapReceipt], namespace: &str) -> Result<(), Reject
     }
 }
 
-fn proven<M: Message + Default + Described>(
+pub(super) fn proven<M: Message + Default + Described>(
     own: &TrustedLedger,
     receipt: &v1::MapReceipt,
 ) -> Result<M, RejectionsError> {

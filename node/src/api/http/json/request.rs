@@ -366,8 +366,8 @@ mod tests {
                 let row = crate::api::methods::Method::at(&path).unwrap();
                 let public = row.admit(crate::api::Callers::Public).is_ok();
                 let offered = ROUTES.iter().any(|route| route.method == path);
-                // Their messages have signatures over protobuf bytes, which JSON does not simplify.
-                let is_signed = ["InboxService", "IndexService"].contains(&service.name());
+                // Its messages have signatures over protobuf bytes, which JSON does not simplify.
+                let is_signed = service.name() == "InboxService";
                 assert_eq!(offered, public && !is_stream && !is_signed, "{path}");
             }
         }

@@ -52,7 +52,8 @@ A policy with all possible keys (all are optional, the values are examples):
   accept = [\"green\", \"yellow\"]      # default: green
   regions = [\"suzhou\"]              # of the gate's own ledger (default: all)
   id_card = true                    # an ID card must match (default: false)
-  rejections_of = [\"suzhou\"]          # ignore orders that this region does not recognise
+  rejections_of = [\"suzhou\"]        # ignore orders that this region does not recognise
+  recognitions_of = [\"suzhou\"]      # accept other ledgers only while this region recognises them
   [paper]                           # for passes on paper (default: as for others)
   max_age_s = 604800
   id_card = true                    # default: true, because anybody can print a copy

@@ -109,5 +109,8 @@ async fn renew_once(global: &Global, shared: &Shared, path: &Path) -> Result<(),
     };
     // A new session each time, which reads the files of TLS again.
     let session = session::connect(&pinned.settings()?).await?;
-    trust::renew(&session, path).await.map(drop)
+    for notice in trust::renew(&session, path).await?.notices {
+        output::note(format_args!("note: {notice}"));
+    }
+    Ok(())
 }

@@ -11,12 +11,11 @@ use clap::Args;
 use super::view::TrustView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output;
 
 /// Arguments of `cairn trust export`.
 #[derive(Debug, Args)]
 pub struct Export {
-    /// The trust file; an existing one is replaced
+    /// The trust file; an existing one is renewed
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// Number of days for which gates may use the file
@@ -31,11 +30,11 @@ pub struct Export {
     #[arg(long = "with", value_name = "FILE")]
     with: Vec<PathBuf>,
     /// REGION/ORDER: an order that a region of this ledger does not recognise. For an order of
-    /// another ledger, REGION/CHAIN_ID/ORDER; repeat the flag. Name it in each new file while it holds
+    /// another ledger, REGION/CHAIN_ID/ORDER; repeat the flag. Needed only where no member's index finds it
     #[arg(long = "rejection", value_name = "REGION/[CHAIN/]ORDER", value_parser = parse_rejection)]
     rejections: Vec<RejectedOrder>,
     /// Accept passes of a ledger of --with only while this region recognises it, and as far as it does;
-    /// repeat the flag. Name it in each new file while it holds
+    /// repeat the flag. Exports to the same file, updates and renewals keep this
     #[arg(long = "recognition", value_name = "REGION/CHAIN_ID", value_parser = parse_recognition)]
     recognitions: Vec<(String, Hash)>,
 }
@@ -70,23 +69,8 @@ pub async fn run(global: &Global, args: Export) -> Result<(), Failure> {
         with: args.with,
         rejections: args.rejections,
     };
-    let trust = trust::export_with(&session, &what, &args.recognitions, &args.out).await?;
-    for RejectedOrder {
-        region,
-        chain_id,
-        order,
-    } in &what.rejections
-    {
-        let regions = trust
-            .rejections()
-            .of(&chain_id.unwrap_or(session.chain.id), order);
-        if !regions.is_some_and(|regions| regions.contains(region)) {
-            output::note(format_args!(
-                "note: {region} has ended its rejection of the order {order}, so gates follow that order again"
-            ));
-        }
-    }
-    output::print(global, &TrustView::of(&args.out, &trust), TrustView::table);
+    let next = trust::export_with(&session, &what, &args.recognitions, &args.out).await?;
+    TrustView::of(&args.out, &next.trust).print(global, &next.notices);
     Ok(())
 }
 

@@ -15,7 +15,6 @@ use clap::Subcommand;
 
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id_if_any};
-use crate::output;
 use view::TrustView;
 
 /// The `cairn trust` commands.
@@ -26,8 +25,8 @@ pub enum Command {
 Examples:
   cairn trust export --out gate.trust --genesis genesis.bin
   cairn trust export --out gate.trust --days 7 --with nanjing.trust --genesis genesis.bin
-  cairn trust export --out gate.trust --rejection suzhou/9a1c…3e --genesis genesis.bin
 
+The file proves all rejections of orders and recognitions of ledgers that the members' indexes have.
 --with adds the ledger of another city, from a trust file that its institutions made. The gate's policy
 decides whether passes of that ledger are accepted, and which regions' rejections of orders apply.")]
     Export(export::Export),
@@ -46,8 +45,8 @@ Example:
   cairn trust update handed-over.trust --trust gate.trust
 
 The newer file can come from anybody: a file of another ledger, an older file, a fork and a rollback are
-rejected, and no ledger is removed from the gate's file. A running gate uses it at once, in place of the
-changes of members that it has scanned.")]
+rejected, and the gate's file keeps its ledgers and its lifetime. Each rejection or recognition that no longer
+counts is named. A running gate uses the file at once, in place of the changes of members that it has scanned.")]
     Update(update::Update),
     /// Show the changes of members as QR codes, which a gate without a network scans
     #[command(after_help = "\
@@ -66,7 +65,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Export(args) => export::run(global, args).await,
         Command::Show { file } => {
             let gate = RunningGate::open(&file, pinned_chain_id_if_any(global)?)?;
-            output::print(global, &TrustView::of_gate(&file, &gate), TrustView::table);
+            TrustView::of_gate(&file, &gate).print(global, &[]);
             Ok(())
         }
         Command::Changes(args) => changes::run(global, args).await,

@@ -9,7 +9,6 @@ use clap::Args;
 use super::view::TrustView;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id_if_any};
-use crate::output;
 
 /// Arguments of `cairn trust update`.
 #[derive(Debug, Args)]
@@ -27,9 +26,8 @@ pub fn run(global: &Global, args: &Update) -> Result<(), Failure> {
     let pinned = pinned_chain_id_if_any(global)?;
     // As a running gate sees it, which compares the new file with what it has scanned.
     let mut gate = RunningGate::open(&args.trust, pinned)?;
-    trust::update(&args.trust, &args.newer, pinned.as_ref())?;
+    let next = trust::merge(&args.trust, &trust::read(&args.newer, pinned.as_ref())?)?;
     gate.refresh();
-    let view = TrustView::of_gate(&args.trust, &gate);
-    output::print(global, &view, TrustView::table);
+    TrustView::of_gate(&args.trust, &gate).print(global, &next.notices);
     Ok(())
 }

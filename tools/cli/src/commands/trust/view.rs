@@ -5,11 +5,12 @@ use std::path::Path;
 
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::trust::{ProvenRecognition, Trust, TrustedLedger};
+use cairn_ledger::trust::{Notice, ProvenRecognition, Trust, TrustedLedger};
 use cairn_office::running_gate::{RunningGate, Warning};
 use serde::Serialize;
 
-use crate::output::{count, line, timestamp};
+use crate::global::Global;
+use crate::output::{self, count, line, timestamp};
 
 /// A trust file, as it is printed.
 #[derive(Debug, Serialize)]
@@ -23,6 +24,17 @@ pub(super) struct TrustView {
     warnings: Vec<Warning>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     recognitions: Vec<RecognitionView>,
+    /// Those that no export has named.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    other_recognitions: Vec<RecognitionView>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    notices: Vec<NoticeView>,
+}
+
+#[derive(Debug, Serialize)]
+struct NoticeView {
+    reason: &'static str,
+    message: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -46,7 +58,7 @@ impl RecognitionView {
 
     fn table(&self) -> String {
         let end = match self.ended {
-            true => "ended, or not named in the newest file".to_owned(),
+            true => "ended, or not proven in the newest file".to_owned(),
             false => format!("until {}", timestamp(self.not_after_ms)),
         };
         format!("{}\nby {}: {end}", self.chain_id, self.region)
@@ -115,7 +127,13 @@ impl TrustView {
     pub(super) fn of(path: &Path, trust: &Trust) -> TrustView {
         TrustView {
             file: path.display().to_string(),
-            warnings: Vec::new(),
+            warnings: Warning::of_rollback(path).into_iter().collect(),
+            notices: Vec::new(),
+            other_recognitions: trust
+                .other_recognitions()
+                .iter()
+                .map(RecognitionView::of)
+                .collect(),
             not_after_ms: trust.not_after_ms(),
             ledgers: trust.ledgers().iter().map(Ledger::of).collect(),
             rejections: trust.rejections().iter().map(RejectionView::of).collect(),
@@ -137,7 +155,17 @@ impl TrustView {
         view
     }
 
-    pub(super) fn table(&self) -> Vec<(String, String)> {
+    /// Notices also go to stderr, which is all that people see of a daily job.
+    pub(super) fn print(mut self, global: &Global, notices: &[Notice]) {
+        for notice in notices {
+            output::note(format_args!("note: {notice}"));
+            let (reason, message) = (notice.reason(), notice.to_string());
+            self.notices.push(NoticeView { reason, message });
+        }
+        output::print(global, &self, TrustView::table);
+    }
+
+    fn table(&self) -> Vec<(String, String)> {
         let mut lines = vec![
             line("trust file", &self.file),
             line("ends", timestamp(self.not_after_ms)),
@@ -151,6 +179,8 @@ impl TrustView {
         }));
         let recognitions = self.recognitions.iter();
         lines.extend(recognitions.map(|it| line("recognition", it.table())));
+        let others = self.other_recognitions.iter();
+        lines.extend(others.map(|it| line("recognition, not named", it.table())));
         let warnings = self.warnings.iter();
         lines.extend(warnings.map(|it| line(it.level(), &it.message)));
         lines

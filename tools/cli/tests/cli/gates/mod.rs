@@ -1,5 +1,6 @@
 //! Gates that keep running while the members, their files and the network change.
 
+mod statements;
 mod year;
 
 use std::fs;

@@ -20,7 +20,7 @@ use crate::crypto::hash::Hash;
 use crate::data::chain::{ChainTag, chain_tag};
 use crate::data::map;
 use crate::encoding::canonical;
-use crate::verifier::health_codes::trust::{Trust, TrustedLedger};
+use crate::verifier::health_codes::trust::{ProvenRecognition, Trust, TrustedLedger};
 use scanned::Seen;
 #[doc(hidden)]
 pub use scanned::{Conflict, Scan};
@@ -46,6 +46,8 @@ pub struct GatePolicy {
     /// Regions of the own ledger whose rejections of orders count here: a status set by a rejected
     /// order does not stop anybody.
     pub rejections_of: Vec<String>,
+    /// Regions of the own ledger, one of which has to recognise another ledger. Empty: the trust file decides.
+    pub recognitions_of: Vec<String>,
 }
 
 /// Another ledger whose passes are accepted.
@@ -81,6 +83,7 @@ impl Default for GatePolicy {
             id_card: false,
             paper: None,
             rejections_of: Vec::new(),
+            recognitions_of: Vec::new(),
         }
     }
 }
@@ -312,19 +315,39 @@ impl Gate {
         }
     }
 
-    /// If the trust file has recognitions of the pass' ledger, checks that one of them holds, and covers the code.
+    /// The recognitions of a ledger, one of which has to hold. None: the policy alone decides.
+    fn required_recognitions(&self, chain_id: Hash) -> Option<Vec<&ProvenRecognition>> {
+        let lists = [self.trust.recognitions(), self.trust.other_recognitions()];
+        let is_about = |it: &&ProvenRecognition| it.recognition.genesis_hash == chain_id.0[..];
+        let [named, others] = lists.map(|list| list.iter().filter(is_about).collect::<Vec<_>>());
+        let regions = &self.policy.recognitions_of;
+        if !regions.is_empty() {
+            let all = named.into_iter().chain(others);
+            return Some(
+                all.filter(|it| regions.contains(&it.recognition.region))
+                    .collect(),
+            );
+        }
+        if !named.is_empty() {
+            return Some(named);
+        }
+        // The gate does not know its own region, so the limits of any one recognition do not bind it.
+        (!others.is_empty() && others.iter().all(|it| it.is_revoked)).then_some(others)
+    }
+
+    /// Checks that one of the required recognitions holds, and covers the code.
     fn check_recognitions(&self, proven: &Proven, now_ms: u64) -> Result<(), Rejection> {
         let chain_id = proven.chain_id;
+        let Some(required) = self.required_recognitions(chain_id) else {
+            return Ok(());
+        };
         // A status that is not accepted has a reason of its own.
         let accepted = proven
             .effective
             .filter(|it| self.policy.accept.contains(it));
         let mut why = None;
-        for known in self.trust.recognitions() {
+        for known in required {
             let given = &known.recognition;
-            if given.genesis_hash != chain_id.0[..] {
-                continue;
-            }
             let until_ms = known.ended_ms.unwrap_or(given.not_after_ms);
             if known.ended_ms.is_some() || self.is_over(until_ms, now_ms) {
                 why = why.or(Some(Rejection::RecognitionEnded { chain_id, until_ms }));
@@ -336,7 +359,7 @@ impl Gate {
                 return Ok(());
             }
         }
-        why.map_or(Ok(()), Err)
+        Err(why.unwrap_or(Rejection::OtherLedger(chain_tag(&chain_id))))
     }
 }
 

@@ -1,0 +1,91 @@
+//! Fetches what the next trust file of a gate needs. What goes into it is decided in `cairn_ledger::trust`.
+
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::trust::{
+    MapKey, NextTrust, Refusal, STATEMENT_KINDS, Source, Trust, UpdateError,
+};
+use cairn_proto::v1;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+
+use crate::failure::Failure;
+use crate::index::{IndexSearch, Needs};
+use crate::session::{Session, ledger_client};
+
+/// How many proofs are asked for at once.
+const AT_ONCE: usize = 4;
+
+/// Proves the statements of `present`, the `named` ones, and all that the members' indexes have.
+pub async fn fetch(
+    session: &Session,
+    present: Option<&Trust>,
+    source: Source,
+    named: &[MapKey],
+) -> Result<NextTrust, Failure> {
+    let known = present.map_or(0, |it| it.own().newest().header().height);
+    let is_enough = move |it: &CertifiedCheckpoint| it.header().height >= known;
+    let ask = move || Box::pin(session.checkpoint());
+    let newest = session.first_where(ask, is_enough).await?;
+    let (chain, changes) = (&session.chain, session.epoch_changes());
+    let next = NextTrust::from_nodes(present.cloned(), source, chain, &changes, &newest);
+    let mut next = next.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    named.iter().cloned().for_each(|key| next.name(key));
+    if let Some(entries) = search(session, &newest).await {
+        next.add_found(&entries);
+    }
+    let prove = move |key: MapKey| async move {
+        let (receipt, proven) = session.map_receipt(key.namespace(), key.key()).await?;
+        if proven.value.is_none() && named.contains(&key) {
+            let message = format!("{key} is not recorded; the map proves it");
+            return Err(Failure::NotFound(message));
+        }
+        Ok(receipt)
+    };
+    let mut proofs = stream::iter(next.keys()).map(prove).buffered(AT_ONCE);
+    while let Some(receipt) = proofs.try_next().await? {
+        let added = next.add_proof(receipt);
+        added.map_err(|error| Failure::Unknown(error.to_string()))?;
+    }
+    let with_proof = || with_consistency(session, next.clone());
+    session.with_each_node(with_proof).await
+}
+
+/// Without an index there is no search: reading a city's log takes hours, and every gate would do it.
+async fn search(session: &Session, newest: &CertifiedCheckpoint) -> Option<Vec<v1::Entry>> {
+    for needs in [Needs::Two, Needs::One] {
+        let request = v1::ListLeavesRequest {
+            kinds: STATEMENT_KINDS.map(i32::from).into(),
+            ..Default::default()
+        };
+        let mut search = IndexSearch::new(session, newest, request, needs);
+        if let Some(entries) = search.entries(true, &()).await {
+            return Some(entries);
+        }
+    }
+    None
+}
+
+async fn with_consistency(session: &Session, mut next: NextTrust) -> Result<NextTrust, Failure> {
+    if let Some(request) = next.consistency_request() {
+        let answer = session.retry("asking for a consistency proof", async |channel| {
+            ledger_client(channel).get_consistency_proof(request).await
+        });
+        let proof = answer.await?.into_inner().proof.unwrap_or_default();
+        next.add_consistency(&proof).map_err(|error| {
+            Failure::InvalidProof(format!(
+                "{} did not prove that its log extends that of the trust file: {error}",
+                session.node()
+            ))
+        })?;
+    }
+    Ok(next)
+}
+
+/// The failure if the present file has to stay.
+pub fn refused(refusal: &Refusal) -> Failure {
+    let message = refusal.to_string();
+    match refusal {
+        _ if refusal.is_fork() => Failure::Fork(message),
+        Refusal::Unusable(UpdateError::OtherLedger { .. }) => Failure::InvalidProof(message),
+        _ => Failure::Failed(message),
+    }
+}
