@@ -3,8 +3,9 @@
 //! A key is the reason that a node or the rules gave, such as `NO_QUORUM` or `EVIDENCE_EXISTS`, or the name of
 //! a [`Cause`], such as `WRONG_PIN`, or one of the constants here. Without any, it is [`Failure::reason`].
 //!
-//! No text in a message can set the key. Only `Failure::Refused` has a field for it. The keys of other failures
-//! are kept beside them, for some ten thousand recent ones, so ask for the key when a failure arrives.
+//! A key that a message quotes sets nothing. Only `Failure::Refused` has a field for it. The keys of other failures
+//! are kept beside them, for some ten thousand recent ones, so ask for the key when a failure arrives. A message
+//! that ends with the whole message of such a failure, as in `format!("case 17: {failure}")`, has its key.
 
 use crate::annotations;
 use crate::cause::Cause;
@@ -198,6 +199,25 @@ mod tests {
                     assert_eq!(cause(failure), cause(plain()), "{text}");
                 }
             }
+        }
+    }
+
+    #[test]
+    fn a_program_may_put_its_own_context_before_a_message() {
+        let inner = Failure::NotFound("leaf 17 has no certificate".to_owned());
+        let inner = inner.with_key(NOT_CERTIFIED).in_chinese("尚未认证");
+        for context in ["case 17: ", "batch 2: case 17 - ", "案件："] {
+            let outer = Failure::Failed(format!("{context}{inner}"));
+            assert_eq!(outer.cause_key(), NOT_CERTIFIED, "{outer}");
+            assert_eq!(outer.chinese(), inner.chinese());
+            assert!(outer.in_chinese("请稍后再试").is_retryable());
+        }
+        for message in [
+            format!("cannot read {inner}.csv"),
+            format!("two nodes failed\n  b: {inner}"),
+            "cannot read certificate (NOT_CERTIFIED)".to_owned(),
+        ] {
+            assert_eq!(Failure::Failed(message).cause_key(), "FAILED");
         }
     }
 }

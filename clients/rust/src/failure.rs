@@ -13,6 +13,9 @@ use crate::cause::Cause;
 use crate::system;
 
 /// Why an operation failed.
+///
+/// Match on [`Failure::kind`], because [`Failure::Caused`] can wrap every other variant. Ask
+/// [`Failure::is_retryable`] before you rely on a `NotFound`: it may follow from an old answer.
 #[derive(Debug, thiserror::Error)]
 #[doc(alias = "Error")]
 pub enum Failure {
@@ -132,7 +135,7 @@ impl Failure {
         self
     }
 
-    /// Adds marks by which a front end chooses its advice, where no [`Cause`] fits.
+    /// Adds the marks that the released `Asked::by` of `cairn-office` reads. Anything new is a [`Cause`].
     #[doc(hidden)]
     pub fn with_tags(self, tags: &[&'static str]) -> Failure {
         annotations::add(
