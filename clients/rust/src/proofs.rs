@@ -74,6 +74,7 @@ pub async fn applicant(
     serial: u64,
 ) -> Result<Proof, Failure> {
     let found = match of_applicant(session, lottery_id, serial).await {
+        // Without `kind()`, so that an absence with a cause, such as an old answer, keeps it.
         Err(Failure::NotFound(node_message)) => {
             return Err(absent(session, lottery_id, serial, &node_message).await?);
         }

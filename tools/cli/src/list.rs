@@ -8,9 +8,6 @@ use cairn_ledger::lottery::rows::RowName;
 use cairn_office::table::{Asked, ListSource, Part, Reading};
 use clap::{Args, ValueEnum};
 
-/// The tag of a failure whose message has the flag for its sheet.
-const NAMES_SHEET_FLAG: &str = "names-sheet-flag";
-
 /// How a list in a workbook or a CSV file is read.
 #[derive(Debug, Args)]
 pub struct Workbook {
@@ -67,17 +64,20 @@ fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String
 
 /// The failure of a further list, with the `flag` that names its sheet if it asks for one.
 pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
-    match Asked::by(&failure).sheet {
-        true => failure
-            .map(|message| format!("{message}; add {flag} NAME"))
-            .with_tags(&[NAMES_SHEET_FLAG]),
-        false => failure,
+    let asked = Asked::by(&failure);
+    match flags_for(&asked, flag) {
+        // The new failure asks nothing, so that `remedy` does not add `--sheet`.
+        Some(flags) if asked.sheet => Failure::Failed(format!("{failure}; {flags}")),
+        _ => failure,
     }
 }
 
 /// The flags that answer what a failure asks about a workbook, if it does.
 pub fn remedy(failure: &Failure) -> Option<String> {
-    let asked = Asked::by(failure);
+    flags_for(&Asked::by(failure), "--sheet")
+}
+
+fn flags_for(asked: &Asked, sheet_flag: &str) -> Option<String> {
     let parts = asked
         .parts
         .iter()
@@ -85,8 +85,7 @@ pub fn remedy(failure: &Failure) -> Option<String> {
             (key, true) => format!("add --leave-out {key} or --include {key}"),
             (key, false) => format!("to go on without them, add --leave-out {key}"),
         });
-    let names_flag = failure.has_tag(NAMES_SHEET_FLAG);
-    let sheet = (asked.sheet && !names_flag).then(|| "add --sheet NAME".to_owned());
+    let sheet = asked.sheet.then(|| format!("add {sheet_flag} NAME"));
     let all: Vec<String> = sheet.into_iter().chain(parts).collect();
     (!all.is_empty()).then(|| all.join("; "))
 }
@@ -205,6 +204,17 @@ mod tests {
         assert!(
             new.is_empty() && unused.is_empty(),
             "in tests/cli/saved/flags.txt, add {new:?}, and remove {unused:?}"
+        );
+    }
+
+    #[test]
+    fn a_further_list_names_only_its_own_flag_for_the_sheet() {
+        let asking = super::Failure::Failed("two sheets of flats".to_owned()).with_tags(&["sheet"]);
+        assert_eq!(super::remedy(&asking).as_deref(), Some("add --sheet NAME"));
+        let further = super::with_sheet_flag(asking, "--units-sheet");
+        assert_eq!(
+            crate::exit::message(&further),
+            "two sheets of flats; add --units-sheet NAME"
         );
     }
 }

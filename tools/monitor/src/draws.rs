@@ -159,7 +159,7 @@ async fn check(
         let drawn = tokio::task::spawn_blocking(drawing).await;
         match drawn.map_err(|error| Failure::Failed(error.to_string()))? {
             Ok(()) => None,
-            Err(Failure::Failed(what)) => return Err(Failure::Failed(what)),
+            Err(failure) if matches!(failure.kind(), Failure::Failed(_)) => return Err(failure),
             Err(failure) => {
                 let message = format!(
                     "members certified a state of the lottery \"{title}\" that its entries do not give: {failure}"

@@ -120,7 +120,7 @@ pub async fn sign(
     if found.known {
         match single::record(session, &found).await {
             // A node has called it submitted, although it lacks an approval.
-            Err(Failure::QuorumNotMet(_)) => {}
+            Err(failure) if matches!(failure.kind(), Failure::QuorumNotMet(_)) => {}
             recorded => return recorded.map(Signed::Recorded),
         }
     }

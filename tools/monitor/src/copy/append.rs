@@ -93,7 +93,9 @@ fn write(
                         details = replayed.1;
                         OrderStates::Replayed(&state)
                     }
-                    Err(Failure::InvalidProof(why)) => return Ok(Some((at, why))),
+                    Err(failure) if matches!(failure.kind(), Failure::InvalidProof(_)) => {
+                        return Ok(Some((at, failure.to_string())));
+                    }
                     Err(failure) => return Err(CopyError::Replay(failure)),
                 }
             }

@@ -41,10 +41,12 @@ pub async fn list(session: &Session) -> Result<Listed, Failure> {
                 listed.proven.push(proven);
                 listed.records.push(record);
             }
-            Err(Failure::InvalidProof(why)) if at < first_len => listed.skipped.push(why),
+            Err(failure) if !matches!(failure.kind(), Failure::InvalidProof(_)) => {
+                return Err(failure);
+            }
+            Err(failure) if at < first_len => listed.skipped.push(failure.to_string()),
             // The reason would name the node in use, which has not sent this record.
-            Err(Failure::InvalidProof(_)) => {}
-            Err(failure) => return Err(failure),
+            Err(_) => {}
         }
     }
     Ok(listed)

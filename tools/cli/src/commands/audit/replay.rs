@@ -97,7 +97,7 @@ struct Incomplete {
 async fn skip_gap(global: &Global, session: &Session, replayed: u64) -> Result<(), Failure> {
     let (state, certified) = match certified_state(session).await {
         Ok(found) => found,
-        Err(failure @ Failure::InvalidProof(_)) => return Err(failure),
+        Err(failure) if matches!(failure.kind(), Failure::InvalidProof(_)) => return Err(failure),
         Err(failure) => {
             output::note(format_args!(
                 "note: the node's state was not verified: {failure}"

@@ -196,9 +196,12 @@ impl Test {
         while let Some(text) = scans.next_text().map_err(failed)? {
             number += 1;
             match one(&text) {
-                Err(Failure::Failed(what)) if health_code(&text).is_err() => {
+                Err(failure)
+                    if matches!(failure.kind(), Failure::Failed(_))
+                        && health_code(&text).is_err() =>
+                {
                     bad += 1;
-                    output::note(format_args!("code {number} was not recorded: {what}"));
+                    output::note(format_args!("code {number} was not recorded: {failure}"));
                 }
                 done => done?,
             }

@@ -6,6 +6,7 @@ use std::path::Path;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::file::folder_of;
+use cairn_ledger::entry::NotSigned;
 use cryptoki::error::{Error, RvError};
 
 /// The variable with the folders in which the system looks for the libraries that a module needs.
@@ -103,6 +104,11 @@ pub(super) fn load_error(module: &Path, error: &Error) -> Failure {
     }).in_chinese("无法加载令牌的 PKCS#11 模块。请核对文件的位置；模块可能还需要它旁边的其他库。")
 }
 
+/// The error of a signer. The message stays whole, because its Chinese text is found by it.
+pub(super) fn not_signed(failure: &Failure) -> NotSigned {
+    NotSigned(failure.to_string())
+}
+
 /// Any other error of a token.
 pub(super) fn token_error(error: &Error) -> Failure {
     let message = format!("the token does not answer ({error}): check that it is plugged in");
@@ -137,5 +143,17 @@ mod tests {
             assert_eq!(failure.cause(), cause.as_ref(), "{failure}");
             assert!(failure.to_string().ends_with(end), "{failure}");
         }
+    }
+
+    #[test]
+    fn a_failed_signature_keeps_its_chinese_text() {
+        let error = Error::Pkcs11(RvError::UserAlreadyLoggedIn, Function::Login);
+        let rules = PinRules {
+            length: 6..=8,
+            is_last_try: false,
+        };
+        let failure = Failure::from(not_signed(&login_error(&error, Some(6), &rules)));
+        assert!(failure.chinese().is_some_and(|zh| zh.contains("登录状态")));
+        assert_eq!(failure.cause(), Some(&Cause::NoToken));
     }
 }

@@ -174,7 +174,7 @@ impl Signer for Token {
         if signed.as_ref().is_err_and(is_about_pin) {
             *kept = None;
         }
-        let signed = signed.map_err(|failure| NotSigned(failure.to_string()))?;
+        let signed = signed.map_err(|failure| errors::not_signed(&failure))?;
         let signature = signed.try_into();
         signature.map_err(|_| NotSigned("the token gave no Ed25519 signature".to_owned()))
     }

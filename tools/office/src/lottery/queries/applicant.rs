@@ -24,6 +24,7 @@ pub async fn fetch(
     serial: u64,
 ) -> Result<v1::ApplicantProof, Failure> {
     match proofs::of_applicant(session, lottery_id, serial).await {
+        // Without `kind()`, so that an absence with a cause, such as an old answer, keeps it.
         Err(Failure::NotFound(node_message)) => {
             Err(absent(session, lottery_id, serial, &node_message).await)
         }
@@ -36,9 +37,8 @@ pub async fn fetch(
 async fn absent(session: &Session, lottery_id: &Hash, serial: u64, node_message: &str) -> Failure {
     let unknown = |row: RowName, why: &str| {
         let node = session.node();
-        Failure::Unknown(node_message.to_owned()).map(|said| {
-            format!("{node} has no proof for {row} of lottery {lottery_id}, {why}. It said: {said}")
-        })
+        let what = format!("{node} has no proof for {row} of lottery {lottery_id}, {why}");
+        unproven_absence(&what, node_message)
     };
     let asked = RowName::Serial(serial);
     match Proven::read(session, lottery_id).await {
@@ -50,6 +50,11 @@ async fn absent(session: &Session, lottery_id: &Hash, serial: u64, node_message:
         Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => failure,
         Err(_) => unknown(asked, "and does not prove that there is none"),
     }
+}
+
+/// Turns a node's "not found" into an unknown answer, which keeps the node's reason as its key.
+fn unproven_absence(what: &str, node_message: &str) -> Failure {
+    Failure::Unknown(node_message.to_owned()).map(|said| format!("{what}. It said: {said}"))
 }
 
 /// Verifies a proof, and that `receipt` opens its row.
@@ -68,4 +73,17 @@ pub fn find(path: &Path, lottery: &Hash, serial: u64) -> Result<Receipt, Failure
     let found = receipts::find(path, lottery, serial);
     let found = found.map_err(|error| Failure::Failed(error.to_string()))?;
     found.ok_or_else(|| Failure::NotFound(format!("{} has no serial {serial}", path.display())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unproven_absence_is_unknown_and_keeps_the_reason_of_the_node() {
+        let of_node = Failure::NotFound("no row 7".to_owned()).with_key("ROW_NOT_FOUND");
+        let failure = unproven_absence("no proof", &of_node.during("asking").to_string());
+        assert!(failure.is_retryable());
+        assert_eq!(failure.cause_key(), "ROW_NOT_FOUND");
+    }
 }

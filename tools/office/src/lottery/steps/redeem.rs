@@ -146,6 +146,7 @@ impl Till {
         clock::check_now(session).await?;
         let code = counter.read(text, system::now_ms())?;
         let proof = match applicant::fetch(session, &counter.lottery_id, code.serial).await {
+            // Without `kind()`: an absence in an old answer must not turn a winner away.
             Err(Failure::NotFound(message)) => {
                 return Err(Failure::from(Rejection::NoSuchRow(message)));
             }
