@@ -17,9 +17,11 @@ use cairn_platform::own_file;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
+use crate::counter::Counter;
 use crate::error::DeskError;
 use crate::job_runner::JobRunner;
 use crate::options::Options;
+use crate::prizes::PrizeCache;
 use crate::store::folder::{self, Folder, Settings, file_error};
 use crate::store::keys::{self, Keys};
 use crate::store::outbox::Outbox;
@@ -53,6 +55,17 @@ pub struct Desk {
     pub to_sign: AtomicUsize,
     /// The appeals in the log, so that a refresh reads only new entries.
     pub appeals: tokio::sync::Mutex<KindSearch>,
+    /// The prizes of the lotteries that were shown.
+    pub prizes: PrizeCache,
+    /// Held during a round with the nodes, so that no message is filed twice.
+    pub exchanging: tokio::sync::Mutex<()>,
+    /// Held while a draft is renewed, so that a second click finds the result of the first.
+    pub renewing: tokio::sync::Mutex<()>,
+    /// Held while a lottery's step is drafted, so that a click in a second tab finds the draft of the first.
+    pub drafting: tokio::sync::Mutex<()>,
+    /// Held during a scan at the counter, so that a second tab finds what the first has done.
+    pub scanning: tokio::sync::Mutex<()>,
+    counter: Mutex<Counter>,
     settings: Mutex<Settings>,
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
     last_use: Mutex<Instant>,
@@ -117,10 +130,21 @@ impl Desk {
             checks: Checks::default(),
             to_sign: AtomicUsize::new(0),
             appeals: KindSearch::new(EntryKind::Appeal).into(),
+            prizes: PrizeCache::default(),
+            exchanging: tokio::sync::Mutex::default(),
+            renewing: tokio::sync::Mutex::default(),
+            drafting: tokio::sync::Mutex::default(),
+            scanning: tokio::sync::Mutex::default(),
+            counter: Mutex::default(),
             settings: Mutex::new(settings),
             session: tokio::sync::Mutex::default(),
             last_use: Mutex::new(Instant::now()),
         })
+    }
+
+    /// Locks the state of the shop's counter.
+    pub fn counter(&self) -> MutexGuard<'_, Counter> {
+        lock(&self.counter)
     }
 
     /// The settings.

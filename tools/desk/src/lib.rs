@@ -16,6 +16,7 @@
 //!   lottery, and when they are offered, are in `pages::lottery`. Every signature passes `pages::review`.
 //! - `exchange`: drafts, tags and cards that travel through the nodes, and the status of a draft.
 //! - `desk`: the state that handlers share, and how their replies become responses.
+//! - `counter`, `prizes`: parts of that state: a shop's counter, and the winners that were read last.
 //! - `ui`: texts in both languages, pieces of HTML, submitted forms, and forms that wait for the person.
 //! - `job_runner`: threads for work that outlasts a request.
 //! - `store`: the office's folder, with its settings, keys, drafts, documents and cards, and the outbox, in which
@@ -24,12 +25,14 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod counter;
 mod desk;
 mod error;
 mod exchange;
 mod job_runner;
 mod options;
 mod pages;
+mod prizes;
 mod server;
 mod store;
 mod ui;

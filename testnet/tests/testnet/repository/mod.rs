@@ -5,6 +5,7 @@ mod features;
 mod layers;
 mod layout;
 mod references;
+mod statics;
 mod terms;
 mod visibility;
 

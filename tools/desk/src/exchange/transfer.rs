@@ -11,7 +11,6 @@ use cairn_client::system;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_platform::own_file;
-use tokio::sync::Mutex;
 
 use super::{credentials, incoming, outgoing, status, tags};
 use crate::desk::Desk;
@@ -22,9 +21,6 @@ use crate::store::keys::{self, Author};
 
 /// How many ids are remembered of messages that the nodes no longer list.
 const MAX_UNLISTED: usize = 1_000;
-
-/// Rounds run one at a time, so that no message is filed twice. A process has one desk.
-static ROUND: Mutex<()> = Mutex::const_new(());
 
 /// The ids of the messages at the nodes that are filed, in hex. For the author's own messages, the value is their
 /// [`outgoing::summary`].
@@ -51,7 +47,7 @@ pub async fn decide(
     id: &Hash,
     change: impl FnOnce(&mut DraftMeta),
 ) -> Result<(), DeskError> {
-    let _round = ROUND.lock().await;
+    let _round = desk.exchanging.lock().await;
     Ok(update_meta(&desk.folder, id, |meta| {
         change(meta);
         meta.decided_ms = system::now_ms();
@@ -66,7 +62,7 @@ pub async fn refresh(desk: &Desk, session: &Session) {
 /// Files what has arrived for the office's keys, and sends what the nodes lack.
 pub async fn try_refresh(desk: &Desk, session: &Session) -> Result<(), DeskError> {
     let own = keys::authors(session, &desk.keys()).await?;
-    let _round = ROUND.lock().await;
+    let _round = desk.exchanging.lock().await;
     let mut result = Ok(());
     for author in &own {
         if let Some(credential) = credentials::of(&desk.folder, &session.chain.id, &author.key) {

@@ -12,7 +12,6 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox::MAX_REASON_BYTES;
 use cairn_proto::v1::EntryKind;
-use tokio::sync::Mutex;
 
 use super::description;
 use crate::desk::{Desk, Reply, parse_id};
@@ -25,9 +24,6 @@ use crate::store::keys;
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::Tab;
-
-/// Held while a draft is renewed, so that a second click finds the result of the first.
-static RENEWING: Mutex<()> = Mutex::const_new(());
 
 /// Takes an action, and leads to the page that the field `back` names, or else to the draft.
 pub async fn handle(
@@ -226,7 +222,7 @@ async fn edit(desk: &Desk, session: &Session, item: StoredDraft) -> Result<Strin
 
 /// Writes an expired draft anew. Returns the new one's id.
 async fn renew(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<Hash, DeskError> {
-    let _renewing = RENEWING.lock().await;
+    let _renewing = desk.renewing.lock().await;
     let item = StoredDraft::read(&desk.folder, id)?;
     if !item.meta.renewed_as.is_empty() {
         return parse_id(&item.meta.renewed_as);

@@ -15,7 +15,6 @@ use cairn_office::lottery::void::{self, Void};
 use cairn_office::lottery::{choose, close, correct, freeze};
 use cairn_office::{entries, evidence, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RejectReason, RulingDecision};
-use tokio::sync::Mutex;
 
 use super::roles::Roles;
 use super::typed::{self, numbers};
@@ -32,9 +31,6 @@ use crate::ui::form::{Form, ListField};
 
 /// The field of the form with the buttons of the day of choice.
 pub const AT_TURN: &str = "at-turn";
-
-/// Held while a step is drafted, so that a click in a second tab finds the draft of the first.
-static DRAFTING: Mutex<()> = Mutex::const_new(());
 
 /// Steps that need a second office's signature, and so end with a draft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,7 +78,7 @@ impl Unsigned {
 
 /// Drafts the entry of a step after its review, and sends it to those who have to sign it.
 pub async fn draft(desk: &Desk, id: &Hash, step: DraftStep, form: &Form) -> Result<(), DeskError> {
-    let _drafting = DRAFTING.lock().await;
+    let _drafting = desk.drafting.lock().await;
     let session = desk.connect().await?;
     let lottery = Proven::read(&session, id).await?;
     let (rules, roles) = (lottery.rules()?, Roles::read(desk, &session).await?);

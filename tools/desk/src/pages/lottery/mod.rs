@@ -9,7 +9,7 @@
 //! - `counter`: where a shop redeems prizes. `holder_keys`: the registrar deletes the keys for that.
 //! - `next`: the panels about what happens now, which come from `registration`, `seed`, `disputes` and `hall`.
 //!   `tasks` lists those that wait for the office.
-//! - `view`, `prizes`: what all of these are made from. `messages` has their texts.
+//! - `view`: what all of these are made from. `messages` has their texts.
 //! - `steps`, `drafts`, `jobs`: what a submitted form does, at once or in the background. `typed` reads its fields.
 //! - `outputs`: lists, receipts and reports for people.
 //! - `digits`, `beacon`, `roles`: digits before they are recorded, the office's source of the round, and its keys.
@@ -27,7 +27,6 @@ mod messages;
 mod next;
 pub mod outputs;
 pub mod overview;
-mod prizes;
 mod registration;
 mod roles;
 pub mod rules;

@@ -15,13 +15,14 @@ use cairn_office::lottery::state::Proven;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, Render, html};
 
-use super::prizes::Prizes;
 use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange::{self, OpenDraft};
+use crate::pages::lottery_files::basis::Basis;
 use crate::pages::lottery_files::files::Files;
 use crate::pages::review;
+use crate::prizes::Prizes;
 use crate::store::folder::Settings;
 use crate::store::keys::{Author, Key};
 use crate::ui::messages::Messages;
@@ -96,7 +97,10 @@ impl<'a> View<'a> {
         session: &'a Session,
         lottery: &'a Proven,
     ) -> Result<View<'a>, DeskError> {
-        let prizes = Prizes::of(session, lottery).await?;
+        let prizes = desk
+            .prizes
+            .read(session, lottery, Basis::State.of(&lottery.state))
+            .await?;
         let (rows, now_ms) = (prizes.rows.as_deref(), system::now_ms());
         let pending = pending::of(&session.chain, lottery, rows.unwrap_or_default(), now_ms)?;
         let now_ms = lottery.old_since_ms(now_ms).unwrap_or(now_ms);

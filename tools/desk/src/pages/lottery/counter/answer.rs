@@ -21,33 +21,11 @@ use ed25519_dalek::SigningKey;
 use maud::{Markup, html};
 
 use super::scans::{self, Scan, Stage};
+use crate::counter::Answer;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::keys::Author;
-use crate::ui::widgets::{fact, notice, time, untrusted, untrusted_str};
-
-/// The answer to a scan.
-#[derive(Debug, Clone, Default)]
-pub struct Answer {
-    /// What the clerk reads.
-    pub words: Markup,
-    /// The id of the redemption, if they say "hand over".
-    pub hands_over: Option<Hash>,
-    /// The row, if they say that the result of its scan is unknown.
-    pub unknown_for: Option<u64>,
-    /// The paper receipt whose holder's identity the counter waits for.
-    pub paper: Option<ReceiptFile>,
-}
-
-impl Answer {
-    fn of(kind: &str, heading: &str, why: &Markup) -> Answer {
-        let words = html! { h2 { (fact("hand_over", kind, &html! { (heading) })) } (why) };
-        Answer {
-            words: notice(kind, &words),
-            ..Answer::default()
-        }
-    }
-}
+use crate::ui::widgets::{time, untrusted, untrusted_str};
 
 /// The counter of one shop for one lottery.
 pub struct Till<'a> {

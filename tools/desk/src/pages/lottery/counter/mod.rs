@@ -10,7 +10,7 @@ mod answer;
 mod scans;
 mod texts;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
@@ -27,6 +27,7 @@ use maud::{Markup, PreEscaped, html};
 
 use super::roles::Roles;
 use super::view::{Panel, View};
+use crate::counter::Answer;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::pages::content::summary::identity_rule;
@@ -37,26 +38,11 @@ use crate::ui::messages::Messages;
 use crate::ui::widgets::{
     self, Tab, fact, field, notice, passphrase, time, untrusted, untrusted_str,
 };
-use answer::{Answer, Till};
+use answer::Till;
 use scans::{ANSWER_MS, Scan, Stage};
 
 /// How long the counter waits for the ID that belongs to a paper receipt.
 const PAPER_MS: u64 = 180_000;
-
-/// The counter. A process has one desk.
-static COUNTER: Mutex<Counter> = Mutex::new(Counter {
-    key: None,
-    last: None,
-});
-/// Held during a scan, so that a second tab finds what the first has done.
-static SCANNING: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-
-struct Counter {
-    /// The shop's key, once it has been used.
-    key: Option<SigningKey>,
-    /// The lottery of the last scan, its time, and its answer.
-    last: Option<(Hash, u64, Answer)>,
-}
 
 /// Until when prizes can be redeemed, if that time is still to come.
 pub fn panel(view: &View<'_>) -> Option<Panel> {
@@ -92,7 +78,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
         let (rules, shop) = (lottery.rules()?, shop(&desk).await?);
         let mut own = scans::of(&desk, &session, &id).await?;
         // Nothing can fail from here on, so the clerk reads what counts as told.
-        let (at_ms, last) = last_answer(&id).unwrap_or_default();
+        let (at_ms, last) = last_answer(&desk, &id).unwrap_or_default();
         let is_outdated = own
             .iter()
             .any(|scan| scan.stage != Stage::Open && last.unknown_for == Some(scan.serial));
@@ -117,7 +103,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
                     div.page {
                         div #answer data-live { @if is_shown { div data-at=(at_ms) { (last.words) } } }
                         (widgets::form(&address, &html! {
-                            @if unlocked(&shop).is_none() { (passphrase(msg, &[&shop.key])) }
+                            @if unlocked(&desk, &shop).is_none() { (passphrase(msg, &[&shop.key])) }
                             (field(&label, &hint, &html! {
                                 input name="code" autocomplete="off" spellcheck="false" autofocus required data-scan;
                             }))
@@ -190,9 +176,9 @@ fn unsettled(msg: Messages, address: &str, number: u64, scan: &Scan) -> Markup {
 pub async fn scan(State(desk): State<Arc<Desk>>, Path(name): Path<String>, sent: Sent) -> Response {
     let reply = async {
         let (id, form) = (parse_id(&name)?, desk.form(sent).await?);
-        let _scanning = SCANNING.lock().await;
-        let paper = last_answer(&id).and_then(|(_, last)| last.paper);
-        counter().last = None;
+        let _scanning = desk.scanning.lock().await;
+        let paper = last_answer(&desk, &id).and_then(|(_, last)| last.paper);
+        desk.counter().last = None;
         let (shop, session) = (shop(&desk).await?, desk.session().await?);
         let lottery = Proven::read(&session, &id).await?;
         let till = Till {
@@ -204,7 +190,7 @@ pub async fn scan(State(desk): State<Arc<Desk>>, Path(name): Path<String>, sent:
         let answer = match (form.text("scan"), form.text("goods")) {
             ("", _) => {
                 let typed = text_in(form.text("code").as_bytes());
-                till.scan(key(&shop, &form)?, &typed, paper).await?
+                till.scan(key(&desk, &shop, &form)?, &typed, paper).await?
             }
             (scan, "due") => till.hand_over(&parse_id(scan)?).await?,
             // This entry is all that lets a winner get goods that the ledger counts as redeemed.
@@ -218,15 +204,15 @@ pub async fn scan(State(desk): State<Arc<Desk>>, Path(name): Path<String>, sent:
             }
             _ => return Err(DeskError::unknown_step()),
         };
-        counter().last = Some((id, system::now_ms(), answer));
+        desk.counter().last = Some((id, system::now_ms(), answer));
         Ok(Reply::Redirect(format!("/lottery/{id}/counter")))
     };
     desk.respond(Tab::Lotteries, reply).await
 }
 
 /// The answer to the last scan for this lottery with its time, while any of it counts.
-fn last_answer(lottery: &Hash) -> Option<(u64, Answer)> {
-    let mut counter = counter();
+fn last_answer(desk: &Desk, lottery: &Hash) -> Option<(u64, Answer)> {
+    let mut counter = desk.counter();
     // A paper receipt has a secret, which the desk needs no longer.
     counter
         .last
@@ -236,14 +222,14 @@ fn last_answer(lottery: &Hash) -> Option<(u64, Answer)> {
 }
 
 /// The key that signs a scan.
-fn key(shop: &Author, form: &Form) -> Result<SigningKey, DeskError> {
+fn key(desk: &Desk, shop: &Author, form: &Form) -> Result<SigningKey, DeskError> {
     let passphrases = review::passphrases_on_page(form);
     passphrases.expect_reviewed()?;
-    let key = match unlocked(shop) {
+    let key = match unlocked(desk, shop) {
         Some(key) => key,
         None => SigningKey::from_bytes(&*shop.key.secret(&passphrases)?),
     };
-    counter().key = Some(key.clone());
+    desk.counter().key = Some(key.clone());
     Ok(key)
 }
 
@@ -254,11 +240,7 @@ async fn shop(desk: &Desk) -> Result<Author, DeskError> {
 }
 
 /// The key of this shop, if it is in memory.
-fn unlocked(shop: &Author) -> Option<SigningKey> {
-    let key = counter().key.clone();
+fn unlocked(desk: &Desk, shop: &Author) -> Option<SigningKey> {
+    let key = desk.counter().key.clone();
     key.filter(|key| shop.key.public == key.verifying_key().as_bytes()[..])
-}
-
-fn counter() -> MutexGuard<'static, Counter> {
-    COUNTER.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -4,8 +4,6 @@
 //! one whose own entry was certified does. Its entries are in the outbox, and outlast a restart. What it has told the
 //! clerk does not: a desk can end between storing that and showing it, so it asks instead.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
 use bytes::Bytes;
 use cairn_client::session::Session;
 use cairn_client::{drafts, system};
@@ -18,10 +16,6 @@ use crate::error::DeskError;
 
 /// How long the answer to a scan is shown, so that the next customer is not served on it.
 pub const ANSWER_MS: u64 = 60_000;
-
-/// The last scan for which a page has said "hand over", and when it first did. Its goods count as handed over once
-/// that answer has had its time, or another such answer follows.
-static TOLD: Mutex<Option<(Hash, u64)>> = Mutex::new(None);
 
 /// A redemption that this desk has sent.
 #[derive(Debug)]
@@ -55,7 +49,7 @@ pub enum Stage {
 pub async fn of(desk: &Desk, session: &Session, lottery: &Hash) -> Result<Vec<Scan>, DeskError> {
     let has_had_its_time =
         |(_, at_ms): &mut (Hash, u64)| system::now_ms() >= at_ms.saturating_add(ANSWER_MS);
-    if let Some((id, _)) = told().take_if(has_had_its_time) {
+    if let Some((id, _)) = desk.counter().told.take_if(has_had_its_time) {
         desk.outbox.forget(&id);
     }
     let mut scans = Vec::new();
@@ -64,7 +58,7 @@ pub async fn of(desk: &Desk, session: &Session, lottery: &Hash) -> Result<Vec<Sc
         if body.lottery_id != lottery.0[..] {
             continue;
         }
-        let stage = match is_told(&kept.id) {
+        let stage = match is_told(desk, &kept.id) {
             true => Stage::Told,
             false => match fate(session, &kept.entry).await? {
                 Fate::Certified if kept.is_from_earlier_run => Stage::InDoubt,
@@ -91,22 +85,18 @@ pub async fn of(desk: &Desk, session: &Session, lottery: &Hash) -> Result<Vec<Sc
 pub fn has_unsettled(desk: &Desk, lottery: &Hash) -> bool {
     let all = desk.outbox.redemptions();
     all.iter()
-        .any(|kept| kept.envelope.subject == lottery.0[..] && !is_told(&kept.id))
+        .any(|kept| kept.envelope.subject == lottery.0[..] && !is_told(desk, &kept.id))
 }
 
 /// Notes that a page says "hand over" for this scan.
 pub fn tell(desk: &Desk, id: &Hash) {
-    let mut told = told();
-    if let Some((earlier, _)) = told.take_if(|(earlier, _)| earlier != id) {
+    let mut counter = desk.counter();
+    if let Some((earlier, _)) = counter.told.take_if(|(earlier, _)| earlier != id) {
         desk.outbox.forget(&earlier);
     }
-    told.get_or_insert((*id, system::now_ms()));
+    counter.told.get_or_insert((*id, system::now_ms()));
 }
 
-fn is_told(id: &Hash) -> bool {
-    told().is_some_and(|(told, _)| told == *id)
-}
-
-fn told() -> MutexGuard<'static, Option<(Hash, u64)>> {
-    TOLD.lock().unwrap_or_else(PoisonError::into_inner)
+fn is_told(desk: &Desk, id: &Hash) -> bool {
+    desk.counter().told.is_some_and(|(told, _)| told == *id)
 }

@@ -17,14 +17,13 @@ use cairn_office::lottery::pending::{self, MAX_ROWS_UNASKED};
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::units;
 
-use crate::pages::lottery_files::basis::Basis;
-
 /// How long rows are kept that can change without the lottery's state: by a redemption or, before edition 5, by
 /// a late choice.
 const UNVERSIONED_LIFETIME: Duration = Duration::from_secs(3);
 
 /// The rows that were read last for each lottery.
-static LAST: Mutex<BTreeMap<Hash, Arc<Prizes>>> = Mutex::new(BTreeMap::new());
+#[derive(Debug, Default)]
+pub struct PrizeCache(Mutex<BTreeMap<Hash, Arc<Prizes>>>);
 
 /// What the ledger says about the prizes of a lottery.
 #[derive(Debug)]
@@ -39,13 +38,18 @@ pub struct Prizes {
     read_at: Instant,
 }
 
-impl Prizes {
-    /// The prizes in this state of a lottery.
-    pub async fn of(session: &Session, lottery: &Proven) -> Result<Arc<Prizes>, Failure> {
-        let (rules, basis) = (lottery.rules()?, Basis::State.of(&lottery.state));
+impl PrizeCache {
+    /// The prizes in this state of a lottery, which `basis` identifies.
+    pub async fn read(
+        &self,
+        session: &Session,
+        lottery: &Proven,
+        basis: String,
+    ) -> Result<Arc<Prizes>, Failure> {
+        let rules = lottery.rules()?;
         let is_versioned =
             edition::COUNTED_ENTRIES.applies_to(&lottery.state) && rules.redemption_window_ms == 0;
-        let last = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
+        let last = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let known = last().get(&lottery.id).cloned().filter(|known| {
             known.basis == basis && (is_versioned || known.read_at.elapsed() < UNVERSIONED_LIFETIME)
         });
@@ -72,7 +76,9 @@ impl Prizes {
         last().insert(lottery.id, prizes.clone());
         Ok(prizes)
     }
+}
 
+impl Prizes {
     /// The flats that nobody has. None if the lottery has no list.
     pub fn free_units(&self) -> Option<Vec<&str>> {
         let choosers = self.choosers.as_ref().filter(|_| !self.units.is_empty())?;
