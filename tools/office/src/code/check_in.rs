@@ -55,6 +55,8 @@ pub struct CheckedIn {
     pub observed_at_ms: u64,
     /// Whose days count.
     pub days: Days,
+    /// Number of released codes that have lost a lapse to a milder status, which happens before edition 7.
+    pub lost_lapses: usize,
 }
 
 /// Records check-ins, as a station that the region's rule lists. The progress counts codes.
@@ -64,20 +66,6 @@ pub async fn check_in(
     what: &CheckIn,
     progress: &dyn Progress,
 ) -> Result<CheckedIn, Failure> {
-    Ok(check_in_and_compare(session, station, what, progress)
-        .await?
-        .0)
-}
-
-/// Like [`check_in`]. Also returns the number of released codes that have lost a lapse to a milder status, which
-/// happens before edition 7.
-#[doc(hidden)]
-pub async fn check_in_and_compare(
-    session: &Session,
-    station: &dyn Signer,
-    what: &CheckIn,
-    progress: &dyn Progress,
-) -> Result<(CheckedIn, usize), Failure> {
     let before = known(session, what).await?;
     // Without a rule, the ledger rejects the check-in and says why.
     let rule = region_rule(session, &what.region)
@@ -121,16 +109,16 @@ pub async fn check_in_and_compare(
                     && after.lapses_at_ms == 0
             })
         };
-    let stricter = before.iter().zip(&after).filter(is_stricter).count();
-    let checked_in = CheckedIn {
+    let lost_lapses = before.iter().zip(&after).filter(is_stricter).count();
+    Ok(CheckedIn {
         codes: codes.len(),
         counted: number(Effect::Counted),
         released: number(Effect::Released),
         entries: statuses.len(),
         observed_at_ms,
         days,
-    };
-    Ok((checked_in, stricter))
+        lost_lapses,
+    })
 }
 
 /// What a check-in did to a code.

@@ -69,14 +69,13 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, EntryKind::CheckIn, what.visibility);
     let bar = progress::bar(global, 0, "check-ins");
-    let (recorded, stricter) =
-        check_in::check_in_and_compare(&session, &station, &what, &bar).await?;
+    let recorded = check_in::check_in(&session, &station, &what, &bar).await?;
     bar.finish();
-    if stricter > 0 {
+    if recorded.lost_lapses > 0 {
         output::note(format_args!(
             "warning: the release keeps {} restricted after the order would have lapsed; the authority has to end \
              that with an order. From edition {} of the rules on, a release keeps the lapse",
-            many(stricter as u64, "code"),
+            many(recorded.lost_lapses as u64, "code"),
             RELEASES_KEEP_LAPSES.first_edition()
         ));
     }
