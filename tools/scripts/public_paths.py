@@ -34,18 +34,50 @@ class Crate:
         if document["format_version"] != FORMAT_VERSION:
             sys.exit(f"rustdoc's JSON has format {document['format_version']}: adapt {__file__} to it")
         self.index: dict[str, Json] = document["index"]
+        self.definitions: dict[str, Json] = document["paths"]
         self.root = self.index[str(document["root"])]
 
     def paths(self) -> set[str]:
-        return set(self.paths_below(self.root["name"], self.root, ()))
+        return {path for path, _ in self.paths_below(self.root["name"], self.root, ())}
 
-    def paths_below(self, path: str, item: Json, ancestors: tuple[int, ...]) -> Iterator[str]:
+    def public(self, kind: str) -> Iterator[tuple[str, Json]]:
+        """The items of one kind, under each of their paths."""
+        found = self.paths_below(self.root["name"], self.root, ())
+        return ((path, item) for path, item in found if item is not None and kind in item["inner"])
+
+    def definition(self, id_: int) -> str:
+        """Where a type is defined. Unlike its id, this is the same in the JSON of every crate."""
+        return "::".join(self.definitions.get(str(id_), {}).get("path", []))
+
+    def types_in(self, value: object) -> Iterator[str]:
+        """The definitions of the types that a part of the JSON names."""
+        if isinstance(value, dict):
+            if "resolved_path" in value:
+                yield self.definition(value["resolved_path"]["id"])
+            value = list(value.values())
+        if isinstance(value, list):
+            for part in value:
+                yield from self.types_in(part)
+
+    def field_types(self, item: Json) -> Iterator[str]:
+        """The definitions of the types in the fields of a struct, or of an enum's variants."""
+        for _, member in self.paths_below("", item, ()):
+            if member is not None:
+                yield from self.types_in(member["inner"].get("struct_field"))
+
+    def needs_full_literal(self, struct: Json) -> bool:
+        """Whether programs can write a literal of this struct, but cannot end it with `..Default::default()`."""
+        shape = struct["inner"]["struct"]["kind"]
+        is_public = "plain" in shape and not shape["plain"]["has_stripped_fields"]
+        return is_public and "non_exhaustive" not in struct["attrs"] and "+Default" not in dict(self.members(struct))
+
+    def paths_below(self, path: str, item: Json, ancestors: tuple[int, ...]) -> Iterator[tuple[str, Json | None]]:
         # A module may re-export one that contains it.
         if item["id"] in ancestors:
             return
         for name, member in self.members(item):
             is_function = member is not None and "function" in member["inner"]
-            yield f"{path}::{name}{'()' if is_function else ''}"
+            yield f"{path}::{name}{'()' if is_function else ''}", member
             if member is not None:
                 yield from self.paths_below(f"{path}::{name}", member, (*ancestors, item["id"]))
 
@@ -117,6 +149,38 @@ def fields(shape: Json | str) -> list[int | None]:
     return list(inner if kind == "tuple" else inner["fields"])
 
 
+def argument_structs(crates: list[Crate]) -> set[str]:
+    """The paths of the structs that need a full literal and that a function takes, also inside another type."""
+    contents: dict[str, list[str]] = {}
+    pending: list[str] = []
+    for crate in crates:
+        for _, item in (*crate.public("struct"), *crate.public("enum")):
+            contents[crate.definition(item["id"])] = list(crate.field_types(item))
+        for _, item in crate.public("function"):
+            pending += crate.types_in(item["inner"]["function"]["sig"]["inputs"])
+    taken = set()
+    while pending:
+        taken.add(definition := pending.pop())
+        pending += contents.pop(definition, [])
+    return {
+        path
+        for crate in crates
+        for path, item in crate.public("struct")
+        if crate.definition(item["id"]) in taken and crate.needs_full_literal(item)
+    }
+
+
+def new_argument_fields(released: list[Crate], current: list[Crate]) -> list[str]:
+    """The fields that the literals of released programs lack."""
+    old, new = ({path for crate in it for path, _ in crate.public("struct_field")} for it in (released, current))
+    structs = argument_structs(released)
+    return sorted(path for path in new - old if path.rpartition("::")[0] in structs)
+
+
+def read_crates(folder: Path) -> list[Crate]:
+    return [Crate(json.loads(file.read_bytes())) for file in folder.glob("cairn_*.json")]
+
+
 def read_paths(files: Iterable[Path]) -> set[str]:
     return {path for file in files for path in Crate(json.loads(file.read_bytes())).paths()}
 
@@ -175,7 +239,14 @@ def main() -> int:
     command.add_argument("json", type=Path, nargs="+")
     command = commands.add_parser("check", help="fail if a released path is gone, or a new one is not listed")
     command.add_argument("folder", type=Path, help="has a JSON file for each crate")
+    command = commands.add_parser("arguments", help="print the new fields of argument structs without Default")
+    command.add_argument("released", type=Path, help="has a JSON file for each crate of a release")
+    command.add_argument("current", type=Path, help="has those of the work tree")
     options = parser.parse_args()
+    if options.command == "arguments":
+        for path in new_argument_fields(read_crates(options.released), read_crates(options.current)):
+            print(path)
+        return 0
     if options.command == "check":
         return check(options.folder)
     sys.stdout.write(HEADER + format_list(read_paths(options.json)))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import unittest
 from typing import Any
 
-from public_paths import FORMAT_VERSION, Crate, format_list, parse_list, problems
+from public_paths import FORMAT_VERSION, Crate, format_list, new_argument_fields, parse_list, problems
 
 FOREIGN = 9999  # an item of another crate
 
@@ -33,9 +33,32 @@ class PathsTest(unittest.TestCase):
         id_ = self.add(None, "impl", "default", trait=trait and {"path": trait}, items=list(items), **impl)
         self.inner(type_)["impls"].append(id_)
 
+    def crate(self, *items: int) -> Crate:
+        paths = {id_: {"path": ["c", item["name"]]} for id_, item in self.index.items()}
+        root = self.module("c", *items)
+        return Crate({"format_version": FORMAT_VERSION, "root": root, "index": self.index, "paths": paths})
+
     def paths(self, *items: int) -> set[str]:
-        document = {"format_version": FORMAT_VERSION, "root": self.module("c", *items), "index": self.index}
-        return {path.removeprefix("c::") for path in Crate(document).paths()}
+        return {path.removeprefix("c::") for path in self.crate(*items).paths()}
+
+    def struct(self, name: str, types: dict[str, int], *attrs: str) -> int:
+        ids = [self.add(field, "struct_field", resolved_path={"id": id_}) for field, id_ in types.items()]
+        id_ = self.add(name, "struct", kind={"plain": {"fields": ids, "has_stripped_fields": False}}, impls=[])
+        self.index[str(id_)]["attrs"] = list(attrs)
+        return id_
+
+    def test_only_an_argument_that_needs_a_full_literal_cannot_grow(self) -> None:
+        def release(more: dict[str, int]) -> list[Crate]:
+            inner, default, result = (self.struct(name, more) for name in ("Inner", "WithDefault", "Result"))
+            self.implement(default, "Default")
+            options = self.struct("Options", more, "non_exhaustive")
+            export = self.struct("Export", {"a": inner, "b": default, "c": options, **more})
+            inputs = [["what", {"borrowed_ref": {"type": {"resolved_path": {"id": export}}}}]]
+            run = self.add("run", "function", sig={"inputs": inputs, "output": {"resolved_path": {"id": result}}})
+            return [self.crate(inner, default, result, options, export, run)]
+
+        self.assertEqual(new_argument_fields(release({}), release({})), [])
+        self.assertEqual(new_argument_fields(release({}), release({"x": FOREIGN})), ["c::Export::x", "c::Inner::x"])
 
     def test_a_type_has_fields_methods_and_its_own_traits(self) -> None:
         point = self.add("P", "struct", kind={"plain": {"fields": [self.add("x", "struct_field")]}}, impls=[])
