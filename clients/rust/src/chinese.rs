@@ -1,5 +1,7 @@
 //! The reason of a [`Failure`] in Chinese, for front ends that speak it.
 
+use cairn_proto::schema::Field;
+
 use crate::annotations;
 use crate::failure::Failure;
 
@@ -9,6 +11,15 @@ impl Failure {
         let zh = zh.into().into();
         annotations::update(&self.to_string(), |it| it.chinese = Some(zh));
         self
+    }
+
+    /// Says in Chinese which field is invalid, if the parser knows it, with the name and the help that forms show.
+    #[doc(hidden)]
+    pub fn about_field(self, field: Option<&Field>) -> Failure {
+        match field.map(|field| &field.label) {
+            Some(label) => self.in_chinese(format!("“{}”填得不对。\n{}", label.zh, label.help)),
+            None => self,
+        }
     }
 
     /// The text that [`in_chinese`](Failure::in_chinese) added, also after [`map`](Failure::map) or

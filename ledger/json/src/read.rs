@@ -291,3 +291,15 @@ pub fn body(kind: &kinds::Kind, fields: Map<String, Value>) -> Result<Vec<u8>, S
         _ => Ok(body),
     }
 }
+
+/// The field for which [`body`] rejects these fields, if a single one is at fault.
+#[doc(hidden)]
+pub fn invalid_field(kind: &kinds::Kind, fields: &Map<String, Value>) -> Option<&'static Field> {
+    let schema = (kind.body)();
+    schema.fields.iter().find(|field| {
+        fields.get(field.name).is_some_and(|value| {
+            let alone = Map::from_iter([(field.name.to_owned(), value.clone())]);
+            body(kind, alone).is_err()
+        })
+    })
+}

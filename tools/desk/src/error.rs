@@ -4,7 +4,6 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_office::language::Both;
 use cairn_office::terms::{CAUSE, REJECT_REASON};
-use cairn_proto::schema::Schema;
 use cairn_proto::v1::RejectReason;
 
 /// Why a step was not taken.
@@ -43,9 +42,8 @@ impl DeskError {
         DeskError::message("请先选择文件。", "Choose a file first.")
     }
 
-    /// The failure of a form for a body with these fields. Where the rules name a field as the format does,
-    /// the Chinese text names it as the form does, with its explanation.
-    pub fn about_field(schema: &Schema, failure: Failure) -> DeskError {
+    /// The failure of a form. Without a reason of its own in Chinese, it points to the hints of the fields.
+    pub fn misfilled(failure: Failure) -> DeskError {
         let is_general = matches!(
             failure.cause_key(),
             "FAILED" | "USAGE" | "FIELD_OUT_OF_RANGE" | "BODY_MALFORMED"
@@ -53,13 +51,7 @@ impl DeskError {
         if !is_general || failure.chinese().is_some() {
             return failure.into();
         }
-        let message = failure.to_string();
-        let mut words = message.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-        let field = words.find_map(|word| schema.fields.iter().find(|field| field.name == word));
-        let zh = match field.map(|field| &field.label) {
-            Some(label) => format!("“{}”填得不对。\n{}", label.zh, label.help),
-            None => "有一项填得不对。请对照各项下面的说明。".to_owned(),
-        };
+        let zh = "有一项填得不对。请对照各项下面的说明。".to_owned();
         DeskError::Failed(failure, Some(zh))
     }
 
@@ -200,5 +192,30 @@ mod tests {
         let broken = |name| Failure::InvalidProof("broken".to_owned()).during(name);
         let headline = |name| DeskError::from(broken(name)).headline();
         assert_eq!(headline("a (NODE_BEHIND).proof"), headline("a.proof"));
+    }
+
+    #[test]
+    fn only_the_parser_blames_a_field() {
+        let quoting = Failure::Usage("no tier is called \"title\"".to_owned());
+        assert!(
+            DeskError::misfilled(quoting)
+                .headline()
+                .zh
+                .starts_with("有一项")
+        );
+
+        let kind = cairn_json::words::parse_kind("lottery-open").expect("a kind");
+        let mut fields = serde_json::Map::from_iter([("title".to_owned(), "Flats".into())]);
+        assert!(cairn_json::read::invalid_field(kind, &fields).is_none());
+        fields.insert("notice_ms".to_owned(), "title".into());
+        let field = cairn_json::read::invalid_field(kind, &fields).expect("an invalid field");
+        assert_eq!(field.name, "notice_ms");
+        let failure = Failure::Usage("title is no duration".to_owned()).about_field(Some(field));
+        assert!(
+            DeskError::misfilled(failure)
+                .headline()
+                .zh
+                .contains(field.label.zh)
+        );
     }
 }

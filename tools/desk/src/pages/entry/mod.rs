@@ -138,9 +138,10 @@ pub async fn draft(
         let kind = forms::parse_kind(&name).map_err(|_| DeskError::unknown_step())?;
         let mut documents = Vec::<Hash>::new();
         let fields = inputs::read(&desk.folder, &form, (kind.body)(), &mut documents)?;
-        let misfilled = |failure| DeskError::about_field((kind.body)(), failure);
-        let body = cairn_json::read::body(kind, fields);
-        let body = body.map_err(|error| misfilled(Failure::Usage(error)))?;
+        let body = cairn_json::read::body(kind, fields.clone()).map_err(|error| {
+            let field = cairn_json::read::invalid_field(kind, &fields);
+            DeskError::misfilled(Failure::Usage(error).about_field(field))
+        })?;
         let session = desk.connect().await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let chosen = form.text("key");
@@ -164,7 +165,7 @@ pub async fn draft(
         }
         let approvals = entries::approvals(&session, &entry)
             .await
-            .map_err(misfilled)?;
+            .map_err(DeskError::misfilled)?;
         let name = format!(
             "{}.draft",
             folder::file_name(&kind_label(desk.messages(), kind))

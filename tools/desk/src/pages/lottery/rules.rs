@@ -20,7 +20,6 @@ use cairn_office::lottery::choices_file::Offer;
 use cairn_office::lottery::open::read_rules;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::units;
-use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 use serde::Serialize;
@@ -496,9 +495,9 @@ async fn sign(
     let text = toml::to_string(rules).map_err(|error| folder::file_error(&path, &error))?;
     folder::write(&path, text.as_bytes())?;
     let misfilled = |failure: Failure| {
-        // Nobody knows this file, and its folders may be named like fields.
+        // Nobody knows this file.
         let failure = failure.map(|message| message.replace(&format!("{}: ", path.display()), ""));
-        DeskError::about_field(v1::LotteryOpen::schema(), failure)
+        DeskError::misfilled(failure)
     };
     let rules = read_rules(session, &path).await.map_err(misfilled)?;
     let (kind, body) = (

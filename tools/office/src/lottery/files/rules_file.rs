@@ -4,6 +4,8 @@
 //! and their checks are in `cairn_json::lottery_rules`.
 
 use cairn_client::json::lottery_rules::{self, RulesFile};
+use cairn_ledger::lottery::rules::RulesError::{Other, Range};
+use cairn_proto::schema::{Described as _, Field};
 use cairn_proto::v1;
 
 /// Why a rules file was rejected.
@@ -15,6 +17,26 @@ pub enum RulesError {
     /// The ledger would not accept the rules.
     #[error(transparent)]
     Rules(#[from] lottery_rules::RulesError),
+}
+
+impl RulesError {
+    /// The field of the rules that is at fault, if the error has one.
+    pub(crate) fn field(&self) -> Option<&'static Field> {
+        use lottery_rules::RulesError::{Edition, NoObjectionPeriod, OutOfRange};
+        let name = match self {
+            RulesError::Rules(Edition { key, .. }) => *key,
+            RulesError::Rules(NoObjectionPeriod) => "objection_window_ms",
+            // A length is named as in "bytes of title".
+            RulesError::Rules(OutOfRange(Range { field, .. } | Other { field, .. })) => {
+                field.rsplit(' ').next()?
+            }
+            _ => return None,
+        };
+        v1::LotteryOpen::schema()
+            .fields
+            .iter()
+            .find(|field| field.name == name)
+    }
 }
 
 /// Parses the rules in `text`, for a ledger with this edition of the rules whose genesis lists
@@ -296,5 +318,15 @@ mod tests {
         assert!(error.to_string().starts_with("identity_rule: "), "{error}");
         let error = parse(&rules().replace("\"quicknet\"", "\"fastnet\"")).unwrap_err();
         assert!(error.to_string().contains("it lists: quicknet"), "{error}");
+    }
+
+    #[test]
+    fn an_error_has_its_field_and_a_name_in_it_is_none() {
+        let field =
+            |error: lottery_rules::RulesError| RulesError::Rules(error).field().map(|it| it.name);
+        let untitled = cairn_ledger::lottery::rules::check_rules(&v1::LotteryOpen::default());
+        assert_eq!(field(untitled.unwrap_err().into()), Some("title"));
+        let (tier, then) = ("title".to_owned(), "notary".to_owned());
+        assert_eq!(field(lottery_rules::RulesError::Then { tier, then }), None);
     }
 }

@@ -68,7 +68,9 @@ pub async fn read_rules_with(
     let beacons = &session.chain.genesis.beacons;
     let rules = rules_file::parse_with(beacons, edition, &text, &mut read_units);
     // The list's own failure says what the person can decide about it.
-    let failed = |error| Failure::Failed(format!("{}: {error}", path.display()));
+    let failed = |error: rules_file::RulesError| {
+        Failure::Failed(format!("{}: {error}", path.display())).about_field(error.field())
+    };
     rules.map_err(|error| unreadable.unwrap_or_else(|| failed(error)))
 }
 
