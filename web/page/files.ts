@@ -20,8 +20,21 @@ export function jsonl(rows: Row[]): string {
 /** Where a spreadsheet would begin a formula: at the start of a cell, also if its settings split cells at these marks. */
 const FORMULA = /([;\t\r\n]|^)(?=[\s"]*[=+\-@＝＋－＠])/g;
 
+function quoted(text: string): string {
+  return `"${text.replace(FORMULA, "$1'").replaceAll('"', '""')}"`;
+}
+
+/** CSV (RFC 4180) for programs, with the keys as its header. Programs rely on these bytes. */
+export function plainCsv(rows: Row[]): string {
+  const field = (value: Row[string]) => {
+    const text = Array.isArray(value) ? value.join("; ") : String(value);
+    return quoted(text.replace(/^[\t\r]/, "'$&"));
+  };
+  return [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row).map(field))].map((row) => row.join(",")).join("\r\n");
+}
+
 /** CSV (RFC 4180) for spreadsheets. Without the byte order mark, Excel does not read it as UTF-8. */
 export function csv(rows: Cell[][]): string {
-  const field = (cell: Cell) => (typeof cell === "number" ? cell : `"${cell.replace(FORMULA, "$1'").replaceAll('"', '""')}"`);
+  const field = (cell: Cell) => (typeof cell === "number" ? cell : quoted(cell));
   return `\ufeff${rows.map((row) => `${row.map(field).join(",")}\r\n`).join("")}`;
 }

@@ -1,7 +1,7 @@
 // Tables, which become cards on a phone, and their files. One list of columns makes both, so that they agree.
 
 import { type Child, h } from "./dom.js";
-import { type Cell, type Row, csv, download, jsonl } from "./files.js";
+import { type Cell, type Row, csv, download, jsonl, plainCsv } from "./files.js";
 import { t } from "./words.js";
 
 export type Column<T> = {
@@ -27,19 +27,22 @@ export function table<T>(name: string, label: string, columns: Column<T>[], rows
 
 /** Buttons that save a table: for spreadsheets as it is shown, and for programs with keys that never change. */
 export function saves<T>(name: string, columns: Column<T>[], rows: () => T[] | Promise<T[]>, plain: () => Row[]): HTMLElement[] {
-  const sheet = h("button", { class: "second" }, t("下载表格（CSV）", "Save as CSV"));
+  const sheet = h("button", { class: "second" }, t("下载表格（CSV）", "Save for spreadsheets"));
   sheet.addEventListener("click", async () => {
     const words = sheet.textContent;
     Object.assign(sheet, { disabled: true, textContent: t("正在核对……", "Checking…") });
     try {
       const cells = (await rows()).map((row) => columns.map(({ text }) => text(row)));
-      download(`${name}.csv`, csv([columns.map(({ head }) => head), ...cells]));
+      download(`${name}-table.csv`, csv([columns.map(({ head }) => head), ...cells]));
     } finally {
       Object.assign(sheet, { disabled: false, textContent: words });
     }
   });
-  const lines = () => download(`${name}.jsonl`, jsonl(plain()));
-  return [sheet, h("button", { class: "second", on: { click: lines } }, t("下载数据（JSONL）", "Save as JSONL"))];
+  const data = (kind: string, text: (rows: Row[]) => string) => {
+    const click = () => download(`${name}.${kind.toLowerCase()}`, text(plain()));
+    return h("button", { class: "second", on: { click } }, t(`下载数据（${kind}）`, `Save as ${kind}`));
+  };
+  return [sheet, data("CSV", plainCsv), data("JSONL", jsonl)];
 }
 
 /** A word that sorts a row into a kind. Its colour adds nothing to what it says. */

@@ -13,7 +13,7 @@ const TEST = "测试摇号 TEST DRAW";
 let browser, script, style;
 
 before(async () => {
-  script = await bundled("board", "facts", "files", "orders", "standing", "steps", "parts", "terms", "way", "words");
+  script = await bundled("board", "facts", "files", "orders", "standing", "steps", "parts", "table", "terms", "way", "words");
   style = ["style", "frame"].map((name) => readFileSync(`page/${name}.css`, "utf8")).join("");
   browser = await launch();
 });
@@ -339,6 +339,24 @@ test("every kind of an authority's acts has a name", async () => {
   const schema = readFileSync("../proto/cairn/v1/code_status.proto", "utf8");
   const kinds = [...schema.matchAll(/ACT_KIND_(\w+) = [1-9]/g)].map(([, kind]) => kind.toLowerCase().replaceAll("_", " "));
   assert.deepEqual(await (await open("zh")).evaluate(() => Object.keys(globalThis.cairn.ACTS)), kinds);
+});
+
+test("a table's CSV file has the released keys and form, and the one for spreadsheets has another name", async () => {
+  const page = await open("zh");
+  await page.evaluate(() => {
+    const rows = [{ leaf_index: 7, author: '=a "b";=c', approvals: ["甲", "乙"], public: true }];
+    const columns = [{ head: "编号", text: (row) => row.leaf_index }];
+    document.getElementById("here").append(...globalThis.cairn.saves("entries-7", columns, () => rows, () => rows));
+  });
+  const files = {};
+  for (const button of await page.getByText("CSV").all()) {
+    const [file] = await Promise.all([page.waitForEvent("download"), button.click()]);
+    files[file.suggestedFilename()] = readFileSync(await file.path(), "utf8");
+  }
+  assert.deepEqual(files, {
+    "entries-7.csv": `leaf_index,author,approvals,public\r\n"7","'=a ""b"";'=c","甲; 乙","true"`,
+    "entries-7-table.csv": '\ufeff"编号"\r\n7\r\n',
+  });
 });
 
 test("a file for spreadsheets has a byte order mark, and no text in it becomes a formula", async () => {
