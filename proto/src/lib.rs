@@ -10,6 +10,7 @@
 //! | [`schema`] | the fields of each message, for canonical encoding, JSON and forms |
 //! | [`http`] | HTTP addresses of the methods, and their OpenAPI description |
 //! | [`chinese`] | reasons of rejections in Chinese |
+//! | `status` | which errors of a node leave the outcome unknown, for Cairn's clients |
 //! | `deprecated` | what only programs of the first release use |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -18,6 +19,8 @@ pub mod chinese;
 mod deprecated;
 pub mod http;
 pub mod schema;
+#[doc(hidden)]
+pub mod status;
 
 /// Package `cairn.v1`.
 #[allow(missing_docs, clippy::all)]

@@ -1,6 +1,7 @@
 // gRPC-web: a POST whose answer consists of frames, each with a flag, four bytes of length and its
 // content.
 
+import { errorReason, isTemporary } from "../generated/cairn.js";
 import type { Why } from "./answer.js";
 
 /** Frames of a stream's answer are no longer than a node's largest answer. */
@@ -19,8 +20,6 @@ export class CallError extends Error {
 /** The node is a read replica, and only members answer this method. */
 export class MembersOnly extends CallError {}
 
-/** gRPC's codes of a node that cannot answer now: a fault, a deadline, too many calls, or it is starting. */
-const BUSY = [1, 2, 4, 8, 13, 14, 15];
 /** HTTP's codes of a proxy that cannot answer now. */
 const HTTP_BUSY = [429, 500, 502, 503, 504];
 
@@ -90,15 +89,15 @@ function check(status: string | null, fields: Headers | Map<string, string>): vo
   const code = Number(status ?? "0");
   if (code === 0) return;
   let text = fields.get("grpc-message") ?? `status ${code}`;
-  let details = "";
+  let details = new Uint8Array();
   try {
     text = decodeURIComponent(text);
-    details = atob(fields.get("grpc-status-details-bin") ?? "");
+    details = Uint8Array.from(atob(fields.get("grpc-status-details-bin") ?? ""), (c) => c.charCodeAt(0));
   } catch {
     // As it came.
   }
-  if (details.includes("MEMBERS_ONLY")) throw new MembersOnly("busy", text);
-  throw new CallError(BUSY.includes(code) ? "busy" : "missing", text);
+  if (errorReason(details) === "MEMBERS_ONLY") throw new MembersOnly("busy", text);
+  throw new CallError(isTemporary(code, details) ? "busy" : "missing", text);
 }
 
 /** Splits a body into its frames, however its parts arrive. */

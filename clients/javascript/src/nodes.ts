@@ -2,6 +2,7 @@
 // A refusal has no proof, so it counts when a second node gives the same one, or when no other node answers.
 
 import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
+import { isTemporary } from "./program.js";
 
 /** After this time without an answer, the next node is asked. */
 const ANSWER_MS = 10_000;
@@ -15,8 +16,6 @@ const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
 /** The longest time of a timer. */
 const LONGEST_MS = 2 ** 31 - 1;
-/** Codes of a node that may answer later, or whose neighbour may. */
-const PASSING = ["UNAVAILABLE", "CANCELLED", "ABORTED", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "INTERNAL"];
 
 export type Question = {
   /** Such as `/api/v1/entries/17`. */
@@ -231,7 +230,7 @@ export class Nodes {
       clearTimeout(timer);
     }
     if (answer.ok) return text;
-    const error = failure(answer.status, text);
+    const error = failure(answer, text);
     if (error.reason === "MEMBERS_ONLY") this.#shownReplicas.add(node);
     throw error;
   }
@@ -257,7 +256,7 @@ function address(named: string): string {
 }
 
 /** The error that a node or a proxy answered with. */
-function failure(status: number, text: string): CairnError {
+function failure({ status, headers }: Response, text: string): CairnError {
   let error: { code?: string; reason?: string; message?: string } | null = null;
   try {
     error = JSON.parse(text);
@@ -271,6 +270,7 @@ function failure(status: number, text: string): CairnError {
     if (status === 429 || status >= 500) return new Unknown(`HTTP ${status}`);
     return new InvalidProof(`HTTP ${status}, and no answer of a node: is the address right?`);
   }
-  if (PASSING.includes(code)) return new Unknown(told, reason);
+  // The JSON of a proxy may have other types.
+  if (isTemporary(String(code), String(reason), headers.has("retry-after"))) return new Unknown(told, reason);
   return code === "NOT_FOUND" ? new NotFound(told, reason) : new Refused(told, reason);
 }

@@ -8,6 +8,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
+use cairn_proto::status::{code_name, is_temporary};
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
@@ -447,6 +448,9 @@ impl Nodes {
         }
         self.move_on(link);
         if backoff.pause().await {
+            if self.count() > 1 && is_fault_of_node(status) {
+                failed_nodes::report(self.url(link), &Failure::from(status.clone()).during(what));
+            }
             return Ok(());
         }
         let outcome = format!("no result within {} s", self.timeout.as_secs_f32());
@@ -534,15 +538,19 @@ fn no_answer() -> Status {
 
 /// Whether a retry, at this node or another one, may succeed.
 pub fn is_retryable(status: &Status) -> bool {
-    match status.code() {
-        // No node has said this.
-        _ if NotGrpc::behind(status).is_some() => true,
-        Code::Unavailable | Code::Cancelled | Code::Aborted | Code::DeadlineExceeded => true,
-        Code::ResourceExhausted => status.get_details_retry_info().is_some(),
-        // Broken connections are reported with these codes.
-        Code::Unknown | Code::Internal => std::error::Error::source(status).is_some(),
-        _ => false,
-    }
+    let reason = status.get_details_error_info().map(|info| info.reason);
+    let has_retry_delay = status.get_details_retry_info().is_some();
+    let code = code_name(status.code() as usize);
+    // What is not gRPC comes from no node, so it is no refusal.
+    NotGrpc::behind(status).is_some()
+        || is_temporary(code, &reason.unwrap_or_default(), has_retry_delay)
+}
+
+/// Whether the node is damaged, or has sent what cannot be decoded. Broken connections have the same code.
+fn is_fault_of_node(status: &Status) -> bool {
+    status.code() == Code::Internal
+        && std::error::Error::source(status).is_none()
+        && NotGrpc::behind(status).is_none()
 }
 
 /// Whether a retry, at this node or another one, may succeed.
@@ -601,7 +609,7 @@ mod tests {
     fn only_what_may_pass_is_tried_again() {
         assert!(is_retryable(&Status::unavailable("down")));
         assert!(!is_retryable(&Status::invalid_argument("bad")));
-        assert!(!is_retryable(&Status::resource_exhausted("too large")));
-        assert!(!is_retryable(&Status::internal("broken")));
+        assert!(!is_retryable(&Status::out_of_range("too large")));
+        assert!(is_retryable(&Status::internal("broken")));
     }
 }

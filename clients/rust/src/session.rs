@@ -354,7 +354,7 @@ impl Session {
         let what = format!("getting {path}");
         self.retry(&what, async |mut channel| {
             let request = http::Request::get(path).body(Body::empty());
-            let request = request.map_err(|error| Status::internal(error.to_string()))?;
+            let request = request.map_err(|error| Status::invalid_argument(error.to_string()))?;
             let failed = |error: tonic::transport::Error| Status::from_error(error.into());
             poll_fn(|cx| channel.poll_ready(cx)).await.map_err(failed)?;
             let answer = channel.call(request).await.map_err(failed)?;
@@ -366,7 +366,13 @@ impl Session {
             let kind = answer.headers().get(http::header::CONTENT_TYPE);
             let is_html = kind.is_some_and(|kind| kind.as_bytes().starts_with(b"text/html"));
             let body = Limited::new(answer.into_body(), MAX_PAGE).collect().await;
-            let body = body.map_err(|error| Status::data_loss(format!("{path}: {error}")))?;
+            let body = body.map_err(|error| {
+                if error.is::<http_body_util::LengthLimitError>() {
+                    Status::out_of_range(format!("{path}: {error}"))
+                } else {
+                    Status::data_loss(format!("{path}: {error}"))
+                }
+            })?;
             let body = body.to_bytes();
             let why = || String::from_utf8_lossy(&body).trim().to_owned();
             match status.as_u16() {

@@ -25,6 +25,13 @@ use ed25519_dalek::SigningKey;
 use prost::Message;
 use serde_json::{Map, Value};
 use wasm_bindgen::JsError;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Whether an error of a node leaves the outcome unknown.
+#[wasm_bindgen(js_name = isTemporary)]
+pub fn is_temporary(code: &str, reason: &str, has_retry_delay: bool) -> bool {
+    cairn_proto::status::is_temporary(code, reason, has_retry_delay)
+}
 
 /// An id of 64 hex digits; `what` names it.
 fn id(what: &str, text: &str) -> Result<Hash, JsError> {

@@ -49,6 +49,18 @@ fn a_journal_is_not_settled_on_the_word_of_its_only_node() {
 }
 
 #[test]
+fn an_entry_is_not_refused_by_a_node_that_cannot_read_its_state() {
+    let mut scene = Scene::with_document();
+    let line = submit(&mut scene, &["a"]).remove(0);
+    let words = Vec::from_iter(line.split(' ').chain(["--timeout", "2"]));
+    let damaged = scene.node();
+    let unreadable = || crate::fake::error(tonic::Code::Internal, "STATE_UNREADABLE", "damaged");
+    damaged.hook(move |_, _: cairn_proto::v1::SubmitEntryRequest| Err(unreadable()));
+    let error = error_of(&damaged.args(&words), 1);
+    assert_eq!(error["retryable"], true, "{error}");
+}
+
+#[test]
 fn a_false_proof_names_its_node_and_a_bare_absence_is_no_proven_one() {
     let scene = Scene::with_document();
     let (honest, hash) = (scene.node(), document().to_string());
