@@ -35,6 +35,9 @@ pub fn document_hash(path: &Path) -> Result<Hash, Failure> {
 
 /// Records a document, or finds the entry with which the owner of this key recorded it. If another
 /// author recorded it, it is not recorded again.
+///
+/// Returns [`EntryKey::Id`] for the entry that this call submitted, and [`EntryKey::Leaf`] for an
+/// earlier one, which may have another title.
 pub async fn record(
     session: &Session,
     author: &dyn Signer,
@@ -128,7 +131,11 @@ async fn submit(
     match session.submit(&entry, v1::WaitFor::Certified).await {
         Ok(_) => Ok(EntryKey::Id(id)),
         Err(failure) => match own_entry(session, &evidence.hash, author).await {
-            Ok(Some(found)) => Ok(found),
+            Ok(Some(found)) => match Box::pin(session.receipt(found)).await {
+                // Only the answer was lost.
+                Ok((_, recorded)) if recorded.id == id => Ok(EntryKey::Id(id)),
+                _ => Ok(found),
+            },
             _ if !failure.is_retryable() => Err(failure),
             _ => Err(failure.map(|message| {
                 format!(

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, parse_hash};
-use cairn_ledger::hash::Hash;
-use cairn_ledger::verify;
+use cairn_client::session::{self, EntryKey, parse_hash};
+use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::{canonical, verify};
 use cairn_office::evidence::{self, document_hash};
 use cairn_office::key_file;
 use cairn_proto::v1;
@@ -91,12 +91,19 @@ struct Recorded {
     height: u64,
     hash: String,
     receipt: Option<String>,
+    /// False if an earlier entry has recorded the document.
+    is_new: bool,
 }
 
 impl Recorded {
     fn table(&self) -> Vec<(String, String)> {
+        let outcome = if self.is_new {
+            "recorded"
+        } else {
+            "recorded before"
+        };
         let mut lines = vec![
-            line("recorded", &self.hash),
+            line(outcome, &self.hash),
             line("entry", &self.entry_id),
             line("leaf", self.leaf_index),
             line("block", count(self.height)),
@@ -129,8 +136,16 @@ impl Record {
             height: session.entry_status(&verified.id).await?.height,
             hash: hash.to_string(),
             receipt: self.receipt.map(|path| path.display().to_string()),
+            is_new: matches!(found, EntryKey::Id(_)),
         };
         output::print(global, &recorded, Recorded::table);
+        if verified.envelope.body_hash != hash::plain(&canonical::encode(&evidence)).to_bytes() {
+            output::note(format_args!(
+                "warning: a document is recorded only once, and this one keeps another title, media \
+                 type or custodian; see them with: cairn entry get {}",
+                verified.leaf_index
+            ));
+        }
         Ok(())
     }
 }

@@ -3,7 +3,7 @@
 use cairn_ledger::evidence::NAMESPACE;
 use serde_json::Value;
 
-use crate::command::{cairn, stdout_of};
+use crate::command::{cairn, json, stderr_of, stdout_of};
 use crate::scene::Scene;
 use crate::scene::document::document;
 
@@ -197,5 +197,22 @@ fn an_edited_proof_file_is_exit_10_or_proves_the_same() {
                 "byte {at}: {printed}"
             );
         }
+    }
+}
+
+#[test]
+fn a_document_that_was_recorded_before_is_not_reported_as_new() {
+    let scene = Scene::with_document();
+    let (node, key) = (scene.node(), scene.key("notary"));
+    let file = scene.write("licence.txt", "Licence 17 is valid.");
+    let record = node.args(&["evidence", "record", "--key", &key, "--file", &file]);
+    let mut first = json(&record);
+    assert_eq!(first["is_new"], true);
+    first["is_new"] = false.into();
+    assert_eq!(json(&record), first);
+    for (flags, warns) in [(&[][..], false), (&["--title", "Valid again"], true)] {
+        let done = cairn(&record).args(flags).assert().success();
+        assert!(stdout_of(&done).starts_with("recorded before "));
+        assert_eq!(stderr_of(&done).contains("keeps another title"), warns);
     }
 }
