@@ -29,9 +29,9 @@ const DEFAULT_LIMIT: u64 = 20;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 An entry must pass all filters. If --author, --approver, --signer or --kind is repeated, one of its values is enough.
-One node cannot leave out an entry. If the nodes of two institutions are named, their indexes are united. Otherwise,
-and for rejected entries, all blocks of the period are read and verified: in a large ledger, name a period. The last
-line on stderr says whether the list is complete, and what shows that.
+One node cannot leave out an entry. If the nodes of two institutions are named, their indexes are merged. Otherwise,
+for rejected entries, and with --as-object, all blocks of the period are read and verified: in a large ledger, name a
+period. The last line on stderr says whether the list is complete, and what shows that.
 
 Examples:
   cairn entry list --from 1200 --limit 50 --genesis genesis.bin
@@ -78,12 +78,15 @@ pub struct List {
     /// In JSON and CSV: add what each entry says, if the node shows it
     #[arg(long)]
     with_body: bool,
-    /// With -o json: print one object with the entries, and whether they are complete
+    /// With -o json: print one object with the entries, and whether they are proven to be complete
     #[arg(long, conflicts_with = "format")]
     as_object: bool,
     /// Read all blocks of the period, which proves that the list is complete, instead of relying on one of two indexes
     #[arg(long)]
     no_index: bool,
+    /// Rely on one of two indexes also with --as-object; "complete" is then proven only if "indexes" is empty
+    #[arg(long, conflicts_with = "no_index")]
+    index: bool,
 }
 
 /// A format for other programs.
@@ -241,7 +244,8 @@ impl List {
         filter.signers = self.signer.clone();
         filter.kinds = self.kind.iter().flat_map(|kinds| kinds.0.clone()).collect();
         filter.subject = self.subject;
-        filter.uses_indexes = !self.no_index;
+        // Scripts take the object's `complete` for proven.
+        filter.uses_indexes = self.index || !(self.no_index || self.as_object);
         filter.outcomes = match (self.rejected, self.only_rejected) {
             (_, true) => Outcomes::Rejected,
             (true, false) => Outcomes::All,

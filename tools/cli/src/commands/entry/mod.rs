@@ -54,7 +54,7 @@ pub enum Command {
         #[arg(long, value_name = "FILE")]
         body_out: Option<PathBuf>,
     },
-    /// List entries by author, approver, kind, subject or time, with a proof that the list is complete
+    /// List entries by author, approver, kind, subject or time, and say whether the list is complete
     List(Box<list::List>),
     /// Write an empty form for any kind of entry, with an explanation of each field
     #[command(after_help = "Examples:\n  cairn entry new evidence\n  \

@@ -59,6 +59,20 @@ pub fn hiding(node: Node) -> Node {
 }
 
 #[test]
+fn an_object_relies_on_indexes_only_on_request() {
+    let story = story();
+    let (first, second) = (hiding(story.node()), hiding(story.node().of_member(2)));
+    let search = ["entry", "list", "--kind", "evidence", "--as-object"];
+    let list = |flags: &[&str]| run([&first, &second], &[&search[..], flags].concat()).0;
+    let (plain, indexed) = (list(&[]), list(&["--index"]));
+    assert_eq!(plain["entries"], list(&["--no-index"])["entries"]);
+    assert_eq!(plain["complete"], true);
+    assert!(plain["indexes"].as_array().unwrap().is_empty());
+    assert_ne!(indexed["entries"], plain["entries"]);
+    assert_eq!(indexed["indexes"].as_array().unwrap().len(), 2);
+}
+
+#[test]
 fn two_indexes_find_what_a_scan_finds_and_the_one_that_hides_an_entry_is_named() {
     let story = story();
     let (honest, liar, other) = (
