@@ -69,6 +69,8 @@ fn print(global: &Global, name: &str, text: &str) {
 struct Mirrored {
     folder: PathBuf,
     tree_size: u64,
+    /// The number of leaves that are known to be certified. The mirror is behind if it has fewer.
+    certified_size: u64,
     root: String,
     new_files: u64,
 }
@@ -79,6 +81,8 @@ async fn mirror(
     folder: &Path,
     verify: bool,
 ) -> Result<(), Failure> {
+    // Asked first, because a busy ledger has always grown by the end.
+    let certified_size = session.checkpoint().await?.header().tree_size;
     let bar = progress::bar(global, 0, "mirroring");
     let mirrored = match verify {
         true => tlog::verify_mirror(session, folder, &bar).await?,
@@ -88,6 +92,7 @@ async fn mirror(
     let mirrored = Mirrored {
         folder: folder.to_owned(),
         tree_size: mirrored.tree_size,
+        certified_size: certified_size.max(mirrored.tree_size),
         root: mirrored.root.to_string(),
         new_files: mirrored.new_files,
     };
@@ -99,5 +104,13 @@ async fn mirror(
             line("new files", count(mirrored.new_files)),
         ]
     });
+    if mirrored.tree_size < certified_size {
+        output::note(format_args!(
+            "note: the mirror is behind: the node has published only {} of {} certified leaves; run \
+             this again in a few seconds",
+            count(mirrored.tree_size),
+            count(certified_size)
+        ));
+    }
     Ok(())
 }

@@ -1,9 +1,14 @@
 //! A mirror whose folder has lost or damaged files.
 
 use std::fs;
+use std::mem::swap;
 use std::path::Path;
 
-use crate::command::{fails, json};
+use cairn_proto::v1;
+use serde_json::Value;
+
+use crate::command::{cairn, fails, json, stderr_of, stdout_of};
+use crate::fake::node::Rpc;
 use crate::fake::{Ledger, Node};
 use crate::scene::Scene;
 
@@ -83,4 +88,34 @@ fn a_mirror_passes_over_a_node_that_knows_less() {
     let size = json(&mirror(&healthy.url))["tree_size"].clone();
     assert_eq!(json(&mirror(&both))["tree_size"], size);
     assert!(fails(&mirror(&behind.url), 1).contains("NODE_BEHIND"));
+}
+
+/// Lets the node answer one kind of request from another ledger than its own.
+fn answer_from<R: Rpc>(node: &Node, mut ledger: Ledger) {
+    node.hook(move |backend, request: R| {
+        swap(&mut backend.ledger, &mut ledger);
+        let answer = request.answer(backend);
+        swap(&mut backend.ledger, &mut ledger);
+        answer
+    });
+}
+
+#[test]
+fn a_mirror_says_when_certified_leaves_are_not_published_yet() {
+    let mut scene = Scene::of(Ledger::current());
+    add_entries(&mut scene, ["a"].map(str::to_owned).into_iter());
+    let late = scene.node();
+    add_entries(&mut scene, ["b", "c"].map(str::to_owned).into_iter());
+    answer_from::<v1::GetCheckpointRequest>(&late, scene.ledger.clone());
+    answer_from::<v1::GetConsistencyProofRequest>(&late, scene.ledger.clone());
+    let folder = scene.path("mirror");
+    let mirror = ["tlog", "mirror", &folder, "-o", "json"];
+    for (node, published) in [(late, 1), (scene.node(), 3)] {
+        let done = cairn(&node.args(&mirror)).assert().success();
+        let notes = stderr_of(&done);
+        assert_eq!(notes.contains("mirror is behind"), published < 3, "{notes}");
+        let mirrored: Value = serde_json::from_str(&stdout_of(&done)).unwrap();
+        assert_eq!(mirrored["tree_size"], published);
+        assert_eq!(mirrored["certified_size"], 3);
+    }
 }
