@@ -193,7 +193,7 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
         ),
     };
     println!("\nthree commands to try:");
-    variables::print_unset(layout);
+    variables::print_unset(layout, &plan.chain_id);
     println!("  {cairn} checkpoint show {shared}");
     println!("  {second}");
     println!("  grpcurl -plaintext {at} cairn.v1.LedgerService/GetCheckpoint");

@@ -1,4 +1,4 @@
-//! The file `env` of a testnet: the variables with which `cairn` reaches it, for a shell.
+//! The file `env` of a testnet: the variables with which `cairn` and the clients reach it, for a shell.
 
 use std::fs;
 use std::path::{Path, PathBuf, absolute};
@@ -22,8 +22,10 @@ const OF_A_LEDGER: [&str; 8] = [
 ];
 
 /// Begins a list of commands to try with one that removes the shell's settings, if it has any.
-pub fn print_unset(layout: &Layout) {
-    let is_foreign = |name: &&str| std::env::var_os(name).is_some_and(|it| it != layout.genesis());
+pub fn print_unset(layout: &Layout, chain_id: &str) {
+    let is_foreign = |name: &&str| {
+        std::env::var_os(name).is_some_and(|it| it != layout.genesis() && it != chain_id)
+    };
     let names: Vec<&str> = OF_A_LEDGER.into_iter().filter(is_foreign).collect();
     if !names.is_empty() {
         println!("  unset {}", names.join(" "));
@@ -34,11 +36,13 @@ pub fn print_unset(layout: &Layout) {
 pub fn write(layout: &Layout, programs: &Programs, plan: &ClusterPlan) -> anyhow::Result<PathBuf> {
     let nodes = plan.nodes.iter().map(|node| node.ports.grpc.to_string());
     let text = format!(
-        "unset {}\nexport PATH={}:\"$PATH\"\nexport CAIRN_NODE={}\nexport CAIRN_GENESIS={}\nKEYS={}\n",
+        "unset {}\nexport PATH={}:\"$PATH\"\nexport CAIRN_NODE={}\nexport CAIRN_GENESIS={}\n\
+         export CAIRN_CHAIN_ID={}\nKEYS={}\n",
         OF_A_LEDGER.join(" "),
         quoted(programs.cairn.parent().context("cairn is in no folder")?)?,
         nodes.collect::<Vec<_>>().join(","),
         quoted(&layout.genesis())?,
+        plan.chain_id,
         quoted(&layout.root().join("keys"))?,
     );
     let path = layout.root().join("env");

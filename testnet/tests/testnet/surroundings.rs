@@ -11,11 +11,11 @@ use crate::manual::shell::Checkout;
 fn a_testnet_starts_with_a_closed_pipe_and_the_settings_of_another_one() {
     let output = Checkout::new().run(
         "testnet/up other --nodes 3 && . testnet/data/other/env && testnet/down other
-         export CAIRN_CHAIN_ID=$(cairn genesis show $CAIRN_GENESIS | awk '/^chain id/ { print $3 }')
          export CAIRN_DATA=$PWD/testnet/data/other/nodes/1/data CAIRN_RAFT_ID=1
          testnet/up own --replicas 1 2>&1 | true
          testnet/up own | grep -E '^  unset |checkpoint show' | bash -e
          . testnet/data/own/env
+         env -u CAIRN_GENESIS cairn checkpoint show &&
          cairn evidence record --key $KEYS/author-1.key --file $CAIRN_GENESIS -o json",
     );
     assert!(output.contains(r#""leaf_index":0"#), "{output}");

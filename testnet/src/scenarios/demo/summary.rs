@@ -25,7 +25,7 @@ pub fn print_next_commands(report: &Report, layout: &Layout, programs: &Programs
         format!("{cairn} proof verify {proof} --genesis {genesis}")
     };
     println!("\nTry next:");
-    variables::print_unset(layout);
+    variables::print_unset(layout, &report.chain_id);
     // Applicants' proofs are fetched last.
     if let Some(proof) = report.proofs.last() {
         println!("  # Verify offline the result of {}", proof.what);
