@@ -176,8 +176,8 @@ class Ledger(LedgerTest):
         subprocess.run(["keytool", "-importcert", "-noprompt", "-file", certificate, *store], check=True, capture_output=True)
         cls.java = [*JAVA, f"-Djavax.net.ssl.trustStore={store[1]}", "-Djavax.net.ssl.trustStorePassword=public"]
 
-    def record(self, nodes: list[str], proof: str) -> subprocess.CompletedProcess:
-        line = [*JAVA, *PORTAL, "record", self.key(), "permit.txt", "Permit 17", proof]
+    def record(self, nodes: list[str], proof: str, title: str = "Building permit 17", key: str = "author-1") -> subprocess.CompletedProcess:
+        line = [*JAVA, *PORTAL, "record", self.key(key), "permit.txt", title, proof]
         environment = {**os.environ, "CAIRN_NODE": ",".join(nodes), "CAIRN_CHAIN_ID": self.chain_id}
         return subprocess.run(line, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
 
@@ -195,8 +195,14 @@ class Ledger(LedgerTest):
         self.assert_recorded(self.run_program("sh", "-ec", printed), "permit.proof", epoch=0)
 
         again = self.record(self.nodes[:2], "again.proof")
-        self.assertEqual((again.returncode, again.stdout, again.stderr.count("EVIDENCE_EXISTS")), (1, "", 2), again.stderr)
-        self.assertFalse((self.folder / "again.proof").exists())
+        self.assertEqual(again.returncode, 0, again.stderr)
+        for proof in ("permit.proof", "again.proof"):
+            entry_id = cairn.verify(self.folder / proof, self.chain_id)["entry_id"]
+            self.assertIn(f"recorded before as entry {entry_id}, ", again.stdout)
+        for change in ({"title": "Permit 18"}, {"key": "author-2"}):
+            other = self.record(self.nodes[:2], "other.proof", **change)
+            self.assertEqual((other.returncode, other.stdout, other.stderr.count("EVIDENCE_EXISTS")), (1, "", 2), other.stderr)
+            self.assertFalse((self.folder / "other.proof").exists())
 
         cairn_with = ["env", f"CAIRN_NODE={self.nodes[0]}", "cairn"]
         self.run_program(*cairn_with, "member", "propose", "--threshold", 4, "--key", self.key(), "--out", "change")

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import cairn.v1.CodeStatusOuterClass.Evidence;
+import cairn.v1.CodeStatusOuterClass.EvidenceState;
 import cairn.v1.Entry.EntryKind;
 import cairn.v1.Entry.Envelope;
 import cairn.v1.Entry.Signature;
@@ -15,11 +16,14 @@ import cairn.v1.LedgerServiceGrpc.LedgerServiceBlockingStub;
 import cairn.v1.LedgerServiceOuterClass.EntryState;
 import cairn.v1.LedgerServiceOuterClass.EntryStatus;
 import cairn.v1.LedgerServiceOuterClass.GetGenesisRequest;
+import cairn.v1.LedgerServiceOuterClass.GetMapProofRequest;
 import cairn.v1.LedgerServiceOuterClass.GetReceiptRequest;
 import cairn.v1.LedgerServiceOuterClass.SubmitEntryRequest;
 import cairn.v1.LedgerServiceOuterClass.WaitFor;
 import cairn.v1.Proof.ProofFile;
+import cairn.v1.Proof.Receipt;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import example.Verifier.Facts;
 import example.Verifier.NotVerified;
 import io.grpc.ManagedChannel;
@@ -114,21 +118,31 @@ public final class Portal {
 
   /**
    * Asks one node after another until one proves the entry, because any other answer may be false. A signed entry
-   * is recorded once, however often it is submitted.
+   * is recorded once, however often it is submitted. A later run fetches the receipt of the first one.
    */
   private boolean record(SignedEntry entry, String[] nodes, Path proof) throws IOException {
     ByteString entryId = Crypto.blake3(entry.getEnvelope());
+    Envelope wanted = Envelope.parseFrom(entry.getEnvelope());
     for (String node : nodes) {
       ManagedChannelBuilder<?> builder = ManagedChannelBuilder.forTarget(node.replaceFirst("^https?://", ""));
       ManagedChannel channel = (node.startsWith("https://") ? builder : builder.usePlaintext()).build();
       try {
-        String text = submit(LedgerServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, SECONDS), entry, entryId);
+        LedgerServiceBlockingStub ledger = LedgerServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, SECONDS);
+        Receipt receipt = ledger.getReceipt(findOrSubmit(ledger, entry, wanted.getSubject())).getReceipt();
+        Envelope found = Envelope.parseFrom(receipt.getEnvelope());
+        Verifier.require(
+            found.getKind() == wanted.getKind()
+                && found.getAuthor().equals(wanted.getAuthor())
+                && found.getBodyHash().equals(wanted.getBodyHash()),
+            "EVIDENCE_EXISTS: it shows an entry with another key or other fields, such as the title");
+        ProofFile.Builder file = ProofFile.newBuilder().setReceipt(receipt).setBody(entry.getBody());
+        file.setGenesis(ledger.getGenesis(GetGenesisRequest.getDefaultInstance()).getGenesis());
+        String text = Verifier.write(file.build());
         Facts facts = verifier.verify(text);
-        Verifier.require(facts.entryId.equals(entryId), "the receipt is of another entry");
-        System.out.println("recorded as " + describe(facts));
+        System.out.println((facts.entryId.equals(entryId) ? "recorded as " : "recorded before as ") + describe(facts));
         Files.writeString(proof, text);
         return true;
-      } catch (StatusRuntimeException | NotVerified error) {
+      } catch (StatusRuntimeException | InvalidProtocolBufferException | NotVerified error) {
         System.err.println(node + ": " + error.getMessage());
       } finally {
         channel.shutdownNow();
@@ -138,21 +152,21 @@ public final class Portal {
     return false;
   }
 
-  /** Returns the node's proof file, which is not verified yet. */
-  private static String submit(LedgerServiceBlockingStub ledger, SignedEntry entry, ByteString entryId)
-      throws NotVerified {
+  /** Submits the entry unless the node knows the document. Only the receipt will prove what the node says here. */
+  private static GetReceiptRequest findOrSubmit(LedgerServiceBlockingStub ledger, SignedEntry entry, ByteString hash)
+      throws InvalidProtocolBufferException, NotVerified {
+    GetMapProofRequest lookup = GetMapProofRequest.newBuilder().setNamespace("evidence").setKey(hash).build();
+    ByteString state = ledger.getMapProof(lookup).getReceipt().getProof().getValue();
+    if (!state.isEmpty()) {
+      return GetReceiptRequest.newBuilder().setLeafIndex(EvidenceState.parseFrom(state).getLeafIndex()).build();
+    }
     SubmitEntryRequest.Builder request = SubmitEntryRequest.newBuilder().setEntry(entry.toByteString());
     EntryStatus status = ledger.submitEntry(request.setWaitFor(WaitFor.WAIT_FOR_CERTIFIED).build()).getStatus();
     // The call also succeeds if a rule has rejected the entry.
     if (status.getState() != EntryState.ENTRY_STATE_CERTIFIED) {
       throw new NotVerified((status.getState() + " " + status.getReason() + " " + status.getDetail()).strip());
     }
-    return Verifier.write(
-        ProofFile.newBuilder()
-            .setGenesis(ledger.getGenesis(GetGenesisRequest.getDefaultInstance()).getGenesis())
-            .setReceipt(ledger.getReceipt(GetReceiptRequest.newBuilder().setEntryId(entryId).build()).getReceipt())
-            .setBody(entry.getBody())
-            .build());
+    return GetReceiptRequest.newBuilder().setEntryId(Crypto.blake3(entry.getEnvelope())).build();
   }
 
   private boolean verify(Path proof) throws IOException {
