@@ -97,6 +97,8 @@ class Http(LedgerTest):
         entry, lottery = self.document.entry_id, self.lottery.entry_id
         signed = self.ask("GET", f"entries/{entry}").fields["entry"]["entry"]
         asked: dict[str, tuple[str, dict[str, Any] | None]] = {
+            "BatchGetEntries": ("leaves/entries", {"leaf_indexes": [0, 2]}),
+            "ListLeaves": ("leaves", {"kinds": ["evidence"]}),
             "BatchGetInclusionProofs": ("inclusions", {"leaf_indexes": [2, 0]}),
             "BatchGetStatus": ("codes", {"codes": [CODE, UNKNOWN]}),
             "CheckEntry": ("entries/check", {"entry": signed}),

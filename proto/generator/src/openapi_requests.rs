@@ -61,7 +61,8 @@ pub fn body_example(request: &str) -> Option<Value> {
     Some(match request {
         "SubmitEntryRequest" | "CheckEntryRequest" => json!({ "entry": entry }),
         "BatchGetStatusRequest" => json!({ "codes": [ID] }),
-        "BatchGetInclusionProofsRequest" => json!({ "leaf_indexes": [0, 17] }),
+        "ListLeavesRequest" => json!({ "kinds": ["lottery-open"] }),
+"BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => json!({ "leaf_indexes": [0, 17] }),
         _ => return None,
     })
 }

@@ -2593,7 +2593,9 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetNodeStatusResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Forms the cluster of the genesis' members. Called once, on one node, by an operator.
         async fn initialize_cluster(
             &self,
@@ -2601,7 +2603,9 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::InitializeClusterResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Sets the log levels until the node stops.
         async fn set_log_levels(
             &self,
@@ -2609,7 +2613,9 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SetLogLevelsResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Puts a certified snapshot of the state into the folder ledger/aside of the data folder, from where a
         /// backup copies it. It replaces the previous one. It fails with ERASURE_PENDING while the node removes erased bodies
         /// from its state, and with REBUILD_PENDING while it computes that of its newest certified block; call it again.
@@ -2619,7 +2625,9 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SetSnapshotAsideResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Status and maintenance of one node.
     #[derive(Debug)]
@@ -3118,7 +3126,9 @@ pub mod maintenance_service_server {
         ) -> std::result::Result<
             tonic::Response<super::PurgeErasedResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Hands leadership to another member, and returns when that one leads. It fails with NOT_TRANSFERRED.
         async fn transfer_leadership(
             &self,
@@ -3126,13 +3136,17 @@ pub mod maintenance_service_server {
         ) -> std::result::Result<
             tonic::Response<super::TransferLeadershipResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Makes a snapshot of the state, deletes older ones, and removes from the Raft log what the snapshot covers. It fails
         /// with NOT_COMPACTED.
         async fn compact(
             &self,
             request: tonic::Request<super::CompactRequest>,
-        ) -> std::result::Result<tonic::Response<super::CompactResponse>, tonic::Status>;
+        ) -> std::result::Result<tonic::Response<super::CompactResponse>, tonic::Status> {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Work on a member's node while it runs.
     #[derive(Debug)]
@@ -3532,7 +3546,9 @@ pub mod recovery_service_server {
         async fn resume(
             &self,
             request: tonic::Request<super::ResumeRequest>,
-        ) -> std::result::Result<tonic::Response<super::ResumeResponse>, tonic::Status>;
+        ) -> std::result::Result<tonic::Response<super::ResumeResponse>, tonic::Status> {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Statements of a member's operator that the node cannot check.
     #[derive(Debug)]
@@ -3841,7 +3857,9 @@ pub mod replica_admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetReplicaStatusResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// The status of a read replica. Members do not serve it.
     #[derive(Debug)]
@@ -5056,7 +5074,9 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetStatusResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns proofs of many codes' states under one checkpoint.
         /// HTTP: POST /api/v1/codes
         async fn batch_get_status(
@@ -5065,7 +5085,9 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetStatusResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns a code's previous states. Only for callers who may read restricted bodies.
         async fn get_history(
             &self,
@@ -5073,7 +5095,9 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetHistoryResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns all acts of an authority in a period, with the proof that none is missing.
         /// HTTP: GET /api/v1/authorities/{authority}/orders
         async fn list_orders(
@@ -5082,7 +5106,9 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListOrdersResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Health codes with their proofs, and the acts of authorities.
     #[derive(Debug)]
@@ -5798,7 +5824,9 @@ pub mod inbox_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SendMessageResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the ids of all messages that an author may read.
         async fn list_messages(
             &self,
@@ -5806,7 +5834,9 @@ pub mod inbox_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListMessagesResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns one message, if the author may read it.
         async fn get_message(
             &self,
@@ -5814,7 +5844,9 @@ pub mod inbox_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetMessageResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Takes drafts to those who have to sign them, and signatures and refusals back. Only registered authors can use it.
     #[derive(Debug)]
@@ -7159,7 +7191,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SubmitEntryResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns whether the rules would accept an entry now. Nothing is recorded. Of kinds that come in large numbers,
         /// such as chunks, only signatures, lifetime and format are checked.
         /// HTTP: POST /api/v1/entries/check
@@ -7169,7 +7203,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::CheckEntryResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Server streaming response type for the SubmitEntries method.
         type SubmitEntriesStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::SubmitEntriesResponse, tonic::Status>,
@@ -7192,7 +7228,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetEntryStatusResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the genesis. Its hash must be the chain id that the verifier pinned.
         /// HTTP: GET /api/v1/genesis
         async fn get_genesis(
@@ -7201,7 +7239,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetGenesisResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the newest certified checkpoint, with a consistency proof from old_size if that is set.
         /// HTTP: GET /api/v1/checkpoint
         async fn get_checkpoint(
@@ -7210,7 +7250,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetCheckpointResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the changes of members after a known epoch.
         /// HTTP: GET /api/v1/epoch-changes
         async fn get_epoch_changes(
@@ -7219,7 +7261,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetEpochChangesResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the equivocations that this node has stored. None: this node has seen none.
         /// HTTP: GET /api/v1/equivocations
         async fn list_equivocations(
@@ -7228,7 +7272,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListEquivocationsResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Server streaming response type for the WatchCheckpoints method.
         type WatchCheckpointsStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<
@@ -7255,7 +7301,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetEntryResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns entries in the order of the log.
         /// HTTP: GET /api/v1/entries
         async fn list_entries(
@@ -7264,7 +7312,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListEntriesResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the path from an entry's leaf to the log's root, for callers that have the entry. For a proof that can be
         /// verified by itself, call GetReceipt.
         /// HTTP: GET /api/v1/entries/{entry_id|leaf_index}/inclusion
@@ -7274,7 +7324,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetInclusionProofResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns such proofs for many entries under one checkpoint.
         /// HTTP: POST /api/v1/inclusions
         async fn batch_get_inclusion_proofs(
@@ -7283,7 +7335,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetInclusionProofsResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the proof that the log at one size continues the log at a smaller size.
         /// HTTP: GET /api/v1/consistency
         async fn get_consistency_proof(
@@ -7292,7 +7346,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetConsistencyProofResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns everything that proves an entry offline.
         /// HTTP: GET /api/v1/entries/{entry_id|leaf_index}/receipt
         async fn get_receipt(
@@ -7301,7 +7357,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetReceiptResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns a block with its proposal and outcomes. Of a large block it is the first part.
         /// HTTP: GET /api/v1/blocks/{height}
         async fn get_block(
@@ -7310,7 +7368,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetBlockResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Server streaming response type for the StreamBlocks method.
         type StreamBlocksStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::StreamBlocksResponse, tonic::Status>,
@@ -7334,7 +7394,9 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetMapProofResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Submits entries, and returns what was recorded with proofs.
     #[derive(Debug)]
@@ -8426,6 +8488,7 @@ pub mod index_service_client {
         }
         /// Returns the leaves of the entries that meet all conditions. Nothing proves that none is missing: check the result
         /// against the map, or unite the answers of several institutions. Fails with INDEX_NOT_READY while the index is built.
+        /// HTTP: POST /api/v1/leaves
         pub async fn list_leaves(
             &mut self,
             request: impl tonic::IntoRequest<super::ListLeavesRequest>,
@@ -8451,6 +8514,7 @@ pub mod index_service_client {
             self.inner.unary(req, path, codec).await
         }
         /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
+        /// HTTP: POST /api/v1/leaves/entries
         pub async fn batch_get_entries(
             &mut self,
             request: impl tonic::IntoRequest<super::BatchGetEntriesRequest>,
@@ -8494,21 +8558,27 @@ pub mod index_service_server {
     pub trait IndexService: std::marker::Send + std::marker::Sync + 'static {
         /// Returns the leaves of the entries that meet all conditions. Nothing proves that none is missing: check the result
         /// against the map, or unite the answers of several institutions. Fails with INDEX_NOT_READY while the index is built.
+        /// HTTP: POST /api/v1/leaves
         async fn list_leaves(
             &self,
             request: tonic::Request<super::ListLeavesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListLeavesResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
+        /// HTTP: POST /api/v1/leaves/entries
         async fn batch_get_entries(
             &self,
             request: tonic::Request<super::BatchGetEntriesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::BatchGetEntriesResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Searches of accepted entries, in an index that each member builds for itself.
     #[derive(Debug)]
@@ -10178,7 +10248,9 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetLotteryResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns all lotteries, oldest first.
         /// HTTP: GET /api/v1/lotteries
         async fn list_lotteries(
@@ -10187,7 +10259,9 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListLotteriesResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns the proof of one row's result.
         /// HTTP: GET /api/v1/lotteries/{lottery_id}/applicants/{serial}
         async fn get_applicant_proof(
@@ -10196,7 +10270,9 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetApplicantProofResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
         /// Returns a tier's ranking, from the first rank on.
         /// HTTP: GET /api/v1/lotteries/{lottery_id}/results
         async fn list_results(
@@ -10205,7 +10281,9 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListResultsResponse>,
             tonic::Status,
-        >;
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
     }
     /// Lotteries, their results, and proofs for applicants.
     #[derive(Debug)]
@@ -10892,6 +10970,16 @@ pub struct TrustFile {
     #[prost(message, repeated, tag = "4")]
     pub recognitions: ::prost::alloc::vec::Vec<MapReceipt>,
 }
+/// An optional second block of a trust file, with the label CAIRN TRUST SUPPLEMENT.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TrustSupplement {
+    /// The recognitions that the export has found, and that nobody has named. Ascending by key, without epoch_changes.
+    #[prost(message, repeated, tag = "1")]
+    pub recognitions: ::prost::alloc::vec::Vec<MapReceipt>,
+    /// For how long after their checkpoints this gate's files may last. 0: as long as this file does.
+    #[prost(uint64, tag = "2")]
+    pub lifetime_ms: u64,
+}
 /// The members of one ledger, from its genesis to its newest known checkpoint.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TrustedLedger {
@@ -10904,4 +10992,132 @@ pub struct TrustedLedger {
     /// The newest known certified checkpoint.
     #[prost(message, optional, tag = "3")]
     pub checkpoint: ::core::option::Option<Checkpoint>,
+}
+impl EntryKind {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("ENTRY_KIND_").unwrap_or(name)
+    }
+}
+impl Visibility {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("VISIBILITY_").unwrap_or(name)
+    }
+}
+impl SignaturePurpose {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("SIGNATURE_PURPOSE_").unwrap_or(name)
+    }
+}
+impl Role {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("ROLE_").unwrap_or(name)
+    }
+}
+impl RejectReason {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("REJECT_REASON_").unwrap_or(name)
+    }
+}
+impl CodeStatus {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("CODE_STATUS_").unwrap_or(name)
+    }
+}
+impl OrderMode {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("ORDER_MODE_").unwrap_or(name)
+    }
+}
+impl ActKind {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("ACT_KIND_").unwrap_or(name)
+    }
+}
+impl DraftAction {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("DRAFT_ACTION_").unwrap_or(name)
+    }
+}
+impl WaitFor {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("WAIT_FOR_").unwrap_or(name)
+    }
+}
+impl EntryState {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("ENTRY_STATE_").unwrap_or(name)
+    }
+}
+impl SeedProfile {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("SEED_PROFILE_").unwrap_or(name)
+    }
+}
+impl RulingDecision {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("RULING_DECISION_").unwrap_or(name)
+    }
+}
+impl ChoiceResult {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("CHOICE_RESULT_").unwrap_or(name)
+    }
+}
+impl LotteryStage {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("LOTTERY_STAGE_").unwrap_or(name)
+    }
+}
+impl PlaceStatus {
+    /// The value's name without the prefix of its enum.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> &'static str {
+        let name = self.as_str_name();
+        name.strip_prefix("PLACE_STATUS_").unwrap_or(name)
+    }
 }

@@ -1,5 +1,5 @@
 /// All methods that are served over HTTP.
-pub static ROUTES: [Route; 22] = [
+pub static ROUTES: [Route; 24] = [
     Route { verb: "GET", path: "/api/v1/codes/{code}", method: "/cairn.v1.CodeStatusService/GetStatus", request: &schema::GET_STATUS_REQUEST, answer: &schema::GET_STATUS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/codes", method: "/cairn.v1.CodeStatusService/BatchGetStatus", request: &schema::BATCH_GET_STATUS_REQUEST, answer: &schema::BATCH_GET_STATUS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/authorities/{authority}/orders", method: "/cairn.v1.CodeStatusService/ListOrders", request: &schema::LIST_ORDERS_REQUEST, answer: &schema::LIST_ORDERS_RESPONSE },
@@ -18,6 +18,8 @@ pub static ROUTES: [Route; 22] = [
     Route { verb: "GET", path: "/api/v1/entries/{entry_id|leaf_index}/receipt", method: "/cairn.v1.LedgerService/GetReceipt", request: &schema::GET_RECEIPT_REQUEST, answer: &schema::GET_RECEIPT_RESPONSE },
     Route { verb: "GET", path: "/api/v1/blocks/{height}", method: "/cairn.v1.LedgerService/GetBlock", request: &schema::GET_BLOCK_REQUEST, answer: &schema::GET_BLOCK_RESPONSE },
     Route { verb: "GET", path: "/api/v1/map/{namespace}/{key}", method: "/cairn.v1.LedgerService/GetMapProof", request: &schema::GET_MAP_PROOF_REQUEST, answer: &schema::GET_MAP_PROOF_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/leaves", method: "/cairn.v1.IndexService/ListLeaves", request: &schema::LIST_LEAVES_REQUEST, answer: &schema::LIST_LEAVES_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/leaves/entries", method: "/cairn.v1.IndexService/BatchGetEntries", request: &schema::BATCH_GET_ENTRIES_REQUEST, answer: &schema::BATCH_GET_ENTRIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}", method: "/cairn.v1.LotteryService/GetLottery", request: &schema::GET_LOTTERY_REQUEST, answer: &schema::GET_LOTTERY_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries", method: "/cairn.v1.LotteryService/ListLotteries", request: &schema::LIST_LOTTERIES_REQUEST, answer: &schema::LIST_LOTTERIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}/applicants/{serial}", method: "/cairn.v1.LotteryService/GetApplicantProof", request: &schema::GET_APPLICANT_PROOF_REQUEST, answer: &schema::GET_APPLICANT_PROOF_RESPONSE },

@@ -1698,6 +1698,11 @@ pub(crate) static TRUST_FILE: Schema = Schema { name: "TrustFile", doc: doc!("Th
     Field { tag: 4, name: "recognitions", doc: doc!("Recognitions of other ledgers that the gate follows: each a RecognitionState in the own ledger's map, ascending by key, without epoch_changes."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: true, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::TrustFile { fn schema() -> &'static Schema { &TRUST_FILE } }
+pub(crate) static TRUST_SUPPLEMENT: Schema = Schema { name: "TrustSupplement", doc: doc!("An optional second block of a trust file, with the label CAIRN TRUST SUPPLEMENT."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "recognitions", doc: doc!("The recognitions that the export has found, and that nobody has named. Ascending by key, without epoch_changes."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: true, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "lifetime_ms", doc: doc!("For how long after their checkpoints this gate's files may last. 0: as long as this file does."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::TrustSupplement { fn schema() -> &'static Schema { &TRUST_SUPPLEMENT } }
 pub(crate) static TRUSTED_LEDGER: Schema = Schema { name: "TrustedLedger", doc: doc!("The members of one ledger, from its genesis to its newest known checkpoint."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "genesis", doc: doc!("Canonical bytes of the Genesis."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&GENESIS) },
     Field { tag: 2, name: "epoch_changes", doc: doc!("One for each epoch before the checkpoint's, in order."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },

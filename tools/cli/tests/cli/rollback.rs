@@ -173,8 +173,7 @@ fn a_gate_rejects_the_lower_pass_and_keeps_its_trust_file() {
 /// Records documents, each in a block of its own, until the log has this size.
 fn grown(mut ledger: Ledger, size: u64) -> Ledger {
     for leaf in ledger.header().tree_size..size {
-        let entry = document(&mut ledger, &leaf.to_string(), v1::Visibility::Public);
-        ledger.record(entry);
+        document(&mut ledger, &leaf.to_string(), v1::Visibility::Public);
     }
     ledger
 }
