@@ -32,9 +32,9 @@
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
 //! | `pending` | entries without an outcome: the leader's queue, waiting clients, overdue entries, rejections |
-//! | `damage` | [`is_damage`]: whether an error shows damaged data |
-//! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
 //! | `snapshot` | making, keeping and verifying snapshots of the state; pending erasures |
+//! | `damage` | [`DataError`], and [`is_damage`]: whether an error shows damaged data |
+//! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
 //! | `peers` | checks of other members' messages; links, quorum, clocks |
 //! | `ledger_state` | the state store, its caches, and the newest view |
 //! | `map_changes` | [`MapChanges`]: the keys that the latest blocks changed, for read replicas |
@@ -72,7 +72,7 @@ pub use crate::core::lag::Lag;
 pub use crate::core::start::check_log_has;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
-pub use crate::damage::is_damage;
+pub use crate::damage::{DataError, is_damage};
 pub use crate::leadership::leadership_transfer::TransferError;
 pub use crate::map_changes::MapChanges;
 pub use crate::meter::Meter;

@@ -30,10 +30,10 @@ pub enum Io {
 }
 
 /// Runs work that may take long on another thread or, in the simulator, on the current one.
-pub(crate) async fn run_blocking<T: Send + 'static>(
+pub(crate) async fn run_blocking<T: Send + 'static, E: From<io::Error> + Send + 'static>(
     io: Io,
-    work: impl FnOnce() -> io::Result<T> + Send + 'static,
-) -> io::Result<T> {
+    work: impl FnOnce() -> Result<T, E> + Send + 'static,
+) -> Result<T, E> {
     match io {
         Io::Simulated { .. } => work(),
         Io::Threads => tokio::task::spawn_blocking(work)

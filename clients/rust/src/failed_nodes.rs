@@ -1,6 +1,7 @@
 //! Names the nodes whose answers were false or had no proof.
 //!
-//! A node is named only after another one has answered better: if all fail alike, the cause is elsewhere.
+//! A node is named if it reports a fault of its own, or after another one has answered better: if all fail alike,
+//! the cause is elsewhere. The list is process-wide, because the released `show_failed` is.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;

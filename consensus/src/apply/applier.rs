@@ -14,8 +14,8 @@ use cairn_ledger::state::Writes;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 
-use crate::apply::error::UpdateError;
 use crate::cosign::Cosigner;
+use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
@@ -60,7 +60,7 @@ pub struct Applier {
 }
 
 /// Writes the genesis block to an empty store.
-pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> Result<(), UpdateError> {
+pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> Result<(), DataError> {
     if apply::tip(store)?.is_some() {
         return Ok(());
     }
@@ -68,13 +68,13 @@ pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> Result<(), Up
     let position = to_bytes(&Position::default())?;
     store
         .commit_block(&genesis.writes, &position)
-        .map_err(UpdateError::from)
+        .map_err(DataError::from)
 }
 
 /// The last index that the Raft log no longer has: it was purged, or an interrupted install left a
 /// state that reaches beyond the end of the log, and Raft is about to purge it. Other nodes then
 /// need a snapshot that reaches at least this index.
-pub(crate) fn purged_up_to(store: &StateStore, log: &LogStore) -> Result<Option<u64>, UpdateError> {
+pub(crate) fn purged_up_to(store: &StateStore, log: &LogStore) -> Result<Option<u64>, DataError> {
     let Some(bytes) = store.applied()? else {
         return Ok(None);
     };
@@ -96,7 +96,7 @@ impl Applier {
         cosigner: Arc<Cosigner>,
         queue: Arc<Queue>,
         snapshots: Arc<Snapshots>,
-    ) -> Result<Self, UpdateError> {
+    ) -> Result<Self, DataError> {
         let store = ledger.store.clone();
         let position = match store.applied()? {
             None => Position::default(),
@@ -146,7 +146,7 @@ impl Applier {
     }
 
     /// Applies the next entry. After an error the caller must not apply another.
-    pub(crate) fn apply(&self, entry: ReadEntry) -> Result<Applied, UpdateError> {
+    pub(crate) fn apply(&self, entry: ReadEntry) -> Result<Applied, DataError> {
         let _state_lock = self.snapshots.lock_state();
         let log_id = entry.log_id;
         let result = self.try_apply(entry);
@@ -156,7 +156,7 @@ impl Applier {
         result
     }
 
-    fn try_apply(&self, entry: ReadEntry) -> Result<Applied, UpdateError> {
+    fn try_apply(&self, entry: ReadEntry) -> Result<Applied, DataError> {
         let mut position = self.position();
         position.last_applied = Some(entry.log_id);
         let done = match entry.content {
@@ -182,7 +182,7 @@ impl Applier {
         bytes: u64,
         place: Place,
         position: &Position,
-    ) -> Result<u64, UpdateError> {
+    ) -> Result<u64, DataError> {
         let caches = self.rule_caches.with_map(&self.ledger.cache);
         let block = apply::apply(&self.chain, &*self.store, caches, proposal, place)?;
         // This certificate may begin the epoch of the new block, so it is adopted first.
@@ -212,10 +212,10 @@ impl Applier {
         Ok(block.header.height)
     }
 
-    fn commit(&self, writes: &Writes, position: &Position) -> Result<(), UpdateError> {
+    fn commit(&self, writes: &Writes, position: &Position) -> Result<(), DataError> {
         let position = to_bytes(position)?;
         self.store
             .commit_block(writes, &position)
-            .map_err(UpdateError::from)
+            .map_err(DataError::from)
     }
 }

@@ -12,8 +12,8 @@ use cairn_ledger::hash::Hash;
 use cairn_storage::{LogStore, StateStore};
 
 use crate::apply::applier::Applier;
-use crate::apply::error::UpdateError;
 use crate::cosign::Cosigner;
+use crate::damage::{DataError, invalid_data};
 use crate::ledger_state::LedgerState;
 use crate::pending::tracker::Tracker;
 use crate::snapshot::{self, SnapshotData, Snapshots};
@@ -35,7 +35,7 @@ impl Installer {
         &self,
         meta: &SnapshotMeta,
         snapshot: SnapshotData,
-    ) -> Result<(), UpdateError> {
+    ) -> Result<(), DataError> {
         let _state_lock = self.snapshots.lock_state();
         let versions = self.snapshots.versions();
         let certificate = match snapshot {
@@ -48,7 +48,7 @@ impl Installer {
                 state.put_checkpoint(snapshot.height, &snapshot.certificate)?;
                 snapshot.certificate.clone()
             }
-            SnapshotData::Awaited => return Err(UpdateError::NoSnapshot),
+            SnapshotData::Awaited => return Err(invalid_data("there is no snapshot to install")),
         };
         // If a power loss restored the entries that were truncated for this snapshot, the log would
         // contradict the state.

@@ -10,9 +10,9 @@ use openraft::errors::Fatal;
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::shared::Shared;
+use crate::damage::DataError;
 use crate::raft::purge;
 use crate::snapshot::Snapshots;
-use crate::snapshot::error::SnapshotError;
 use crate::threads::run_blocking;
 use crate::types::Types;
 
@@ -35,16 +35,16 @@ pub enum CompactError {
     InUse,
     /// The disk failed.
     #[error(transparent)]
-    Io(#[from] io::Error),
+    Io(#[from] DataError),
 }
 
 /// Keeps only a snapshot of the block at `height` or a later one, and the log after it. Returns the snapshot's height.
 pub(super) async fn run(shared: &Shared, height: u64) -> Result<u64, CompactError> {
     let deadline = Instant::now() + TIMEOUT;
-    let repeat = |step: fn(&Snapshots, u64) -> Result<bool, SnapshotError>, late: CompactError| async move {
+    let repeat = |step: fn(&Snapshots, u64) -> Result<bool, DataError>, late: CompactError| async move {
         loop {
             let snapshots = shared.snapshots.clone();
-            match run_blocking(shared.receiver.io, move || Ok(step(&snapshots, height)?)).await? {
+            match run_blocking(shared.receiver.io, move || step(&snapshots, height)).await? {
                 true => return Ok(()),
                 false if Instant::now() >= deadline => return Err(late),
                 false => sleep(POLL_INTERVAL).await,
@@ -69,7 +69,7 @@ pub(super) async fn run(shared: &Shared, height: u64) -> Result<u64, CompactErro
     let purged: Result<(), Fatal<Types>> = timeout_at(deadline, purged)
         .await
         .map_err(|_| CompactError::InUse)?;
-    purged.map_err(io::Error::other)?;
+    purged.map_err(|ended| DataError::Io(io::Error::other(ended)))?;
     purge::compact(&shared.log, shared.receiver.io).await?;
     Ok(height)
 }

@@ -10,11 +10,10 @@ use cairn_ledger::state::StateError;
 use cairn_storage::{DatabaseVersions, Disk, LogError, StoreError};
 use ed25519_dalek::SigningKey;
 
-use crate::apply::error::UpdateError;
 use crate::cosign::CosignError;
+use crate::damage::DataError;
 use crate::network::{Clock, Network};
 use crate::raft::timing::Timing;
-use crate::snapshot::error::SnapshotError;
 use crate::snapshot::rules::SnapshotRules;
 use crate::stop::StopCause;
 use crate::threads::Io;
@@ -156,14 +155,8 @@ pub enum StartError {
     },
 }
 
-impl From<UpdateError> for StartError {
-    fn from(error: UpdateError) -> Self {
-        Self::Io(error.into())
-    }
-}
-
-impl From<SnapshotError> for StartError {
-    fn from(error: SnapshotError) -> Self {
+impl From<DataError> for StartError {
+    fn from(error: DataError) -> Self {
         Self::Io(error.into())
     }
 }

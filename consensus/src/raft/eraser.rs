@@ -13,7 +13,6 @@
 //! Each round does what can be done now, so a step that waits does not keep a later erasure from step 1.
 //! After a restart, all steps are repeated, except for the stretches that were finished.
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,6 +20,7 @@ use cairn_ledger::code::erasures::Sweep;
 use cairn_storage::{LogStore, StateStore, erased};
 
 use crate::cosign::Cosigner;
+use crate::damage::DataError;
 use crate::network::Clock;
 use crate::raft::erasure_guard::has_erased_body;
 use crate::raft::handle::RaftHandle;
@@ -88,7 +88,7 @@ impl Eraser {
     }
 
     /// Takes all steps that are possible now. Returns the one that has to wait, if there is one.
-    async fn round(&self, searched: &mut Searched) -> io::Result<Option<ErasureStep>> {
+    async fn round(&self, searched: &mut Searched) -> Result<Option<ErasureStep>, DataError> {
         let (erasures, installs) = (&self.snapshots.erasures, self.snapshots.installs());
         if erasures.compacted() < erasures.requested() {
             // Listed first: an erasure that is applied after the check still has readers.
@@ -98,7 +98,7 @@ impl Eraser {
             }
             erasures.set_step(ErasureStep::Compaction);
             self.compact(keys).await?;
-            let unfinished = |this: &Self| this.store.unfinished_sweep().map_err(io::Error::other);
+            let unfinished = |this: &Self| this.store.unfinished_sweep().map_err(DataError::from);
             while self.snapshots.installs() == installs
                 && let Some(sweep) = self.blocking(unfinished).await?
             {
@@ -114,11 +114,11 @@ impl Eraser {
             return Ok(None);
         };
         let height = last.height;
-        let renew = move |this: &Self| Ok(this.snapshots.renew_after_erasure(height)?);
+        let renew = move |this: &Self| this.snapshots.renew_after_erasure(height);
         if !self.blocking(renew).await? {
             return Ok(Some(ErasureStep::Snapshot));
         }
-        let remove = move |this: &Self| Ok(this.snapshots.remove_with_erased(height)?);
+        let remove = move |this: &Self| this.snapshots.remove_with_erased(height);
         if !self.blocking(remove).await? {
             return Ok(Some(ErasureStep::Transfer));
         }
@@ -136,7 +136,7 @@ impl Eraser {
             return Ok(Some(ErasureStep::Log));
         }
         let unused =
-            |this: &Self| (this.snapshots.versions().remove_unused()).map_err(io::Error::other);
+            |this: &Self| (this.snapshots.versions().remove_unused()).map_err(DataError::from);
         if !self.blocking(unused).await? {
             return Ok(Some(ErasureStep::Backup));
         }
@@ -156,7 +156,7 @@ impl Eraser {
     }
 
     /// Removes the bodies of one kind from the state and its tables. Each page is a short write beside those of apply.
-    async fn sweep(&self, mut sweep: Sweep, installs: u64) -> io::Result<()> {
+    async fn sweep(&self, mut sweep: Sweep, installs: u64) -> Result<(), DataError> {
         let erasures = &self.snapshots.erasures;
         let step = |sweep: &Sweep| {
             let last = sweep.erased.through_height;
@@ -169,7 +169,7 @@ impl Eraser {
                 step(&sweep);
                 let page = move |this: &Self| {
                     let found = this.store.sweep_page(&mut sweep);
-                    Ok((found.map_err(io::Error::other)?, sweep))
+                    Ok((found?, sweep))
                 };
                 let (found, rest) = self.blocking(page).await?;
                 keys.extend(found);
@@ -177,31 +177,31 @@ impl Eraser {
             }
             while self.store.erased_bodies_are_readable() {
                 erasures.set_step(ErasureStep::Readers);
-                let renew = |this: &Self| this.cosigner.renew_view().map_err(io::Error::other);
+                let renew = |this: &Self| this.cosigner.renew_view().map_err(DataError::from);
                 self.blocking(renew).await?;
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
             step(&sweep);
             self.compact(keys).await?;
             let done = sweep.clone();
-            let note = move |this: &Self| this.store.set_swept(&done).map_err(io::Error::other);
+            let note = move |this: &Self| this.store.set_swept(&done).map_err(DataError::from);
             self.unless_replaced(installs, note).await?;
         }
         Ok(())
     }
 
     /// Compacts the tables with these sorted keys: one range at a time, so that the node can stop in between.
-    async fn compact(&self, mut keys: Vec<Vec<u8>>) -> io::Result<()> {
+    async fn compact(&self, mut keys: Vec<Vec<u8>>) -> Result<(), DataError> {
         while !keys.is_empty() {
             let disk = self.store.disk();
-            let next = move || erased::compact_next(&*disk, keys).map_err(io::Error::other);
+            let next = move || erased::compact_next(&*disk, keys).map_err(DataError::from);
             keys = run_blocking(self.io, next).await?;
         }
         Ok(())
     }
 
     /// The index of the last entry of the Raft log that has an erased body, up to the newest snapshot.
-    async fn last_with_erased_body(&self) -> io::Result<Option<u64>> {
+    async fn last_with_erased_body(&self) -> Result<Option<u64>, DataError> {
         let end = self
             .snapshots
             .newest()
@@ -209,10 +209,7 @@ impl Eraser {
         let (mut next, mut found) = (Some(0), None);
         while let Some(first) = next {
             let search = move |this: &Self| {
-                let records = this
-                    .log
-                    .read(first..end, SEARCH_BYTES)
-                    .map_err(io::Error::other)?;
+                let records = this.log.read(first..end, SEARCH_BYTES)?;
                 let next = records.last().map(|(index, _)| index + 1);
                 for (index, record) in records.iter().rev() {
                     if has_erased_body(&this.store, &from_bytes(record)?) {
@@ -228,8 +225,8 @@ impl Eraser {
 
     async fn blocking<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&Self) -> io::Result<T> + Send + 'static,
-    ) -> io::Result<T> {
+        work: impl FnOnce(&Self) -> Result<T, DataError> + Send + 'static,
+    ) -> Result<T, DataError> {
         let this = self.clone();
         run_blocking(self.io, move || work(&this)).await
     }
@@ -238,8 +235,8 @@ impl Eraser {
     async fn unless_replaced(
         &self,
         installs: u64,
-        note: impl FnOnce(&Self) -> io::Result<()> + Send + 'static,
-    ) -> io::Result<()> {
+        note: impl FnOnce(&Self) -> Result<(), DataError> + Send + 'static,
+    ) -> Result<(), DataError> {
         self.blocking(move |this| {
             let _state_lock = this.snapshots.lock_state();
             match this.snapshots.installs() == installs {

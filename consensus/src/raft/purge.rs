@@ -1,6 +1,5 @@
 //! Limits the Raft log: what exceeds its size is purged, as far as the older of the two snapshots covers it.
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,6 +8,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::Fatal;
 use tokio::sync::watch;
 
+use crate::damage::DataError;
 use crate::raft::handle::RaftHandle;
 use crate::snapshot::Snapshots;
 use crate::stop::{StopCause, StopSignal};
@@ -49,14 +49,11 @@ pub(crate) async fn run(
 }
 
 /// Updates the snapshots. If there is a new one, returns the index up to which the log is not kept.
-fn excess(snapshots: &Snapshots, log: &LogStore) -> io::Result<Option<u64>> {
+fn excess(snapshots: &Snapshots, log: &LogStore) -> Result<Option<u64>, DataError> {
     let Some(covered) = snapshots.settle()? else {
         return Ok(None);
     };
-    let free = snapshots
-        .versions()
-        .free_bytes()
-        .map_err(io::Error::other)?;
+    let free = snapshots.versions().free_bytes()?;
     let excess = log.before_newest(snapshots.rules.log_bytes.min(free / FREE_SPACE_DIVISOR));
     // The first entries always go, so that an empty node gets a snapshot, which is many times faster.
     Ok(Some(excess.max(1).min(covered)))
@@ -100,14 +97,11 @@ pub(crate) async fn purge(
 }
 
 /// Removes purged and truncated entries from the files, in parts, so that the node can stop in between.
-pub(crate) async fn compact(log: &Arc<LogStore>, io: Io) -> io::Result<()> {
+pub(crate) async fn compact(log: &Arc<LogStore>, io: Io) -> Result<(), DataError> {
     let mut next = Some(0);
     while let Some(first) = next {
         let log = log.clone();
-        next = run_blocking(io, move || {
-            log.compact_from(first).map_err(io::Error::other)
-        })
-        .await?;
+        next = run_blocking(io, move || log.compact_from(first).map_err(DataError::from)).await?;
     }
     Ok(())
 }

@@ -19,8 +19,8 @@ use openraft::{EntryPayload, OptionalSend};
 use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::apply::applier::{Applier, ReadEntry};
-use crate::apply::error::UpdateError;
 use crate::apply::installer::Installer;
+use crate::damage::DataError;
 use crate::raft::log::{Durable, RaftLog};
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots};
 use crate::stop::StopSignal;
@@ -38,12 +38,12 @@ const MAX_BATCHES: usize = 3;
 
 struct Job<E> {
     entries: Vec<E>,
-    done: oneshot::Sender<Result<Vec<Applied>, UpdateError>>,
+    done: oneshot::Sender<Result<Vec<Applied>, DataError>>,
 }
 
 /// A batch in flight, and the callbacks for its entries.
 struct InFlight {
-    done: oneshot::Receiver<Result<Vec<Applied>, UpdateError>>,
+    done: oneshot::Receiver<Result<Vec<Applied>, DataError>>,
     responders: Vec<Option<ApplyResponder<Types>>>,
 }
 
@@ -194,7 +194,7 @@ fn apply_job(applier: &Applier, job: Job<ReadEntry>) -> bool {
 fn apply_all(
     applier: &Applier,
     entries: impl IntoIterator<Item = ReadEntry>,
-) -> Result<Vec<Applied>, UpdateError> {
+) -> Result<Vec<Applied>, DataError> {
     let apply = |entry| applier.apply(entry);
     entries.into_iter().map(apply).collect()
 }
@@ -249,9 +249,8 @@ impl RaftStateMachine<Types> for StateMachine {
         snapshot: SnapshotData,
     ) -> io::Result<()> {
         let (installer, meta) = (self.installer.clone(), meta.clone());
-        let installed = run_blocking(self.io, move || Ok(installer.install(&meta, snapshot)));
-        let installed = installed.await.unwrap_or_else(|error| Err(error.into()));
-        installed.map_err(|error| self.stop(error))
+        let installed = run_blocking(self.io, move || installer.install(&meta, snapshot));
+        installed.await.map_err(|error| self.stop(error))
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
@@ -261,7 +260,7 @@ impl RaftStateMachine<Types> for StateMachine {
 
 impl StateMachine {
     /// Stops the node here, because openraft keeps only the text of an error.
-    fn stop(&self, error: UpdateError) -> io::Error {
+    fn stop(&self, error: DataError) -> io::Error {
         self.stopped.stop(error.stop_cause(), &error);
         error.into()
     }

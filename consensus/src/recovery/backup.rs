@@ -9,7 +9,6 @@
 //! in `stopped`.
 
 use std::collections::BTreeSet;
-use std::io;
 use std::time::Duration;
 
 use cairn_ledger::apply;
@@ -25,7 +24,7 @@ use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
-use crate::damage::invalid_data;
+use crate::damage::{DataError, invalid_data};
 use crate::meter::Meter;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::recovery::certified_state::{CertifiedState, STALLED_AFTER};
@@ -59,7 +58,7 @@ pub enum StageError {
     Rebuilding,
     /// The disk failed.
     #[error(transparent)]
-    Io(#[from] io::Error),
+    Io(#[from] DataError),
 }
 
 /// Makes a backup of a running node. It has every block that the node had certified before this call,
@@ -79,7 +78,7 @@ pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoin
                     snapshots.versions().stage_backup(&*state.disk())?;
                     state.checkpoint_at(certified.header().height)
                 };
-                let certificate = run_blocking(node.io, move || stage().map_err(io::Error::other));
+                let certificate = run_blocking(node.io, move || stage().map_err(DataError::from));
                 return certificate.await?.ok_or(StageError::NothingCertified);
             }
         } else if erasure
@@ -108,15 +107,14 @@ pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoin
 }
 
 /// Stages the current state as a backup if its last block is a checkpoint. Returns the block's height.
-fn stage_tip(snapshots: &Snapshots, store: &StateStore) -> io::Result<Option<u64>> {
+fn stage_tip(snapshots: &Snapshots, store: &StateStore) -> Result<Option<u64>, DataError> {
     let _state_lock = snapshots.lock_state();
-    let tip = apply::tip(store).map_err(io::Error::other)?;
+    let tip = apply::tip(store)?;
     let Some(header) = tip.map(|tip| tip.header).filter(|header| header.checkpoint) else {
         return Ok(None);
     };
     let versions = snapshots.versions();
-    let staged = versions.stage_backup(&*store.disk());
-    staged.map_err(io::Error::other)?;
+    versions.stage_backup(&*store.disk())?;
     Ok(Some(header.height))
 }
 
@@ -125,11 +123,11 @@ fn stage_tip(snapshots: &Snapshots, store: &StateStore) -> io::Result<Option<u64
 fn certificate_of(
     store: &StateStore,
     height: u64,
-) -> io::Result<(Option<u64>, Option<v1::Checkpoint>)> {
-    if let Some(certificate) = store.checkpoint_at(height).map_err(io::Error::other)? {
+) -> Result<(Option<u64>, Option<v1::Checkpoint>), DataError> {
+    if let Some(certificate) = store.checkpoint_at(height)? {
         return Ok((Some(height), Some(certificate)));
     }
-    let newest = store.latest_checkpoint().map_err(io::Error::other)?;
+    let newest = store.latest_checkpoint()?;
     let passed = newest.is_some_and(|(newest, _)| newest > height);
     Ok(((!passed).then_some(height), None))
 }
@@ -139,10 +137,10 @@ pub fn check_staged(
     chain: &Chain,
     state: &StateStore,
     certificate: &v1::Checkpoint,
-) -> io::Result<Epochs> {
-    let epochs = cosign::stored_epochs(chain, state).map_err(io::Error::other)?;
+) -> Result<Epochs, DataError> {
+    let epochs = cosign::stored_epochs(chain, state)?;
     let certified = epochs.certify(certificate).map_err(invalid_data)?;
-    match apply::tip(state).map_err(io::Error::other)? {
+    match apply::tip(state)? {
         Some(tip) if tip.header_hash == certified.header_hash() => Ok(epochs),
         _ => Err(invalid_data(
             "the state does not end with its certified block",
@@ -197,19 +195,17 @@ pub fn restore_state(
     certificate: &v1::Checkpoint,
     restart: Option<&v1::SignedEntry>,
     effort: &Effort,
-) -> io::Result<RestoredState> {
-    let disk = versions.current().map_err(io::Error::other)?;
-    let state = StateStore::open(disk, &chain.id).map_err(io::Error::other)?;
-    let epochs = cosign::stored_epochs(chain, &state).map_err(io::Error::other)?;
+) -> Result<RestoredState, DataError> {
+    let disk = versions.current()?;
+    let state = StateStore::open(disk, &chain.id)?;
+    let epochs = cosign::stored_epochs(chain, &state)?;
     let certified = epochs.certify(certificate).map_err(invalid_data)?;
     let (checked, has_erased) = check_state(chain, &state, &certified, &effort.meter)?;
     let height = certified.header().height;
-    state
-        .put_checkpoint(height, &certified.to_proto())
-        .map_err(io::Error::other)?;
+    state.put_checkpoint(height, &certified.to_proto())?;
 
     // The certificate of the last block may add an epoch.
-    let epochs = cosign::stored_epochs(chain, &state).map_err(io::Error::other)?;
+    let epochs = cosign::stored_epochs(chain, &state)?;
     let position = position_of(&state)?;
     let place = apply::Place::of(certified.header());
     let at = position.last_applied.map(|last| place_of(&last));
@@ -229,11 +225,9 @@ pub fn restore_state(
             "Raft's configuration is {membership}, which matches no membership change"
         )));
     }
-    let mut evidence = state.list_equivocations().map_err(io::Error::other)?;
+    let mut evidence = state.list_equivocations()?;
     evidence.retain(|(_, proof)| equivocation::verify(&chain.id, &epochs, proof).is_ok());
-    state
-        .replace_equivocations(&evidence)
-        .map_err(io::Error::other)?;
+    state.replace_equivocations(&evidence)?;
     let restart = restart.map(|entry| {
         // A draft that does not fit is refused before hours of work.
         apply::restart(chain, &state, &certified.to_proto(), entry).map_err(invalid_data)?;
@@ -243,7 +237,7 @@ pub fn restore_state(
             recomputed,
         })
     });
-    state.sync().map_err(io::Error::other)?;
+    state.sync()?;
     Ok(RestoredState {
         checked,
         restart: restart.transpose()?,
@@ -257,7 +251,7 @@ fn apply_restart(
     state: &StateStore,
     certified: &CertifiedCheckpoint,
     entry: &v1::SignedEntry,
-) -> io::Result<Hash> {
+) -> Result<Hash, DataError> {
     let block = apply::restart(chain, state, &certified.to_proto(), entry).map_err(invalid_data)?;
     let restart = epochs::restart_of(entry).map_err(invalid_data)?;
     let next = restart.next_members.unwrap_or_default().members;
@@ -268,9 +262,7 @@ fn apply_restart(
         last_applied: at,
         membership: StoredMembership::new(at, membership),
     };
-    state
-        .commit_block(&block.writes, &to_bytes(&position)?)
-        .map_err(io::Error::other)?;
+    state.commit_block(&block.writes, &to_bytes(&position)?)?;
     Ok(block.header_hash)
 }
 
@@ -282,9 +274,9 @@ fn recompute(
     state: &StateStore,
     height: u64,
     effort: &Effort,
-) -> io::Result<bool> {
-    let disk = versions.begin().map_err(io::Error::other)?;
-    let made = StateStore::open(disk, &chain.id).map_err(io::Error::other)?;
+) -> Result<bool, DataError> {
+    let disk = versions.begin()?;
+    let made = StateStore::open(disk, &chain.id)?;
     ensure_genesis(chain, &made)?;
     if !Replay::new(chain, &made, effort.map_cache_bytes).blocks(
         state,
@@ -297,6 +289,6 @@ fn recompute(
     }
     copy_local_records(state, &made, 0..=height)?;
     drop(made);
-    state.replace(versions.adopt().map_err(io::Error::other)?);
+    state.replace(versions.adopt()?);
     Ok(true)
 }

@@ -4,7 +4,6 @@
 //! files that a backup could copy. This task then rebuilds the state (`rebuild`), beside Raft, so that
 //! no start waits for it. The next certificate cancels the work, and drops its result.
 
-use std::io;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -16,6 +15,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 use crate::cosign::Cosigner;
+use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
 use crate::locked;
 use crate::recovery::rebuild::{Rebuild, compact_erased};
@@ -47,13 +47,13 @@ pub(crate) struct CertifiedState {
 
 impl CertifiedState {
     /// Asks for the state of the newest certified block. `None`: it is not there yet.
-    pub(crate) fn request(&self) -> io::Result<Option<Rebuilt>> {
+    pub(crate) fn request(&self) -> Result<Option<Rebuilt>, DataError> {
         let newest = self.cosigner.certified_height();
         self.wanted.send_replace(newest);
         let result = locked(&self.result).clone();
         let result = result.filter(|(height, _)| Some(*height) == newest);
         result
-            .map(|(_, result)| result.map_err(io::Error::other))
+            .map(|(_, result)| result.map_err(DataError::Unsuitable))
             .transpose()
     }
 
@@ -116,7 +116,7 @@ impl CertifiedState {
         &self,
         certified: Arc<CertifiedCheckpoint>,
         cancelled: CancellationToken,
-    ) -> io::Result<Rebuilt> {
+    ) -> Result<Rebuilt, DataError> {
         let (height, began) = (certified.header().height, Instant::now());
         tracing::info!(
             height,
@@ -134,8 +134,7 @@ impl CertifiedState {
         let state = rebuild.state_at(height, &certified.to_proto())?;
         // First, because no compaction removes what a view can read.
         erasures::sweep_all(&state)?;
-        self.cosigner
-            .serve_rebuilt(height, state.snapshot().map_err(io::Error::other)?);
+        self.cosigner.serve_rebuilt(height, state.snapshot()?);
         tracing::info!(height, took = ?began.elapsed(), "the certified state was rebuilt");
         compact_erased(&state)?;
         Ok((state, certified))

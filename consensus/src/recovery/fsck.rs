@@ -5,7 +5,6 @@
 //! that the two databases fit together: the state has the blocks that the node signed, and the log
 //! has the entries that the state lacks. Nothing is repaired here.
 
-use std::io;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -14,7 +13,7 @@ use cairn_ledger::foreign::Checked;
 use cairn_ledger::{apply, checkpoint};
 use cairn_storage::{Disk, LastSigned, LogStore, SignGuard, StateStore};
 
-use crate::damage::invalid_data;
+use crate::damage::{DataError, invalid_data};
 use crate::meter::Meter;
 use crate::recovery::replay::{each_entry, position_of};
 use crate::snapshot::verify::check_all;
@@ -41,10 +40,10 @@ pub struct LedgerReport {
 }
 
 /// Checks the whole Raft log.
-pub fn raft(disk: Arc<dyn Disk>, meter: &Meter) -> io::Result<RaftReport> {
-    let log = Arc::new(LogStore::open(disk).map_err(io::Error::other)?);
-    let guard = SignGuard::open(log.clone()).map_err(io::Error::other)?;
-    let purged = log.purged().map_err(io::Error::other)?;
+pub fn raft(disk: Arc<dyn Disk>, meter: &Meter) -> Result<RaftReport, DataError> {
+    let log = Arc::new(LogStore::open(disk)?);
+    let guard = SignGuard::open(log.clone())?;
+    let purged = log.purged()?;
     let records = log.first_index().zip(log.last_index());
     let found = RaftReport {
         records: records.map(|(first, last)| first..=last),
@@ -69,11 +68,11 @@ pub fn ledger(
     raft: &RaftReport,
     state: &StateStore,
     meter: &Meter,
-) -> io::Result<LedgerReport> {
+) -> Result<LedgerReport, DataError> {
     let (checked, _) = check_all(chain, state, None, meter)?;
     check_consistent(raft, state)?;
-    let tip = apply::tip(state).map_err(io::Error::other)?;
-    let certified = state.latest_checkpoint().map_err(io::Error::other)?;
+    let tip = apply::tip(state)?;
+    let certified = state.latest_checkpoint()?;
     Ok(LedgerReport {
         checked,
         height: tip.map_or(0, |tip| tip.header.height),
@@ -83,7 +82,7 @@ pub fn ledger(
 
 /// Checks that a node with this Raft log can continue from `state`: the log has the entries that
 /// the state lacks, and the state does not contradict the last header that the node signed.
-pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> io::Result<()> {
+pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> Result<(), DataError> {
     let position = position_of(state)?;
     let applied = position.last_applied.map_or(0, |last| last.index);
     if let Some(purged) = raft.purged.filter(|purged| applied < *purged) {
@@ -94,7 +93,7 @@ pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> io::Result<()>
     let Some(signed) = raft.guard else {
         return Ok(());
     };
-    let ours = apply::header_at(state, signed.height).map_err(io::Error::other)?;
+    let ours = apply::header_at(state, signed.height)?;
     let ours = ours.map(|header| checkpoint::header_hash(&header));
     if ours.is_some_and(|ours| ours != signed.hash) {
         return Err(invalid_data(format!(

@@ -4,8 +4,6 @@
 //! are missing. Storing how to undo each block would double the writes of a healthy ledger. This costs
 //! nothing until it is needed, and then at most the blocks between two snapshots.
 
-use std::io;
-
 use cairn_ledger::chain::Chain;
 use cairn_ledger::{apply, checkpoint};
 use cairn_proto::v1;
@@ -13,7 +11,7 @@ use cairn_storage::{DatabaseVersions, LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
 use crate::apply::applier::ensure_genesis;
-use crate::damage::invalid_data;
+use crate::damage::DataError;
 use crate::meter::Meter;
 use crate::recovery::replay::{CACHE_BYTES, Replay, copy_local_records, position_of};
 use crate::snapshot::erasures;
@@ -33,22 +31,21 @@ impl Rebuild<'_> {
         &self,
         height: u64,
         certificate: &v1::Checkpoint,
-    ) -> io::Result<StateStore> {
-        let kept = self.versions.snapshots().map_err(io::Error::other)?;
+    ) -> Result<StateStore, DataError> {
+        let kept = self.versions.snapshots()?;
         let base = kept
             .iter()
             .map(|(kept, _)| *kept)
             .rfind(|kept| *kept <= height);
-        let disk = self.versions.temporary(base).map_err(io::Error::other)?;
-        let made = StateStore::open(disk, &self.chain.id).map_err(io::Error::other)?;
+        let disk = self.versions.temporary(base)?;
+        let made = StateStore::open(disk, &self.chain.id)?;
         ensure_genesis(self.chain, &made)?;
-        let from = apply::tip(&made).map_err(io::Error::other)?;
+        let from = apply::tip(&made)?;
         let from = from.map_or(0, |tip| tip.header.height);
         if from < height {
             self.replay(&made, from, height, certificate)?;
         }
-        made.put_checkpoint(height, certificate)
-            .map_err(io::Error::other)?;
+        made.put_checkpoint(height, certificate)?;
         // These have the first cosignatures, also for `height`.
         copy_local_records(self.state, &made, from..=height)?;
         Ok(made)
@@ -60,7 +57,7 @@ impl Rebuild<'_> {
         from: u64,
         height: u64,
         certificate: &v1::Checkpoint,
-    ) -> io::Result<()> {
+    ) -> Result<(), DataError> {
         let mut replay = Replay::new(self.chain, made, CACHE_BYTES);
         replay.cancelled = self.cancelled.clone();
         let next = position_of(made)?
@@ -80,7 +77,7 @@ impl Rebuild<'_> {
         )? {
             return Ok(());
         }
-        Err(invalid_data(format!(
+        Err(DataError::Unsuitable(format!(
             "the state right after block {height} cannot be rebuilt: a body that it needs was erased, and the \
              Raft log begins later. Use another member's node, or an earlier backup"
         )))
@@ -88,8 +85,8 @@ impl Rebuild<'_> {
 }
 
 /// Removes the bodies that `state` has erased from its files, so that a backup lacks them.
-pub(crate) fn compact_erased(state: &StateStore) -> io::Result<()> {
+pub(crate) fn compact_erased(state: &StateStore) -> Result<(), DataError> {
     erasures::sweep_all(state)?;
     let keys = erasures::body_keys(&erasures::unfinished(state)?);
-    Ok(erasures::compact_all(state, keys)?)
+    erasures::compact_all(state, keys)
 }

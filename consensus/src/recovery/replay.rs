@@ -19,7 +19,7 @@ use openraft::EntryPayload;
 use prost::Message as _;
 use tokio_util::sync::CancellationToken;
 
-use crate::damage::invalid_data;
+use crate::damage::{DataError, invalid_data};
 use crate::meter::Meter;
 use crate::types::{Entry, Position, StoredMembership, from_bytes, log_id, place_of, to_bytes};
 use crate::{cosign, secret};
@@ -36,24 +36,23 @@ const READ_AHEAD: usize = 4;
 const BLOCK_COST: u64 = 5;
 
 /// Raft's position, as stored in a state.
-pub(crate) fn position_of(state: &StateStore) -> io::Result<Position> {
-    let bytes = state.applied().map_err(io::Error::other)?;
-    bytes.map_or(Ok(Position::default()), |bytes| from_bytes(&bytes))
+pub(crate) fn position_of(state: &StateStore) -> Result<Position, DataError> {
+    let bytes = state.applied()?;
+    bytes.map_or(Ok(Position::default()), |bytes| Ok(from_bytes(&bytes)?))
 }
 
 /// Reads the Raft log from index `first` on, until `take` returns false.
 pub(crate) fn each_entry(
     log: &LogStore,
     first: u64,
-    mut take: impl FnMut(Entry) -> io::Result<bool>,
-) -> io::Result<()> {
+    mut take: impl FnMut(Entry) -> Result<bool, DataError>,
+) -> Result<(), DataError> {
     let (Some(begin), Some(last)) = (log.first_index(), log.last_index()) else {
         return Ok(());
     };
     let mut next = first.max(begin);
     while next <= last {
-        let read = log.read(next..last + 1, READ_BYTES);
-        let read = read.map_err(io::Error::other)?;
+        let read = log.read(next..last + 1, READ_BYTES)?;
         if read.is_empty() {
             // The log of a running node was shortened meanwhile.
             break;
@@ -79,24 +78,20 @@ pub(crate) fn copy_local_records(
     from: &StateStore,
     to: &StateStore,
     heights: RangeInclusive<u64>,
-) -> io::Result<()> {
+) -> Result<(), DataError> {
     let mut next = Some(*heights.start());
     while let Some(first) = next.take() {
-        let page = from
-            .checkpoints_from(first, CERTIFICATES)
-            .map_err(io::Error::other)?;
+        let page = from.checkpoints_from(first, CERTIFICATES)?;
         for (height, certificate) in page
             .iter()
             .take_while(|(height, _)| heights.contains(height))
         {
-            to.put_checkpoint(*height, certificate)
-                .map_err(io::Error::other)?;
+            to.put_checkpoint(*height, certificate)?;
             next = Some(height + 1);
         }
     }
-    let evidence = from.list_equivocations().map_err(io::Error::other)?;
-    to.replace_equivocations(&evidence)
-        .map_err(io::Error::other)
+    let evidence = from.list_equivocations()?;
+    to.replace_equivocations(&evidence).map_err(DataError::from)
 }
 
 /// Applies blocks, one after another, into a state.
@@ -121,24 +116,27 @@ impl<'a> Replay<'a> {
     }
 
     /// Applies one proposal. Returns the header hash and the height of its block.
-    fn apply(&self, proposal: &Proposal, position: &Position) -> io::Result<(Hash, u64)> {
+    fn apply(&self, proposal: &Proposal, position: &Position) -> Result<(Hash, u64), DataError> {
         if self.cancelled.is_cancelled() {
-            return Err(io::ErrorKind::Interrupted.into());
+            return Err(io::Error::from(io::ErrorKind::Interrupted).into());
         }
         let caches = self.rule_caches.with_map(&self.cache);
         let place = position.last_applied.map(|last| place_of(&last));
         let (chain, place) = (self.chain, place.unwrap_or_default());
-        let applied = apply::apply(chain, self.into, caches, proposal, place);
-        let applied = applied.map_err(io::Error::other)?;
+        let applied = apply::apply(chain, self.into, caches, proposal, place)?;
         self.into
-            .commit_block(&applied.writes, &to_bytes(position)?)
-            .map_err(io::Error::other)?;
+            .commit_block(&applied.writes, &to_bytes(position)?)?;
         Ok((applied.header_hash, applied.header.height))
     }
 
     /// Applies the Raft log from the end of the state up to the block at `height`, whose header
     /// hash must be `expected`.
-    pub(crate) fn log(&self, log: &LogStore, height: u64, expected: &Hash) -> io::Result<()> {
+    pub(crate) fn log(
+        &self,
+        log: &LogStore,
+        height: u64,
+        expected: &Hash,
+    ) -> Result<(), DataError> {
         let mut position = position_of(self.into)?;
         let first = position.last_applied.map_or(0, |last| last.index + 1);
         let mut reached = None;
@@ -175,17 +173,13 @@ impl<'a> Replay<'a> {
         from: &StateStore,
         heights: RangeInclusive<u64>,
         meter: &Meter,
-    ) -> io::Result<bool> {
+    ) -> Result<bool, DataError> {
         let (chain, membership) = (self.chain, position_of(from)?.membership);
-        let epochs = cosign::stored_epochs(chain, from).map_err(invalid_data)?;
+        let epochs = cosign::stored_epochs(chain, from)?;
         let work = |header: &v1::Header| header.height * BLOCK_COST + header.tree_size;
         let work_of = |state| apply::tip(state).map(|tip| tip.map_or(0, |tip| work(&tip.header)));
-        let mut done = work_of(self.into).map_err(io::Error::other)?;
-        meter.begin(
-            "computing the state again",
-            done,
-            work_of(from).map_err(io::Error::other)?.max(done),
-        );
+        let mut done = work_of(self.into)?;
+        meter.begin("computing the state again", done, work_of(from)?.max(done));
         // The rules need one block after another. Another thread reads ahead, and verifies the certificates.
         thread::scope(|scope| {
             let (sender, blocks) = mpsc::sync_channel(READ_AHEAD);
@@ -221,10 +215,10 @@ fn read(
     epochs: &Epochs,
     state: &StateStore,
     height: u64,
-) -> io::Result<Option<(v1::Header, Hash, Proposal)>> {
-    let block = apply::read_block(state, height, Bodies::All).map_err(io::Error::other)?;
+) -> Result<Option<(v1::Header, Hash, Proposal)>, DataError> {
+    let block = apply::read_block(state, height, Bodies::All)?;
     let block = block.ok_or_else(|| invalid_data(format!("block {height} is missing")))?;
-    let header = header::read(&chain.id, &block.header).map_err(io::Error::other)?;
+    let header = header::read(&chain.id, &block.header).map_err(invalid_data)?;
     let proposal = block.proposal.unwrap_or_default();
     if proposal.entries.iter().any(is_erased) {
         return Ok(None);

@@ -7,7 +7,6 @@
 //! is in `fsck`.
 
 use std::collections::BTreeSet;
-use std::io;
 use std::sync::Arc;
 
 use cairn_ledger::apply::{self, Bodies, Proposal};
@@ -19,6 +18,7 @@ use openraft::EntryPayload;
 use tokio_util::sync::CancellationToken;
 
 use crate::cosign;
+use crate::damage::{DataError, invalid_data};
 use crate::recovery::rebuild::{Rebuild, compact_erased};
 use crate::recovery::replay::each_entry;
 
@@ -36,20 +36,20 @@ impl<'a> Stopped<'a> {
         chain: &'a Chain,
         raft: Arc<dyn Disk>,
         versions: &'a dyn DatabaseVersions,
-    ) -> io::Result<Self> {
-        let disk = versions.current().map_err(io::Error::other)?;
+    ) -> Result<Self, DataError> {
+        let disk = versions.current()?;
         Ok(Self {
             chain,
             versions,
-            log: LogStore::open(raft).map_err(io::Error::other)?,
-            state: StateStore::open(disk, &chain.id).map_err(io::Error::other)?,
+            log: LogStore::open(raft)?,
+            state: StateStore::open(disk, &chain.id)?,
         })
     }
 
     /// The newest certificate on this node's disks, with the height of its block.
-    pub fn newest_certificate(&self) -> io::Result<Option<(u64, v1::Checkpoint)>> {
-        let mut newest = self.state.latest_checkpoint().map_err(io::Error::other)?;
-        let epochs = cosign::stored_epochs(self.chain, &self.state).map_err(io::Error::other)?;
+    pub fn newest_certificate(&self) -> Result<Option<(u64, v1::Checkpoint)>, DataError> {
+        let mut newest = self.state.latest_checkpoint()?;
+        let epochs = cosign::stored_epochs(self.chain, &self.state)?;
         // The log can have gigabytes, and a newer certificate is in a proposal after that block.
         let known = newest
             .as_ref()
@@ -72,17 +72,17 @@ impl<'a> Stopped<'a> {
                 Ok(true)
             },
         )?;
-        note(cosign::stored_certificate(&self.log).map_err(io::Error::other)?);
+        note(cosign::stored_certificate(&self.log)?);
         Ok(newest)
     }
 
     /// Makes a backup of the newest certified state, and returns its certificate. `None`: nothing
     /// was ever certified.
-    pub fn stage_backup(&self) -> io::Result<Option<v1::Checkpoint>> {
+    pub fn stage_backup(&self) -> Result<Option<v1::Checkpoint>, DataError> {
         let Some((height, certificate)) = self.newest_certificate()? else {
             return Ok(None);
         };
-        let tip = apply::tip(&self.state).map_err(io::Error::other)?;
+        let tip = apply::tip(&self.state)?;
         let state = if tip.is_some_and(|tip| tip.header.height == height) {
             self.state.clone()
         } else {
@@ -96,29 +96,27 @@ impl<'a> Stopped<'a> {
             rebuild.state_at(height, &certificate)?
         };
         compact_erased(&state)?;
-        self.versions
-            .stage_backup(&*state.disk())
-            .map_err(io::Error::other)?;
+        self.versions.stage_backup(&*state.disk())?;
         Ok(Some(certificate))
     }
 
     /// The entries that this node recorded after the block at `height`, or had in its Raft log, in
     /// order. If the ledger continues from that block, no certificate covers them.
-    pub fn entries_above(&self, height: u64) -> io::Result<Vec<v1::SignedEntry>> {
+    pub fn entries_above(&self, height: u64) -> Result<Vec<v1::SignedEntry>, DataError> {
         let mut found = Vec::new();
         let mut known = BTreeSet::new();
         let mut take = |entry: v1::SignedEntry| {
             let id = hash::plain(&entry.envelope);
-            let outcome = apply::entry_outcome(&self.state, &id).map_err(io::Error::other)?;
+            let outcome = apply::entry_outcome(&self.state, &id)?;
             let is_left = outcome.is_none_or(|o| o.rejected == 0 && o.height > height);
             if is_left && known.insert(id) {
                 found.push(entry);
             }
-            io::Result::Ok(())
+            Ok::<_, DataError>(())
         };
-        let base = apply::header_at(&self.state, height).map_err(io::Error::other)?;
+        let base = apply::header_at(&self.state, height)?;
         let base = base.map(|bytes| header::read(&self.chain.id, &bytes));
-        let base = base.transpose().map_err(io::Error::other)?;
+        let base = base.transpose().map_err(invalid_data)?;
         let next = base.map_or(0, |header| header.raft_index + 1);
         if self.log.first_index().is_some_and(|first| first <= next) {
             each_entry(&self.log, next, |entry| {
@@ -131,10 +129,10 @@ impl<'a> Stopped<'a> {
             })?;
             return Ok(found);
         }
-        let tip = apply::tip(&self.state).map_err(io::Error::other)?;
+        let tip = apply::tip(&self.state)?;
         for height in height + 1..=tip.map_or(0, |tip| tip.header.height) {
             let block = apply::read_block(&self.state, height, Bodies::All);
-            let block = block.map_err(io::Error::other)?.unwrap_or_default();
+            let block = block?.unwrap_or_default();
             let entries = block.proposal.unwrap_or_default().entries;
             entries.into_iter().try_for_each(&mut take)?;
         }

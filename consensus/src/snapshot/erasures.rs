@@ -15,8 +15,8 @@ use cairn_storage::erased::{self, Purged};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
+use crate::damage::DataError;
 use crate::locked;
-use crate::snapshot::error::SnapshotError;
 
 /// While no erasure is pending, the state records this fact every so many blocks. Startup scans only the later
 /// blocks.
@@ -85,9 +85,9 @@ struct Inner {
 }
 
 /// The erasures that `store` does not list as finished.
-pub(crate) fn unfinished(store: &StateStore) -> Result<Vec<Erasure>, SnapshotError> {
+pub(crate) fn unfinished(store: &StateStore) -> Result<Vec<Erasure>, DataError> {
     let purged = store.purged()?;
-    erasures::since(store, purged.below).map_err(SnapshotError::from)
+    erasures::since(store, purged.below).map_err(DataError::from)
 }
 
 /// The keys of the bodies of these erasures, sorted.
@@ -99,7 +99,7 @@ pub(crate) fn body_keys<'a>(erasures: impl IntoIterator<Item = &'a Erasure>) -> 
 }
 
 /// Removes the bodies of erased kinds from the files of a state that nobody else reads.
-pub(crate) fn sweep_all(state: &StateStore) -> Result<(), SnapshotError> {
+pub(crate) fn sweep_all(state: &StateStore) -> Result<(), DataError> {
     while let Some(mut sweep) = state.unfinished_sweep()? {
         while !sweep.is_done() {
             let mut keys = Vec::new();
@@ -114,7 +114,7 @@ pub(crate) fn sweep_all(state: &StateStore) -> Result<(), SnapshotError> {
 }
 
 /// Compacts the tables with these sorted keys.
-pub(crate) fn compact_all(state: &StateStore, mut keys: Vec<Vec<u8>>) -> Result<(), SnapshotError> {
+pub(crate) fn compact_all(state: &StateStore, mut keys: Vec<Vec<u8>>) -> Result<(), DataError> {
     while !keys.is_empty() {
         keys = erased::compact_next(&*state.disk(), keys)?;
     }
@@ -123,7 +123,7 @@ pub(crate) fn compact_all(state: &StateStore, mut keys: Vec<Vec<u8>>) -> Result<
 
 impl Erasures {
     /// Reloads the pending erasures from the state in `store`.
-    pub(crate) fn load(&self, store: &StateStore) -> Result<(), SnapshotError> {
+    pub(crate) fn load(&self, store: &StateStore) -> Result<(), DataError> {
         let pending = unfinished(store)?;
         let has_any = store.purged()?.has_erasures || !pending.is_empty();
         *locked(&self.inner) = Inner {
@@ -141,7 +141,7 @@ impl Erasures {
         store: &StateStore,
         height: u64,
         writes: &Writes,
-    ) -> Result<(), SnapshotError> {
+    ) -> Result<(), DataError> {
         if erased::any_in(writes) {
             let new = erasures::since(store, height)?;
             let inner = &mut *locked(&self.inner);
@@ -155,12 +155,12 @@ impl Erasures {
         Ok(())
     }
 
-    fn record(&self, store: &StateStore, height: u64) -> Result<(), SnapshotError> {
+    fn record(&self, store: &StateStore, height: u64) -> Result<(), DataError> {
         let purged = Purged {
             below: height + 1,
             has_erasures: self.has_any(),
         };
-        store.set_purged(purged).map_err(SnapshotError::from)
+        store.set_purged(purged).map_err(DataError::from)
     }
 
     /// Whether the ledger has had an erasure.
@@ -227,7 +227,7 @@ impl Erasures {
         &self,
         store: &StateStore,
         height: u64,
-    ) -> Result<(usize, Duration), SnapshotError> {
+    ) -> Result<(usize, Duration), DataError> {
         self.record(store, height)?;
         let inner = &mut *locked(&self.inner);
         let done = (inner.pending).partition_point(|erasure| erasure.header.height <= height);

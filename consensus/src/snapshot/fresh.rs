@@ -12,8 +12,8 @@ use cairn_ledger::state::Writes;
 use tokio::time::Instant;
 
 use super::{Inner, Snapshots, StoredSnapshot};
+use crate::damage::DataError;
 use crate::locked;
-use crate::snapshot::error::SnapshotError;
 use crate::threads::{Io, run_blocking};
 use crate::types::{Position, from_bytes, log_id, to_bytes};
 
@@ -38,7 +38,7 @@ impl Snapshots {
         self: &Arc<Self>,
         known: &Arc<StoredSnapshot>,
         io: Io,
-    ) -> Result<Arc<StoredSnapshot>, SnapshotError> {
+    ) -> Result<Arc<StoredSnapshot>, DataError> {
         let until = Instant::now() + FRESH_TIMEOUT;
         while Instant::now() < until {
             {
@@ -52,7 +52,7 @@ impl Snapshots {
                 }
             }
             let snapshots = self.clone();
-            run_blocking(io, move || Ok(snapshots.snapshot_idle_tip())).await??;
+            run_blocking(io, move || snapshots.snapshot_idle_tip()).await?;
             tokio::time::sleep(FRESH_POLL_INTERVAL).await;
         }
         Ok(self.newest().unwrap_or_else(|| known.clone()))
@@ -60,27 +60,27 @@ impl Snapshots {
 
     /// Whether the newest snapshot has no body of the erasures up to `height`. If it may have one,
     /// another snapshot is made, now or at the next checkpoint.
-    pub(crate) fn renew_after_erasure(&self, height: u64) -> Result<bool, SnapshotError> {
+    pub(crate) fn renew_after_erasure(&self, height: u64) -> Result<bool, DataError> {
         self.renew_if(|snapshot| snapshot.compacted < height)
     }
 
     /// Removes the snapshots that may have bodies of the erasures up to `height`. Returns false if one
     /// of them is still being sent, or if it is the newest one.
-    pub(crate) fn remove_with_erased(&self, height: u64) -> Result<bool, SnapshotError> {
+    pub(crate) fn remove_with_erased(&self, height: u64) -> Result<bool, DataError> {
         self.remove_if(|snapshot| snapshot.compacted < height)
     }
 
     /// Like [`Self::renew_after_erasure`], for a snapshot of the block at `height` or a later one.
-    pub(crate) fn renew_from(&self, height: u64) -> Result<bool, SnapshotError> {
+    pub(crate) fn renew_from(&self, height: u64) -> Result<bool, DataError> {
         self.renew_if(|snapshot| snapshot.height < height)
     }
 
     /// Like [`Self::remove_with_erased`], for the snapshots of blocks below `height`.
-    pub(crate) fn remove_below(&self, height: u64) -> Result<bool, SnapshotError> {
+    pub(crate) fn remove_below(&self, height: u64) -> Result<bool, DataError> {
         self.remove_if(|snapshot| snapshot.height < height)
     }
 
-    fn renew_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, SnapshotError> {
+    fn renew_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, DataError> {
         let is_renewed = || self.newest().is_some_and(|newest| !is_old(&newest));
         if !is_renewed() {
             self.snapshot_idle_tip()?;
@@ -91,7 +91,7 @@ impl Snapshots {
         Ok(is_renewed)
     }
 
-    fn remove_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, SnapshotError> {
+    fn remove_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, DataError> {
         let is_old = |snapshot: &Arc<StoredSnapshot>| is_old(snapshot);
         let (unused, is_done) = {
             let Inner {
@@ -118,7 +118,7 @@ impl Snapshots {
 
     /// Makes a snapshot of the current state, if its newest block is certified, and the newest
     /// snapshot is older or has erased bodies that the state's files no longer have.
-    pub(super) fn snapshot_idle_tip(&self) -> Result<(), SnapshotError> {
+    pub(super) fn snapshot_idle_tip(&self) -> Result<(), DataError> {
         let _state_lock = self.lock_state();
         let tip = apply::tip(&*self.store)?;
         let Some(header) = tip.map(|tip| tip.header) else {

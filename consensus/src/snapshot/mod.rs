@@ -13,10 +13,8 @@
 //! - `fresh`: a new snapshot for a member that needs one, or in place of those with erased bodies.
 //! - `erasures`: the erasures whose bodies may still be in this node's files.
 //! - `verify`: verifies a received snapshot or a backup.
-//! - `error`: why any of this failed.
 
 pub(crate) mod erasures;
-pub(crate) mod error;
 mod fresh;
 pub(crate) mod rules;
 pub(crate) mod verify;
@@ -33,9 +31,9 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
+use crate::damage::{DataError, invalid_data};
 use crate::locked;
 use crate::snapshot::erasures::{Erasures, PendingErasures};
-use crate::snapshot::error::SnapshotError;
 use crate::snapshot::rules::SnapshotRules;
 use crate::types::{Position, SnapshotMeta, from_bytes, to_bytes};
 
@@ -157,7 +155,7 @@ impl Snapshots {
         store: Arc<StateStore>,
         rules: SnapshotRules,
         purged: Option<u64>,
-    ) -> Result<Self, SnapshotError> {
+    ) -> Result<Self, DataError> {
         let mut snapshots = Vec::new();
         for (height, note) in versions.snapshots()? {
             let note: Note = from_bytes(&note)?;
@@ -165,7 +163,7 @@ impl Snapshots {
             let snapshot = StoredSnapshot {
                 height,
                 meta: meta_of(&note.position),
-                certificate: certificate?,
+                certificate: certificate.map_err(invalid_data)?,
                 compacted: 0,
                 unwanted: CancellationToken::new(),
             };
@@ -212,7 +210,7 @@ impl Snapshots {
         header: &v1::Header,
         proposal_bytes: u64,
         position: &Position,
-    ) -> Result<(), SnapshotError> {
+    ) -> Result<(), DataError> {
         {
             let inner = &mut *locked(&self.inner);
             inner.blocks += 1;
@@ -234,7 +232,7 @@ impl Snapshots {
     }
 
     /// Makes the files of a snapshot, and returns its [`StoredSnapshot::compacted`].
-    fn create(&self, height: u64) -> Result<u64, SnapshotError> {
+    fn create(&self, height: u64) -> Result<u64, DataError> {
         // Read first, because a compaction may end while the files are linked.
         let compacted = self.erasures.compacted();
         self.versions.create_snapshot(height)?;
@@ -244,7 +242,7 @@ impl Snapshots {
     /// Checks whether the block of the waiting snapshot is certified. Returns the index up to which
     /// the log may be purged, if it has grown. A snapshot that was made for a member
     /// ([`Self::fresh`]) never waits, and counts too.
-    pub(crate) fn settle(&self) -> Result<Option<u64>, SnapshotError> {
+    pub(crate) fn settle(&self) -> Result<Option<u64>, DataError> {
         self.settle_pending()?;
         let inner = &mut *locked(&self.inner);
         let [older, _] = &inner.snapshots[..] else {
@@ -257,7 +255,7 @@ impl Snapshots {
         Ok(grown)
     }
 
-    fn settle_pending(&self) -> Result<(), SnapshotError> {
+    fn settle_pending(&self) -> Result<(), DataError> {
         let Some((height, position, compacted)) = locked(&self.inner).pending.clone() else {
             return Ok(());
         };
@@ -283,7 +281,7 @@ impl Snapshots {
         position: Position,
         certificate: v1::Checkpoint,
         compacted: u64,
-    ) -> Result<(), SnapshotError> {
+    ) -> Result<(), DataError> {
         let note = to_bytes(&Note {
             position: position.clone(),
             certificate: certificate.encode_to_vec(),
@@ -320,7 +318,7 @@ impl Snapshots {
         height: u64,
         position: Position,
         certificate: v1::Checkpoint,
-    ) -> Result<(), SnapshotError> {
+    ) -> Result<(), DataError> {
         self.erasures.load(&self.store)?;
         let pending = locked(&self.inner).pending.take();
         if let Some((pending, ..)) = pending {

@@ -14,8 +14,8 @@ use cairn_storage::erased::Purged;
 use cairn_storage::{Disk, StateStore};
 
 use super::meta_of;
+use crate::damage::{DataError, invalid_data};
 use crate::meter::Meter;
-use crate::snapshot::error::SnapshotError;
 use crate::threads::on_all_cores;
 use crate::types::{Position, SnapshotMeta, from_bytes};
 use crate::{locked, secret};
@@ -33,14 +33,16 @@ pub(crate) fn check(
     meta: &SnapshotMeta,
     own: &StateStore,
     meter: &Meter,
-) -> Result<(), SnapshotError> {
+) -> Result<(), DataError> {
     let state = StateStore::open(disk.clone(), &chain.id)?;
     let position: Option<Position> = match state.applied()? {
         Some(bytes) => Some(from_bytes(&bytes)?),
         None => None,
     };
     if position.as_ref().map(meta_of).as_ref() != Some(meta) {
-        return Err(SnapshotError::OtherPosition);
+        return Err(invalid_data(
+            "Raft's position in the snapshot differs from the offered one",
+        ));
     }
     let (checked, _) = check_state(chain, &state, certified, meter)?;
     let evidence = own.list_equivocations()?;
@@ -62,7 +64,7 @@ pub(crate) fn check_state(
     state: &StateStore,
     certified: &CertifiedCheckpoint,
     meter: &Meter,
-) -> Result<(Checked, bool), SnapshotError> {
+) -> Result<(Checked, bool), DataError> {
     let (checked, has_erased) = check_all(chain, state, Some(certified), meter)?;
     // What another node has removed from its files says nothing about this node's.
     state.forget_swept()?;
@@ -80,12 +82,12 @@ pub(crate) fn check_all(
     state: &StateStore,
     certified: Option<&CertifiedCheckpoint>,
     meter: &Meter,
-) -> Result<(Checked, bool), SnapshotError> {
+) -> Result<(Checked, bool), DataError> {
     let plan = Plan::new(chain, state, certified, &secret())?;
     let (last, parts) = (plan.header.height, plan.costs().len());
     let newest = state.latest_checkpoint()?;
     if let Some((height, _)) = newest.filter(|(height, _)| *height > last) {
-        return Err(SnapshotError::OtherBlock { height });
+        return Err(other_block(height));
     }
     // Under load, few blocks have a certificate. One page shows how many.
     let sample = state.checkpoints_from(last / 2, PAGE_SIZE)?;
@@ -103,7 +105,7 @@ pub(crate) fn check_all(
         None => plan
             .run(state, task)
             .map(|tally| locked(&all).add(&tally))
-            .map_err(SnapshotError::from),
+            .map_err(DataError::from),
     })?;
     let all = locked(&all);
     Ok((plan.finish(&all)?, all.has_erased))
@@ -115,17 +117,26 @@ fn check_certificates(
     epochs: &Epochs,
     state: &StateStore,
     first: u64,
-) -> Result<(), SnapshotError> {
+) -> Result<(), DataError> {
     let page = state.checkpoints_from(first, PAGE_SIZE)?;
     for (height, proto) in page
         .into_iter()
         .take_while(|(height, _)| *height < first + PAGE_SIZE as u64)
     {
-        let hash = epochs.certify_once(chain, &proto)?.header_hash();
+        let hash = epochs
+            .certify_once(chain, &proto)
+            .map_err(invalid_data)?
+            .header_hash();
         let ours = apply::header_at(state, height)?;
         if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
-            return Err(SnapshotError::OtherBlock { height });
+            return Err(other_block(height));
         }
     }
     Ok(())
+}
+
+fn other_block(height: u64) -> DataError {
+    invalid_data(format!(
+        "the certificate at height {height} belongs to another block"
+    ))
 }

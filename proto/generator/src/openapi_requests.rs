@@ -62,7 +62,9 @@ pub fn body_example(request: &str) -> Option<Value> {
         "SubmitEntryRequest" | "CheckEntryRequest" => json!({ "entry": entry }),
         "BatchGetStatusRequest" => json!({ "codes": [ID] }),
         "ListLeavesRequest" => json!({ "kinds": ["lottery-open"] }),
-"BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => json!({ "leaf_indexes": [0, 17] }),
+        "BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => {
+            json!({ "leaf_indexes": [0, 17] })
+        }
         _ => return None,
     })
 }

@@ -33,7 +33,7 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
     let mut newest: Option<(u64, v1::Checkpoint, SimDisk)> = None;
     for id in survivors {
         let (raft, ledger) = world.disks(id);
-        let failed = |error: std::io::Error| Violation::of(NAME, error.to_string());
+        let failed = |error: cairn_consensus::DataError| Violation::of(NAME, error.to_string());
         let stopped = Stopped::open(&world.ledger.chain, Arc::new(raft), &ledger);
         let stopped = stopped.map_err(failed)?;
         let found = stopped.newest_certificate().map_err(failed)?;

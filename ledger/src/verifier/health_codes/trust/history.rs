@@ -29,7 +29,7 @@ pub enum Refusal {
         /// The block of the present file.
         height: u64,
         /// What the headers alone show.
-        error: UpdateError,
+        error: Box<UpdateError>,
     },
     /// With the present file, the gate still recognises passes of the other history.
     #[error("{alarm}")]
@@ -37,7 +37,7 @@ pub enum Refusal {
         /// What was found.
         alarm: Box<Alarm>,
         /// What the headers alone show.
-        error: UpdateError,
+        error: Box<UpdateError>,
     },
     /// The caller has not asked for it.
     #[error("no node has proven that its log extends that of the trust file")]
@@ -126,7 +126,7 @@ pub(super) fn check(
             return Err(Refusal::Restarted {
                 from,
                 height,
-                error,
+                error: error.into(),
             });
         }
         // A file or a node that is left over from before a restart accuses nobody.
@@ -142,7 +142,7 @@ pub(super) fn check(
     alarm.map_or(Ok(()), |alarm| {
         Err(Refusal::Conflict {
             alarm: Box::new(alarm),
-            error: fork.unwrap_or(UpdateError::Older { found, own }),
+            error: fork.unwrap_or(UpdateError::Older { found, own }).into(),
         })
     })
 }

@@ -217,7 +217,7 @@ impl NextTrust {
             found: self.own.height(),
             known: present.own().height(),
         };
-        let alarm = Box::new(alarm);
+        let (alarm, error) = (alarm.into(), error.into());
         Err(Refusal::Conflict { alarm, error })
     }
 

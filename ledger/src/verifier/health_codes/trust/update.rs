@@ -56,11 +56,8 @@ impl Trust {
         match NextTrust::from_file(self.clone(), newer).finish_without_evidence() {
             Ok(next) if next.trust.write() != self.write() => Ok(next.trust),
             Ok(_) | Err(Refusal::NoConsistencyProof) => Err(UpdateError::NothingNew),
-            Err(
-                Refusal::Unusable(error)
-                | Refusal::Restarted { error, .. }
-                | Refusal::Conflict { error, .. },
-            ) => Err(error),
+            Err(Refusal::Unusable(error)) => Err(error),
+            Err(Refusal::Restarted { error, .. } | Refusal::Conflict { error, .. }) => Err(*error),
         }
     }
 }

@@ -189,8 +189,9 @@ fn what_the_nodes_refuse_is_offered_as_a_file_and_what_they_lose_is_sent_again()
     assert!(second.offers("/", "sign"));
     assert!(second.desk.get("/").contains(&entry_id(&entry).to_string()));
 
-    live.node
-        .hook(|_, _: v1::ListMessagesRequest| Err(error(Code::Internal, "STATE_UNREADABLE", "no")));
+    live.node.hook(|_, _: v1::ListMessagesRequest| {
+        Err(error(Code::FailedPrecondition, "STATE_UNREADABLE", "no"))
+    });
     let unknown = text(&Office::of(&live, OFFICES[2], &[]).desk.get("/"));
     assert!(
         unknown.contains("could not be read") && !unknown.contains("No drafts"),
