@@ -124,6 +124,19 @@ test("a pass is made from a code's proof, and a gate verifies it by its policy",
   assert.throws(() => gate.verify(pass.text, { idCard: 17 }), Usage);
 });
 
+test("a trust file has the recognitions in force, and the next one says which have ended", async (t) => {
+  const { ledger, net } = world;
+  const warn = t.mock.method(console, "warn", () => {});
+  const other = { region: "lakeside", genesis_hash: hashDocument("another ledger") };
+  const until = { regions: ["coast"], statuses: ["green"], not_after_ms: Date.now() + 600_000 };
+  await ledger.record("recognition", { ...other, ...until }, net.key("authority"));
+  const previous = await ledger.trustFile(30, { previous: await ledger.trustFile() });
+  assert.equal(warn.mock.callCount(), 0);
+  await ledger.record("recognition-revoke", other, net.key("authority"));
+  await ledger.trustFile(30, { previous });
+  assert.match(warn.mock.calls.map((call) => call.arguments).join(), /recognition .* by lakeside has ended/);
+});
+
 test("a second key approves a draft", async () => {
   const { ledger, net } = world;
   const draft = ledger.sign("region-rule", { region: "hillside", appeals_role: "health" }, net.key("author-1"));

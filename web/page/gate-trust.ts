@@ -30,6 +30,8 @@ export class Trusted {
   /** The trust file in use, and the evidence. A private window stores neither. */
   private file: Uint8Array = new Uint8Array();
   private rollback = "";
+  /** What renewals have taken from the gate since the page was opened. */
+  private readonly notices: string[] = [];
   private warned = "";
   private triedMs = 0;
   private renewedMs = 0;
@@ -87,7 +89,8 @@ export class Trusted {
     }
     // Another tab, or a person, has replaced the file meanwhile.
     if (kept !== this.file) return;
-    const { trust, evidence } = renewal.finish(this.rollback);
+    const { trust, evidence, notices } = renewal.finish(this.rollback);
+    this.notices.push(...notices);
     this.keepEvidence(evidence);
     if (trust) this.take(trust);
     this.renewedMs = Date.now();
@@ -128,8 +131,8 @@ export class Trusted {
     if (!this.gate) return;
     const [{ alarm }, end, endsSoon] = [this.gate, moment(this.gate.notAfterMs), this.gate.endsSoon(Date.now())];
     // Screen readers would read them again.
-    if (this.warned === [alarm, end, endsSoon, this.rollback].join()) return;
-    this.warned = [alarm, end, endsSoon, this.rollback].join();
+    if (this.warned === [alarm, end, endsSoon, this.rollback, this.notices].join()) return;
+    this.warned = [alarm, end, endsSoon, this.rollback, this.notices].join();
     this.end.textContent = t(
       `不联网可用到 ${end}。只放行一小时内更新过的绿码。`,
       `It works without a network until ${end}. Green passes that are at most an hour old are let through.`,
@@ -143,9 +146,10 @@ export class Trusted {
       `This device checks no pass after ${end}, unless it goes online or gets a new trust file.`,
     );
     const rolledBack = t(
-      "账本被回滚：已经认证的记录不见了，通行码显示的状态可能不实。查验照常进行。请把详情中的证据交给各成员机构。",
-      "The ledger was rolled back: certified entries are gone, and passes may show a false status. The gate stays open. Give the evidence under Details to the institutions.",
+      "账本被回滚：已经认证的记录不见了，通行码显示的状态可能不实。查验照常进行。请把详情中的证据交给各成员机构；如果新的通行码都不能通过，请向它们索取信任文件。",
+      "The ledger was rolled back: certified entries are gone, and passes may show a false status. The gate stays open. Give the evidence under Details to the institutions. If all new passes are rejected, ask them for a trust file.",
     );
+    const changed = t("信任文件已更新，原有的部分内容不再有效。", "The trust file was renewed, and some of what it had no longer counts.");
     const evidence = (text: string, ...more: HTMLElement[]) =>
       details(t("详情", "Details"), h("textarea", { readonly: true, rows: 6, "aria-label": t("证据", "Evidence") }, text), ...more);
     const remove = h("button", { type: "button", on: { click: () => this.keepEvidence("") } }, t("证据已交出，删除", "It is handed over: delete it"));
@@ -153,6 +157,7 @@ export class Trusted {
       this.warnings,
       alarm !== "" && notice("no", h("p", { id: "alarm" }, conflict), evidence(`${alarm}\n${stored(SCANNED)}`)),
       this.rollback !== "" && notice("no", h("p", { id: "rollback" }, rolledBack), evidence(this.rollback, remove)),
+      this.notices.length > 0 && notice("care", h("p", null, changed), evidence(this.notices.join("\n"))),
       endsSoon && notice("care", h("p", { id: "ends-soon" }, ending)),
     );
   }

@@ -2,13 +2,14 @@
 //!
 //! It searches for no new rejections or recognitions, because its policy follows none.
 
-use cairn_ledger::trust::{MapKey, NextTrust, Refusal, Source, Trust};
+use cairn_ledger::trust::{MapKey, NextTrust, Notice, Refusal, Source, Trust};
 use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
 use crate::ledger::Ledger;
+use crate::text::escape;
 
 /// How long a gate goes on without a node, unless it was given a file with another lifetime.
 const LIFETIME_MS: u64 = 30 * 86_400_000;
@@ -31,6 +32,9 @@ pub struct RenewalResult {
     /// The evidence of rollbacks; empty if there was none.
     #[wasm_bindgen(readonly)]
     pub evidence: String,
+    /// What the gate has lost, in English.
+    #[wasm_bindgen(readonly)]
+    pub notices: Vec<String>,
 }
 
 #[wasm_bindgen]
@@ -92,7 +96,12 @@ impl Renewal {
 
     /// Makes the next file, and adds to the `evidence` that the device has.
     pub fn finish(&self, evidence: &str) -> RenewalResult {
-        let (trust, alarm) = match self.next.finish() {
+        let next = self.next.finish();
+        let notices = next.iter().flat_map(|it| &it.notices);
+        let losses =
+            notices.filter(|it| !matches!(it, Notice::NotSearched | Notice::NodesBehind { .. }));
+        let notices = losses.map(|it| escape(&it.to_string())).collect();
+        let (trust, alarm) = match next {
             Ok(next) => (Some(next.trust.write().to_vec()), next.alarm),
             Err(Refusal::Conflict { alarm, .. }) => (None, Some(*alarm)),
             Err(_) => (None, None),
@@ -102,6 +111,7 @@ impl Renewal {
         RenewalResult {
             trust,
             evidence: evidence.into_owned(),
+            notices,
         }
     }
 }

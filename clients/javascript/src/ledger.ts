@@ -404,11 +404,10 @@ export class Ledger {
    * `InvalidProof` is thrown with the reason "FORK": keep it as evidence, and call again without it.
    */
   async trustFile(days = 30, { previous }: { previous?: string | Bytes } = {}): Promise<string> {
-    const until = this.#nodes.deadline();
     const present = previous === undefined ? undefined : text("the trust file", previous);
-    const { answer } = this.#notTooOld(await this.#recent.checkpoint(until));
+    const { answer } = this.#notTooOld(await this.#recent.checkpoint(this.#nodes.deadline()));
     const next = checked(Usage, () => new NextTrust(this.#known, answer, index("days", days), present));
-    return completeTrust(next, this.#nodes, (namespace, key) => this.#value(namespace, key, until), until);
+    return completeTrust(next, this.#nodes, (namespace, key) => this.value(namespace, key));
   }
 
   /** How many entries are recorded. Whoever only wants new ones follows the log from there. */

@@ -2,14 +2,14 @@
 
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::trust::{
-    MapKey, NextTrust, Refusal, STATEMENT_KINDS, Source, Trust, UpdateError,
+    MapKey, MembersChanged, NextTrust, Refusal, STATEMENT_KINDS, Source, Trust, UpdateError,
 };
 use cairn_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use crate::failure::Failure;
 use crate::index::{IndexSearch, Needs};
-use crate::session::{Session, ledger_client};
+use crate::session::{Patience, Session, ledger_client};
 
 /// How many proofs are asked for at once.
 const AT_ONCE: usize = 4;
@@ -21,6 +21,26 @@ pub async fn fetch(
     source: Source,
     named: &[MapKey],
 ) -> Result<NextTrust, Failure> {
+    let mut backoff = Patience::new(session.timeout());
+    loop {
+        match with_statements(session, present, source, named).await? {
+            Ok(next) => {
+                return session
+                    .with_each_node(|| with_consistency(session, next.clone()))
+                    .await;
+            }
+            Err(MembersChanged) if backoff.pause().await => {}
+            Err(error) => return Err(Failure::Unknown(error.to_string())),
+        }
+    }
+}
+
+async fn with_statements(
+    session: &Session,
+    present: Option<&Trust>,
+    source: Source,
+    named: &[MapKey],
+) -> Result<Result<NextTrust, MembersChanged>, Failure> {
     let known = present.map_or(0, |it| it.own().newest().header().height);
     let is_enough = move |it: &CertifiedCheckpoint| it.header().height >= known;
     let ask = move || Box::pin(session.checkpoint());
@@ -42,11 +62,11 @@ pub async fn fetch(
     };
     let mut proofs = stream::iter(next.keys()).map(prove).buffered(AT_ONCE);
     while let Some(receipt) = proofs.try_next().await? {
-        let added = next.add_proof(receipt);
-        added.map_err(|error| Failure::Unknown(error.to_string()))?;
+        if let Err(changed) = next.add_proof(receipt) {
+            return Ok(Err(changed));
+        }
     }
-    let with_proof = || with_consistency(session, next.clone());
-    session.with_each_node(with_proof).await
+    Ok(Ok(next))
 }
 
 /// Without an index there is no search: reading a city's log takes hours, and every gate would do it.

@@ -9,6 +9,7 @@
 
 mod history;
 mod life;
+mod map_key;
 mod next;
 mod notice;
 mod rejections;
@@ -34,10 +35,10 @@ pub use update::UpdateError;
 #[doc(hidden)]
 pub use {
     history::{Alarm, Refusal},
+    map_key::{MapKey, STATEMENT_KINDS},
     next::{MembersChanged, NextTrust, Renewed, Source},
     notice::Notice,
     rejections::ProvenRecognition,
-    statements::{MapKey, STATEMENT_KINDS},
 };
 
 /// What a trust file begins with.

@@ -9,8 +9,9 @@ use std::collections::BTreeSet;
 use cairn_proto::v1;
 
 use super::history::{self, Alarm, Refusal};
+use super::map_key::MapKey;
 use super::notice::Notice;
-use super::statements::{self, MapKey};
+use super::statements;
 use super::{MAX_LIFETIME_MS, Trust, TrustError, TrustedLedger, UpdateError};
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
@@ -119,7 +120,7 @@ impl NextTrust {
         self.named.insert(key);
     }
 
-    /// Takes verified entries that a search for [`statements::STATEMENT_KINDS`] has found.
+    /// Takes verified entries that a search for `STATEMENT_KINDS` has found.
     pub fn add_found(&mut self, entries: &[v1::Entry]) {
         let entries = entries.iter().filter_map(|it| it.entry.as_ref());
         let found = self.found.get_or_insert_default();
@@ -275,7 +276,9 @@ impl NextTrust {
                     None => all.push(known.clone()),
                     Some(found) => match history::check(present, known, found) {
                         Ok(()) => *found = later(known, found)?,
-                        Err(Refusal::Restarted { .. }) if is_chosen => {}
+                        Err(_) if is_chosen => notices.push(Notice::LedgerReplaced(chain_id)),
+                        // No alarm, because anybody can add a ledger of their own, and fork it.
+                        Err(Refusal::Conflict { error, .. }) => return Err((*error).into()),
                         Err(refusal) => return Err(refusal),
                     },
                 }

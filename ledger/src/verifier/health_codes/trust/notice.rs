@@ -1,7 +1,7 @@
 //! What a new trust file takes from a gate, or does not give it.
 
+use super::map_key::MapKey;
 use super::rejections::MAX_REJECTIONS;
-use super::statements::MapKey;
 use crate::crypto::hash::Hash;
 use crate::encoding::duration;
 
@@ -27,6 +27,15 @@ pub enum Notice {
         "the gate does not follow {0}, but that of another region. To change that, set recognitions_of in its policy"
     )]
     NotFollowed(MapKey),
+    /// A brought file has named a recognition.
+    #[error("from now on, the gate needs {0}, unless its policy has recognitions_of")]
+    Followed(MapKey),
+    /// An export was given another history of another ledger.
+    #[error(
+        "the given file of the ledger {0} contradicts the earlier one, and replaces it. Ask its institutions whether \
+         they have restarted it"
+    )]
+    LedgerReplaced(Hash),
     /// No index has answered.
     #[error(
         "no member's index has answered, so the file has only the rejections and recognitions that were named, or \
@@ -78,6 +87,8 @@ impl Notice {
             Notice::NotProven(_) => "NOT_PROVEN",
             Notice::NoRoom(_) => "NO_ROOM",
             Notice::NotFollowed(_) => "NOT_FOLLOWED",
+            Notice::Followed(_) => "FOLLOWED",
+            Notice::LedgerReplaced(_) => "LEDGER_REPLACED",
             Notice::NotSearched => "NOT_SEARCHED",
             Notice::Restricted(_) => "RESTRICTED",
             Notice::LedgerRemoved(_) => "LEDGER_REMOVED",

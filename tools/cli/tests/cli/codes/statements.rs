@@ -106,7 +106,7 @@ fn a_rejection_needs_its_approval_and_its_end_reaches_the_gate_with_any_newer_fi
     ];
     let (exit, _, stderr) = run(&city.args(&export));
     assert!(
-        exit == 0 && stderr.contains("has ended its rejection"),
+        exit == 0 && stderr.contains("by nanjing has ended"),
         "{stderr}"
     );
     assert!(!admits());

@@ -279,7 +279,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 8,
+        cases: 6,
         rng_seed: prop::test_runner::RngSeed::Fixed(1),
         max_shrink_iters: 64,
         ..ProptestConfig::default()

@@ -62,7 +62,8 @@ pub fn hiding(node: Node) -> Node {
 fn an_object_relies_on_indexes_only_on_request() {
     let story = story();
     let (first, second) = (hiding(story.node()), hiding(story.node().of_member(2)));
-    let search = ["entry", "list", "--kind", "evidence", "--as-object"];
+    let late = id(LATE[1]);
+    let search = ["entry", "list", "--author", &late, "--as-object"];
     let list = |flags: &[&str]| run([&first, &second], &[&search[..], flags].concat()).0;
     let (plain, indexed) = (list(&[]), list(&["--index"]));
     assert_eq!(plain["entries"], list(&["--no-index"])["entries"]);

@@ -316,7 +316,11 @@ impl Gate {
     }
 
     /// The recognitions of a ledger, one of which has to hold. None: the policy alone decides.
-    fn required_recognitions(&self, chain_id: Hash) -> Option<Vec<&ProvenRecognition>> {
+    fn required_recognitions(
+        &self,
+        chain_id: Hash,
+        now_ms: u64,
+    ) -> Option<Vec<&ProvenRecognition>> {
         let lists = [self.trust.recognitions(), self.trust.other_recognitions()];
         let is_about = |it: &&ProvenRecognition| it.recognition.genesis_hash == chain_id.0[..];
         let [named, others] = lists.map(|list| list.iter().filter(is_about).collect::<Vec<_>>());
@@ -332,13 +336,16 @@ impl Gate {
             return Some(named);
         }
         // The gate does not know its own region, so the limits of any one recognition do not bind it.
-        (!others.is_empty() && others.iter().all(|it| it.is_revoked)).then_some(others)
+        let has_ended = |it: &&ProvenRecognition| {
+            it.is_revoked || self.is_over(it.recognition.not_after_ms, now_ms)
+        };
+        (others.iter().any(|it| it.is_revoked) && others.iter().all(has_ended)).then_some(others)
     }
 
     /// Checks that one of the required recognitions holds, and covers the code.
     fn check_recognitions(&self, proven: &Proven, now_ms: u64) -> Result<(), Rejection> {
         let chain_id = proven.chain_id;
-        let Some(required) = self.required_recognitions(chain_id) else {
+        let Some(required) = self.required_recognitions(chain_id, now_ms) else {
             return Ok(());
         };
         // A status that is not accepted has a reason of its own.
