@@ -12,7 +12,7 @@ from pathlib import Path
 
 import rust
 import stages
-from needs import CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, VENV, Need
+from needs import CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, SPIN, VENV, Need
 from report import StageResult
 from run import Run, Stage, say
 
@@ -57,6 +57,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         # With fewer seeds, a rare situation may not occur, which fails the campaign.
         "simulations": program(f"sim --seeds {size(300, 1000)} --from {seed}"),
         "planted": program("sim --planted"),
+        "large-model": command("consensus/model/check --large", SPIN),
         "fuzz": program(f"cairn-fuzz --seed {seed} --seconds {size(5, 30)}"),
         "kills": command(f"{chaos} --kills {size(50, 200)} --failovers {size(10, 30)}"),
         "damage": command(f"{chaos} --damage --flips {size(200, 1000)}"),

@@ -9,7 +9,7 @@ from __future__ import annotations
 import subprocess
 
 import rust
-from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, WASM32
+from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, SPIN, WASM32
 from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
@@ -69,6 +69,7 @@ DEFAULT: dict[str, Stage] = {
 ALL: dict[str, Stage] = {
     **DEFAULT,
     "lints": lints,
+    "model": lambda run: run.test("consensus/model/check", SPIN),
     "slow": lambda run: rust.stage(run, "slow"),
     "faults": lambda run: rust.stage(run, "faults"),
     "nodes": lambda run: rust.stage(run, "nodes"),
