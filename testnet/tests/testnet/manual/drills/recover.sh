@@ -6,8 +6,8 @@ recover() {
   step --old-node-is-off
   step enable
   healthy 1 2 3
-  record
-  rm -r var/lib/cairn/old
+  step recovered.txt "Our node" "Node $((++DOCUMENTS))"
+  rm -r recovered.proof var/lib/cairn/old
 }
 
 ledger 3
