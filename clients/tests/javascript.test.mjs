@@ -124,17 +124,17 @@ test("a pass is made from a code's proof, and a gate verifies it by its policy",
   assert.throws(() => gate.verify(pass.text, { idCard: 17 }), Usage);
 });
 
-test("a trust file has the recognitions in force, and the next one says which have ended", async (t) => {
+test("a trust file has the rejections in force, and the next one says which have ended", async (t) => {
   const { ledger, net } = world;
   const warn = t.mock.method(console, "warn", () => {});
-  const other = { region: "lakeside", genesis_hash: hashDocument("another ledger") };
-  const until = { regions: ["coast"], statuses: ["green"], not_after_ms: Date.now() + 600_000 };
-  await ledger.record("recognition", { ...other, ...until }, net.key("authority"));
+  const rejection = { region: "lakeside", genesis_hash: hashDocument("a ledger"), order_id: hashDocument("an order"), reason: "none" };
+  const reject = (revoke) => ledger.record("order-rejection", { ...rejection, revoke }, net.key("authority"), { approvers: [net.key("health")] });
+  await reject(false);
   const previous = await ledger.trustFile(30, { previous: await ledger.trustFile() });
   assert.equal(warn.mock.callCount(), 0);
-  await ledger.record("recognition-revoke", other, net.key("authority"));
+  await reject(true);
   await ledger.trustFile(30, { previous });
-  assert.match(warn.mock.calls.map((call) => call.arguments).join(), /recognition .* by lakeside has ended/);
+  assert.match(warn.mock.calls.map((call) => call.arguments).join(), /rejection .* by lakeside has ended/);
 });
 
 test("a second key approves a draft", async () => {

@@ -174,17 +174,16 @@ class Package(LedgerTest):
             with self.subTest(message), self.assertRaisesRegex(error, message):
                 call()
 
-    def test_a_trust_file_has_the_recognitions_in_force_and_the_next_says_which_have_ended(self) -> None:
-        key = cairn.Key.load(self.key("authority"))
-        other = {"region": "lakeside", "genesis_hash": "ab" * 32}
-        until = {"regions": ["coast"], "statuses": ["green"], "not_after_ms": int(time.time() * 1000) + 600_000}
-        self.ledger.record("recognition", {**other, **until}, key)
+    def test_a_trust_file_has_the_rejections_in_force_and_the_next_says_which_have_ended(self) -> None:
+        key, health = (cairn.Key.read(self.key(name)) for name in ("authority", "health"))
+        rejection = {"region": "lakeside", "genesis_hash": "ab" * 32, "order_id": "cd" * 32, "reason": "none"}
+        self.ledger.record("order-rejection", rejection, key, approvers=[health])
         with self.assertNoLogs("cairn"):
             previous = self.ledger.trust_file(previous=self.ledger.trust_file())
-        self.ledger.record("recognition-revoke", other, key)
+        self.ledger.record("order-rejection", {**rejection, "revoke": True}, key, approvers=[health])
         with self.assertLogs("cairn") as logs:
             self.ledger.trust_file(previous=previous)
-        self.assertRegex(logs.output[0], "recognition .* by lakeside has ended")
+        self.assertRegex(logs.output[0], "rejection .* by lakeside has ended")
 
     def test_a_file_is_verified_without_a_node(self) -> None:
         entry = self.ledger.record("evidence", evidence("a deed"), self.notary)

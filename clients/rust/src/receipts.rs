@@ -116,9 +116,10 @@ impl Session {
         let known = self.pinned().epochs().newest().epoch;
         if value.checkpoint.header().epoch > known {
             let epoch_changes = receipt.epoch_changes.clone();
-            let learned = self
-                .pinned()
-                .learn(&v1::GetEpochChangesResponse { epoch_changes });
+            let learned = self.pinned().learn(&v1::GetEpochChangesResponse {
+                epoch_changes,
+                waiting_epoch: 0,
+            });
             learned.map_err(|error| invalid_epoch_change(&error))?;
         }
         Ok(Dated {

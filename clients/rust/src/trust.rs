@@ -24,15 +24,18 @@ pub async fn fetch(
     let mut backoff = Patience::new(session.timeout());
     loop {
         match with_statements(session, present, source, named).await? {
-            Ok(next) => {
-                return session
-                    .with_each_node(|| with_consistency(session, next.clone()))
-                    .await;
-            }
+            Ok(next) => return compared(session, &next).await,
             Err(MembersChanged) if backoff.pause().await => {}
             Err(error) => return Err(Failure::Unknown(error.to_string())),
         }
     }
+}
+
+/// Adds the consistency proof of any node.
+pub async fn compared(session: &Session, next: &NextTrust) -> Result<NextTrust, Failure> {
+    session
+        .with_each_node(|| with_consistency(session, next.clone()))
+        .await
 }
 
 async fn with_statements(

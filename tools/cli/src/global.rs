@@ -182,6 +182,19 @@ pub fn pinned_chain_id(global: &Global) -> Result<Hash, Failure> {
     }
 }
 
+/// Connects to the user's nodes, for the ledger of a trust file.
+pub async fn connect_to(
+    global: &Global,
+    chain_id: &Hash,
+) -> Result<cairn_client::session::Session, Failure> {
+    let pinned = Global {
+        chain_id: Some(chain_id.to_string()),
+        genesis: None,
+        ..global.clone()
+    };
+    cairn_client::session::connect(&pinned.settings()?).await
+}
+
 /// The chain id that the user pinned, if any.
 pub fn pinned_chain_id_if_any(global: &Global) -> Result<Option<Hash>, Failure> {
     let is_pinned = global.chain_id.is_some() || global.genesis.is_some();

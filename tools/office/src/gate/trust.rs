@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked, own_file};
 use cairn_client::session::Session;
-use cairn_client::trust::{fetch, refused};
+use cairn_client::trust::{compared, fetch, refused};
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::trust::{Alarm, MapKey, NextTrust, Refusal, Renewed, Source, Trust};
@@ -120,6 +120,29 @@ pub fn merge(path: &Path, newer: &Trust) -> Result<Renewed, Failure> {
     // Otherwise, of two overlapping updates, the older file could be written last.
     let locked = file::lock(path)?;
     replace(&locked, &NextTrust::from_file(read(path, None)?, newer))
+}
+
+/// Like [`merge`], after a node has compared the logs of both files. None: no node has, and nothing was changed.
+#[doc(hidden)]
+pub async fn compare_and_merge(
+    session: &Session,
+    path: &Path,
+    newer: &Trust,
+) -> Result<Option<Renewed>, Failure> {
+    let present = read(path, None)?;
+    // The ledger may have lost the blocks of both files. It can then compare neither, and a renewal raises the alarm.
+    let renewal = fetch(session, Some(&present), Source::Renewal, &[]).await;
+    let has_alarm =
+        |it: &NextTrust| matches!(it.finish_without_evidence(), Err(Refusal::Conflict { .. }));
+    let next = match renewal {
+        Ok(renewal) if has_alarm(&renewal) => Ok(renewal),
+        _ => compared(session, &NextTrust::from_file(present.clone(), newer)).await,
+    };
+    let Ok(next) = next else {
+        return Ok(None);
+    };
+    let locked = lock_if_unchanged(path, &session.chain.id, Some(&present))?;
+    locked.map(|locked| replace(&locked, &next)).transpose()
 }
 
 /// The file at `path`, if it is a trust file of this ledger. An export replaces any other.

@@ -153,7 +153,7 @@ impl NextTrust {
     /// The consistency proof that a node still has to give. Ask for it after the last proof of a key.
     pub fn consistency_request(&self) -> Option<v1::GetConsistencyProofRequest> {
         let present = self.present.as_ref()?;
-        if self.extends.is_some() || matches!(self.source, Source::File { .. }) {
+        if self.extends.is_some() {
             return None;
         }
         history::check(present, present.own(), &self.own).ok()?;
@@ -170,7 +170,8 @@ impl NextTrust {
 
     /// The next file, or why the present one has to stay.
     pub fn finish(&self) -> Result<Renewed, Refusal> {
-        if self.consistency_request().is_some() {
+        // A file is brought to gates that have no network.
+        if !matches!(self.source, Source::File { .. }) && self.consistency_request().is_some() {
             return Err(Refusal::NoConsistencyProof);
         }
         let (present, mut notices) = (self.present.as_ref(), self.gaps_of_search());

@@ -13,10 +13,15 @@ pub enum Notice {
     Ended(MapKey),
     /// A rejection or recognition lacks a recent proof.
     #[error(
-        "{0} no longer counts, because nothing proves that it still holds. If it does, export a file from a \
+        "{0} no longer counts where the gate needs it, because nothing proves that it still holds. If it does, export a file from a \
          member's node with the present release"
     )]
     NotProven(MapKey),
+    /// A rollback has undone the end of a rejection or recognition.
+    #[error(
+        "{0} counts again, because the ledger has lost its end. Ask the region to end it again"
+    )]
+    Revived(MapKey),
     /// The file is full.
     #[error(
         "{0} is left out, because a file holds only {MAX_REJECTIONS}. If gates need it, name it in the export"
@@ -85,6 +90,7 @@ impl Notice {
         match self {
             Notice::Ended(_) => "ENDED",
             Notice::NotProven(_) => "NOT_PROVEN",
+            Notice::Revived(_) => "REVIVED",
             Notice::NoRoom(_) => "NO_ROOM",
             Notice::NotFollowed(_) => "NOT_FOLLOWED",
             Notice::Followed(_) => "FOLLOWED",

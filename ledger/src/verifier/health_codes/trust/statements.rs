@@ -110,6 +110,10 @@ impl Merge<'_> {
         let before = before.unwrap_or_default();
         for key in before.keys().chain(all.keys()).collect::<BTreeSet<_>>() {
             let [was, is] = [&before, all].map(|it| it.get(key).map(|it| it.standing));
+            let [was_at, is_at] = [&before, all].map(|it| it.get(key).map(|it| it.leaf_index));
+            if (was, is) == (Some(Standing::Ended), Some(Standing::InForce)) && is_at <= was_at {
+                notices.push(Notice::Revived(key.clone()));
+            }
             let is_lost = if key.is_rejection {
                 was == Some(Standing::InForce)
             } else {

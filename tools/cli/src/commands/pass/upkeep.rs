@@ -7,13 +7,13 @@ use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use cairn_client::{session, system};
+use cairn_client::{file, system};
 use cairn_ledger::code::DAY_MS;
 use cairn_office::running_gate::{RunningGate, Warning};
 use cairn_office::trust;
 
 use crate::exit::Failure;
-use crate::global::Global;
+use crate::global::{Global, connect_to};
 use crate::output;
 
 /// How often an idle gate looks at its files and at the clock.
@@ -102,14 +102,17 @@ pub async fn renew(global: &Global, shared: &Shared, path: &Path) -> Infallible 
 
 async fn renew_once(global: &Global, shared: &Shared, path: &Path) -> Result<(), Failure> {
     let chain_id = shared.lock().gate.gate().trust().own().chain().id;
-    let pinned = Global {
-        chain_id: Some(chain_id.to_string()),
-        genesis: None,
-        ..global.clone()
-    };
     // A new session each time, which reads the files of TLS again.
-    let session = session::connect(&pinned.settings()?).await?;
-    for notice in trust::renew(&session, path).await?.notices {
+    let session = connect_to(global, &chain_id).await?;
+    let before = file::read(path).ok();
+    let renewed = trust::renew(&session, path).await;
+    // After a rollback, this names what the gate has lost. A changed file ends the gate's own warning.
+    if let Err(failure @ Failure::Fork(_)) = &renewed
+        && file::read(path).ok() != before
+    {
+        output::note(format_args!("note: {failure}"));
+    }
+    for notice in renewed?.notices {
         output::note(format_args!("note: {notice}"));
     }
     Ok(())

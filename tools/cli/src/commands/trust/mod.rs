@@ -69,6 +69,6 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             Ok(())
         }
         Command::Changes(args) => changes::run(global, args).await,
-        Command::Update(args) => update::run(global, &args),
+        Command::Update(args) => update::run(global, &args).await,
     }
 }

@@ -1,6 +1,7 @@
 //! `cairn trust update`: replaces a gate's trust file by a newer one.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use cairn_office::running_gate::RunningGate;
 use cairn_office::trust;
@@ -8,7 +9,11 @@ use clap::Args;
 
 use super::view::TrustView;
 use crate::exit::Failure;
-use crate::global::{Global, pinned_chain_id_if_any};
+use crate::global::{Global, connect_to, pinned_chain_id_if_any};
+use crate::output;
+
+/// Files are brought when the network is down.
+const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Arguments of `cairn trust update`.
 #[derive(Debug, Args)]
@@ -22,11 +27,29 @@ pub struct Update {
 }
 
 /// Replaces a trust file if the other one is newer.
-pub fn run(global: &Global, args: &Update) -> Result<(), Failure> {
+pub async fn run(global: &Global, args: &Update) -> Result<(), Failure> {
     let pinned = pinned_chain_id_if_any(global)?;
     // As a running gate sees it, which compares the new file with what it has scanned.
     let mut gate = RunningGate::open(&args.trust, pinned)?;
-    let next = trust::merge(&args.trust, &trust::read(&args.newer, pinned.as_ref())?)?;
+    let (newer, mut next) = (trust::read(&args.newer, pinned.as_ref())?, None);
+    if global.has_nodes {
+        let compare = async {
+            let session = connect_to(global, &newer.own().chain().id).await.ok()?;
+            trust::compare_and_merge(&session, &args.trust, &newer)
+                .await
+                .transpose()
+        };
+        next = tokio::time::timeout(NODE_TIMEOUT, compare)
+            .await
+            .ok()
+            .flatten();
+        if next.is_none() {
+            output::note(
+                "note: no node has compared the two files, so a rollback between them may go unnoticed",
+            );
+        }
+    }
+    let next = next.unwrap_or_else(|| trust::merge(&args.trust, &newer))?;
     gate.refresh();
     TrustView::of_gate(&args.trust, &gate).print(global, &next.notices);
     Ok(())

@@ -199,6 +199,24 @@ fn a_revocation_survives_plain_exports_and_the_recognition_of_another_region() {
 }
 
 #[test]
+fn an_update_with_a_node_finds_a_rollback_and_names_a_lost_revocation() {
+    let mut cities = Cities::new();
+    cities.toggle_recognition(OWN);
+    let before = cities.node.ledger();
+    cities.export("gate", &[]);
+    cities.toggle_recognition(OWN);
+    cities.export("daily", &[]);
+    let [daily, gate] = ["daily", "gate"].map(|name| cities.scene.path(name));
+    let update = ["trust", "update", &daily, "--trust", &gate];
+    assert_eq!(reasons(&json(&cities.node.args(&update))), ["ENDED"]);
+
+    cities.node = Node::start(&before);
+    cities.node.change(|it| it.grow(5));
+    let told = crate::command::fails(&cities.node.args(&update), 12);
+    assert!(told.contains("has lost its end"), "{told}");
+}
+
+#[test]
 fn a_plain_export_does_not_end_a_recognition() {
     let mut cities = Cities::new();
     cities.toggle_recognition(OWN);
