@@ -1,5 +1,7 @@
 //! Removes the bodies that an erasure of a whole kind covers, and records how far that has come.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use cairn_ledger::code::erasures::{self, Sweep, Swept};
 use cairn_ledger::state::StateError;
@@ -26,9 +28,7 @@ impl StateStore {
     /// A sweep for an erased kind of which this state's files may still have bodies.
     pub fn unfinished_sweep(&self) -> Result<Option<Sweep>, StateError> {
         for erased in erasures::kinds(&erasures::map_of(self))? {
-            let record = self.disk().get(&swept_key(erased.kind))?;
-            let swept = record.as_ref().and_then(read_swept).unwrap_or_default();
-            let sweep = Sweep::new(erased, swept);
+            let sweep = Sweep::new(erased, self.swept(erased.kind)?);
             if !sweep.is_done() {
                 return Ok(Some(sweep));
             }
@@ -53,15 +53,14 @@ impl StateStore {
     /// Records that the bodies which `sweep` has passed are gone from the files. If a crash loses this, the work
     /// is repeated.
     pub fn set_swept(&self, sweep: &Sweep) -> Result<(), DiskError> {
-        let Swept { leaf_index, below } = sweep.swept();
         let mut batch = Batch::new();
-        let record = [leaf_index, below].map(u64::to_be_bytes).concat();
-        batch.put(swept_key(sweep.erased.kind), record);
+        put_swept(&mut batch, sweep.erased.kind, sweep.swept());
         self.disk().write(&batch, Durability::Buffered)
     }
 
-    /// Makes all sweeps begin again.
-    pub fn forget_swept(&self) -> Result<(), DiskError> {
+    /// For a state from elsewhere: keeps the progress of its sweeps as far as a verification confirms it. That has
+    /// found, by kind, the height of the first erased body that is still there.
+    pub fn limit_swept(&self, unswept: &BTreeMap<i32, u64>) -> Result<(), StateError> {
         if self
             .disk()
             .scan(&SWEPT, &SWEPT, Limit::pairs(1))?
@@ -71,6 +70,27 @@ impl StateStore {
         }
         let mut batch = Batch::new();
         batch.delete_range(&SWEPT[..], &[OWN, SWEPT[1] + 1][..]);
-        self.disk().write(&batch, Durability::Buffered)
+        for erased in erasures::kinds(&erasures::map_of(self))? {
+            let claimed = self.swept(erased.kind)?;
+            let confirmed = unswept.get(&erased.kind).copied();
+            let swept = Swept {
+                leaf_index: claimed.leaf_index.min(erased.leaf_index),
+                below: claimed
+                    .below
+                    .min(confirmed.unwrap_or(erased.through_height + 1)),
+            };
+            put_swept(&mut batch, erased.kind, swept);
+        }
+        Ok(self.disk().write(&batch, Durability::Buffered)?)
     }
+
+    fn swept(&self, kind: i32) -> Result<Swept, DiskError> {
+        let record = self.disk().get(&swept_key(kind))?;
+        Ok(record.as_ref().and_then(read_swept).unwrap_or_default())
+    }
+}
+
+fn put_swept(batch: &mut Batch<'_>, kind: i32, swept: Swept) {
+    let record = [swept.leaf_index, swept.below].map(u64::to_be_bytes);
+    batch.put(swept_key(kind), record.concat());
 }

@@ -146,6 +146,14 @@ impl DatabaseVersions for FaultyDatabaseVersions {
         self.disks.abort();
     }
 
+    fn discard(&self) -> Result<(), DiskError> {
+        self.disks.discard()
+    }
+
+    fn remove_unused(&self) -> Result<bool, DiskError> {
+        self.disks.remove_unused()
+    }
+
     fn free_bytes(&self) -> Result<u64, DiskError> {
         self.disks.free_bytes()
     }
@@ -208,7 +216,11 @@ impl DatabaseVersions for FaultyDatabaseVersions {
     }
 
     fn receive(&self, from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError> {
-        self.disks.receive(from, files)
+        let kept = self.disks.receive(from, files)?;
+        if kept > 0 {
+            self.tamper.notes.mark(Mark::TransferContinued);
+        }
+        Ok(kept)
     }
 
     fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {

@@ -320,6 +320,17 @@ impl Disk for FaultyDisk {
         self.disk.approximate_bytes()
     }
 
+    fn approximate_bytes_between(&self, first: &[u8], last: &[u8]) -> u64 {
+        self.disk.approximate_bytes_between(first, last)
+    }
+
+    fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
+        match self.tamper.planted {
+            Planted::NoCompaction => Ok(()),
+            _ => self.noted(self.disk.compact(first, last)),
+        }
+    }
+
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {
         match self.tamper.planted {
             Planted::NoTailMarker => Ok(Some(Bytes::from_static(&[0; 16]))),

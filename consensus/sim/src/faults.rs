@@ -1,13 +1,21 @@
 //! Injects faults into the nodes of a world: power loss, and full, failing or damaged disks. Also
 //! restarts nodes that stopped.
 
-use cairn_consensus::Core;
+use cairn_consensus::{Core, StartError};
 use cairn_storage::DiskError;
 
 use crate::invariants::{Violation, no_reply_leaves_before_it_is_durable as durable};
 use crate::notes::Mark;
 use crate::rng::Rng;
 use crate::world::{World, locked};
+
+/// What becomes of the writes that a node has not synced.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Unsynced {
+    Lost,
+    Torn,
+    Kept,
+}
 
 impl World {
     /// Power loss of one node, whose Raft log also loses the last `batches` synced writes.
@@ -23,6 +31,24 @@ impl World {
     /// Power loss of several nodes at the same time. The seed decides how much of the unsynced data
     /// survives; with `lose_all`, none does.
     pub async fn crash(&self, ids: &[u64], lose_all: bool) {
+        self.switch_off(
+            ids,
+            if lose_all {
+                Unsynced::Lost
+            } else {
+                Unsynced::Torn
+            },
+        )
+        .await;
+    }
+
+    /// Ends the processes of several nodes. Their machines keep running.
+    pub async fn kill(&self, ids: &[u64]) {
+        self.reap_triggered().await;
+        self.switch_off(ids, Unsynced::Kept).await;
+    }
+
+    async fn switch_off(&self, ids: &[u64], fate: Unsynced) {
         let mut dead = Vec::new();
         for id in ids {
             self.compare(*id);
@@ -42,14 +68,23 @@ impl World {
             self.network.observer.crashes(*id, now);
             port.cut();
             self.network.unplug(*id);
-            let keep = |unsynced| match lose_all {
-                true => 0,
-                false => self.rng.between(0, unsynced),
+            if fate == Unsynced::Kept && node.disk_error.get().is_none() {
+                for peer in core.status().peers {
+                    let height = node.witnessed.entry(peer.raft_id).or_default();
+                    *height = peer.cosigned_height.max(*height);
+                }
+            } else {
+                node.witnessed.clear();
+            }
+            let keep = |unsynced| match fate {
+                Unsynced::Lost => 0,
+                Unsynced::Torn => self.rng.between(0, unsynced),
+                Unsynced::Kept => unsynced,
             };
-            node.raft = match lose_all {
-                true => node.raft.crash(keep),
+            node.raft = match fate {
+                Unsynced::Lost | Unsynced::Kept => node.raft.crash(keep),
                 // The write after the surviving ones is lost, while later ones may be on the disk.
-                false => {
+                Unsynced::Torn => {
                     let lost = keep(node.raft.unsynced()).saturating_add(1);
                     node.raft.tear(|batch| batch.cast_unsigned() == lost)
                 }
@@ -58,7 +93,7 @@ impl World {
                 self.notes.mark(Mark::LogTornByPowerLoss);
             }
             // Sometimes the state survives, but the end of the Raft log does not.
-            let state_survives = !lose_all && self.rng.per_mille(500);
+            let state_survives = fate == Unsynced::Torn && self.rng.per_mille(500);
             let keep_state = |unsynced| {
                 if state_survives {
                     unsynced
@@ -67,11 +102,11 @@ impl World {
                 }
             };
             node.ledger = node.ledger.crash(keep_state);
-            (node.compared, node.allowed_stop) = (0, None);
+            (node.compared, node.allowed_stop, node.will_fail) = (0, None, false);
             dead.push(core);
         }
         self.trace
-            .event(format_args!("crash of {ids:?}, lose all: {lose_all}"));
+            .event(format_args!("crash of {ids:?}, unsynced: {fate:?}"));
         for core in dead {
             core.shutdown().await;
         }
@@ -84,7 +119,10 @@ impl World {
         }
         self.notes.fault("failed sync");
         self.trace.event(format_args!("{id} will fail to sync"));
-        locked(&self.nodes)[&id].raft.fail_next_sync();
+        if let Some(node) = locked(&self.nodes).get_mut(&id) {
+            node.raft.fail_next_sync();
+            node.will_fail = true;
+        }
     }
 
     /// Fills the disk of the node's Raft log, or frees space on it.
@@ -105,12 +143,11 @@ impl World {
     }
 
     /// Damages one record of the node's Raft log or state. Returns false if there is none.
-    pub fn damage(&self, id: u64, rng: &Rng) -> bool {
+    pub fn damage(&self, id: u64, in_log: bool, rng: &Rng) -> bool {
         let mut nodes = locked(&self.nodes);
         let Some(node) = nodes.get_mut(&id) else {
             return false;
         };
-        let in_log = rng.per_mille(500);
         let disk = if in_log {
             node.raft.clone()
         } else {
@@ -240,9 +277,12 @@ impl World {
 
     /// Starts a node that is down. It may refuse only for a cause that its faults explain.
     pub async fn try_start(&self, id: u64) -> Result<(), Violation> {
-        let Err(error) = self.start(id).await else {
-            return Ok(());
-        };
+        self.start(id)
+            .await
+            .or_else(|error| self.check_refusal(id, &error))
+    }
+
+    pub(crate) fn check_refusal(&self, id: u64, error: &StartError) -> Result<(), Violation> {
         let mut nodes = locked(&self.nodes);
         let node = nodes.get_mut(&id).unwrap();
         // The next process opens the files again, which drops what the previous one had not synced.

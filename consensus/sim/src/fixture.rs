@@ -37,6 +37,10 @@ pub(crate) fn public(key: &SigningKey) -> Bytes {
 pub(crate) const AUTHOR: u64 = 1_000;
 /// The keys after this number are the members' governance keys.
 pub(crate) const OFFICES: u64 = 2_000;
+/// The offices that may erase bodies.
+pub const GRANTERS: [u64; 2] = [1, 2];
+/// Begins the title of a restricted document.
+const SECRET: &str = "secret ";
 
 impl Ledger {
     /// Creates a ledger with this many members. `threshold` cosignatures certify; the default is
@@ -121,6 +125,49 @@ impl Ledger {
         }
         let chain = Arc::new(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
         Self { chain }
+    }
+
+    /// The same ledger in this edition, with granters. Half of its documents are restricted.
+    pub fn with_erasures(self, edition: u32) -> Self {
+        let mut genesis = self.chain.genesis.clone();
+        let mut granters = Vec::from(GRANTERS.map(|id| public(&key(OFFICES + id))));
+        granters.sort();
+        genesis.mandate_policy = Some(v1::MandatePolicy {
+            granters,
+            required: 2,
+        });
+        genesis.rules_version = edition;
+        let chain = Arc::new(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
+        Self { chain }
+    }
+
+    /// Whether a client's document with this number is restricted.
+    pub(crate) fn is_secret(&self, number: u64) -> bool {
+        self.chain.genesis.mandate_policy.is_some() && number.is_multiple_of(2)
+    }
+
+    /// The client and the number of each restricted document whose body is in `bytes`.
+    pub(crate) fn secrets_in(bytes: &[u8]) -> impl Iterator<Item = (u64, u64)> {
+        let number =
+            |at: usize| u64::from_str_radix(str::from_utf8(bytes.get(at..at + 16)?).ok()?, 16).ok();
+        let found = memchr::memmem::find_iter(bytes, SECRET).map(|at| at + SECRET.len());
+        found.filter_map(move |at| number(at).zip(number(at + 16)))
+    }
+
+    /// The number of the keys of a member's node.
+    pub(crate) fn keys_of(member: &v1::Member) -> u64 {
+        u64::from_be_bytes(member.peer_id[..].try_into().unwrap())
+    }
+
+    /// The number under which a member's office signs.
+    pub(crate) fn office_of(member: &v1::Member) -> u64 {
+        member
+            .institution
+            .rsplit(' ')
+            .next()
+            .unwrap()
+            .parse()
+            .unwrap()
     }
 
     /// A member's cosigning key.
@@ -247,30 +294,46 @@ impl Ledger {
         admission::admit(&self.chain, signed).unwrap()
     }
 
-    /// A document entry, which differs for each pair of numbers. All have the same length.
+    /// A document entry, which differs for each pair of numbers. All public ones have the same length.
     pub fn evidence(&self, client: u64, number: u64) -> Admitted {
         self.evidence_of(AUTHOR, client, number)
     }
 
     /// [`Ledger::evidence`], signed with the key that has the number `author`.
     pub fn evidence_of(&self, author: u64, client: u64, number: u64) -> Admitted {
+        admission::admit(&self.chain, self.document(author, client, number)).unwrap()
+    }
+
+    /// [`Ledger::evidence`], without the cost of its admission.
+    pub(crate) fn signed_evidence(&self, client: u64, number: u64) -> v1::SignedEntry {
+        self.document(AUTHOR, client, number)
+    }
+
+    fn document(&self, author: u64, client: u64, number: u64) -> v1::SignedEntry {
+        let (visibility, title) = if self.is_secret(number) {
+            (
+                v1::Visibility::Restricted,
+                format!("{SECRET}{client:016x}{number:016x}"),
+            )
+        } else {
+            (v1::Visibility::Public, "a document".to_owned())
+        };
         let nonce = [client.to_be_bytes(), number.to_be_bytes()].concat();
         let document = hash::plain(&nonce);
         let body = canonical::encode(&v1::Evidence {
             hash: document.to_bytes(),
             media_type: "text/plain".to_owned(),
-            title: "a document".to_owned(),
+            title,
             custodian: "a client".to_owned(),
         });
         let draft = Draft {
             kind: v1::EntryKind::Evidence,
-            visibility: v1::Visibility::Public,
+            visibility,
             subject: document.to_bytes(),
             nonce: nonce.try_into().unwrap(),
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
         };
-        let signed = entry::compose(&self.chain.id, draft, &key(author), &[]);
-        admission::admit(&self.chain, signed).unwrap()
+        entry::compose(&self.chain.id, draft, &key(author), &[])
     }
 }

@@ -71,6 +71,7 @@ impl World {
             assert!(lost_disk::begin(Arc::new(folders.raft.clone())).unwrap());
         }
         self.put_back(id, folders);
+        locked(&self.nodes).get_mut(&id).unwrap().damaged = false;
     }
 
     /// Replaces the node's data, from its next start on.
@@ -78,7 +79,16 @@ impl World {
         if let Some(node) = locked(&self.nodes).get_mut(&id) {
             node.raft = folders.raft;
             node.ledger = folders.ledger;
-            node.compared = 0;
+            (node.compared, node.witnessed) = Default::default();
+        }
+    }
+
+    /// Replaces only the node's state, which was the damaged part if there was one.
+    pub fn put_state(&self, id: u64, state: SimDatabaseVersions) {
+        self.trace
+            .event(format_args!("{id} gets the state of a backup"));
+        if let Some(node) = locked(&self.nodes).get_mut(&id) {
+            (node.ledger, node.compared, node.damaged) = (state, 0, false);
         }
     }
 }

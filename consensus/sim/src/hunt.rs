@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+use cairn_ledger::chain::NEWEST_RULES;
+
+use crate::mechanisms::Mechanism;
 use crate::planted::Planted;
 use crate::scenarios::{self, Scenario};
 use crate::world::Setup;
@@ -47,8 +50,8 @@ pub fn table() -> Vec<Bug> {
             Planted::SyncLies,
             2,
             "an acknowledgement before fsync",
-            Scenario::PowerLoss,
-            5,
+            Scenario::Storm,
+            30,
         ),
         bug(
             Planted::StaleAcknowledgements,
@@ -152,15 +155,15 @@ pub fn table() -> Vec<Bug> {
             Planted::FullDiskDropsWrites,
             15,
             "a full disk drops writes",
-            Scenario::FullDisk,
-            10,
+            Scenario::Storm,
+            30,
         ),
         bug(
             Planted::FailedSyncRetried,
             16,
             "a failed fsync is retried",
-            Scenario::FailedSync,
-            5,
+            Scenario::Storm,
+            30,
         ),
         bug(
             Planted::GuardNotSynced,
@@ -229,8 +232,8 @@ pub fn table() -> Vec<Bug> {
             Planted::GapsReadAsDamage,
             37,
             "a torn log does not open",
-            Scenario::TornLog,
-            5,
+            Scenario::Storm,
+            30,
         ),
         bug(
             Planted::NamesUnchecked,
@@ -262,6 +265,25 @@ pub fn table() -> Vec<Bug> {
         },
         budget: 10,
     });
+    for (planted, number, what, mechanism) in [
+        (
+            Planted::WitnessesForget,
+            17,
+            "an old copy passes the rollback check",
+            Mechanism::OldCopy,
+        ),
+        (
+            Planted::NoCompaction,
+            50,
+            "erased bodies stay in the files",
+            Mechanism::ErasureOfKind,
+        ),
+    ] {
+        let mut bug = bug(planted, number, what, Scenario::Storm, 10);
+        bug.setup.erasures = Some(NEWEST_RULES);
+        bug.setup.mechanisms = [Mechanism::Kill, mechanism].into_iter().collect();
+        table.push(bug);
+    }
     table
 }
 

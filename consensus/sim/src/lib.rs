@@ -14,7 +14,7 @@
 //! - **One seed.** `run`: the runtime with simulated time. `scenarios`, `storm`: what happens.
 //!   `settle`: the end of every scenario. `oracle`: clients, and what was acknowledged to them.
 //! - **Checks.** `invariants`: what must always hold. `observer`: sees every message. `notes`: faults,
-//!   marks and violations. `trace`: a hash of all events.
+//!   marks and violations. `mechanisms`: what a storm combines. `trace`: a hash of all events.
 //! - **The cluster.** `world`: its members. `faults`: crashes and damaged disks. `folders`: copied
 //!   and wiped data folders.
 //! - **What a node runs on.** `network`, `port`, `clock`, `disks`, `database_versions`.
@@ -46,6 +46,7 @@ pub mod hunt;
 pub mod invariants;
 pub mod lies;
 pub mod lottery;
+pub mod mechanisms;
 pub mod network;
 pub mod notes;
 mod observer;

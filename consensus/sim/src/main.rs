@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use anstream::println;
 use cairn_sim::campaign::What;
+use cairn_sim::mechanisms::Mechanisms;
 use cairn_sim::scenarios::Scenario;
 use cairn_sim::{campaign, hunt, logs};
 use clap::Parser;
@@ -67,8 +68,8 @@ fn main() -> ExitCode {
 fn one(seed: u64, what: What) -> bool {
     let run = campaign::one(seed, what);
     println!("seed        {seed}");
-    println!("scenario       {:?}", what.scenario(seed));
-    println!("members     {}", campaign::setup_of(seed, what).members);
+    println!("scenario    {:?}", what.scenario(seed));
+    println!("setup       {:?}", campaign::setup_of(seed, what));
     println!("trace       {} ({} events)", run.hash, run.events);
     println!("simulated   {:.1} s", run.simulated.as_secs_f64());
     for (fault, count) in run.notes.faults() {
@@ -76,6 +77,10 @@ fn one(seed: u64, what: What) -> bool {
     }
     for (mark, count) in run.notes.marks() {
         println!("mark        {count} {}", mark.name());
+    }
+    for pairs in Vec::from_iter(run.notes.pairs()).chunk_by(|a, b| a.0 == b.0) {
+        let others: Mechanisms = pairs.iter().map(|pair| pair.1).collect();
+        println!("together    {}: {others:?}", pairs[0].0);
     }
     match &run.outcome {
         Ok(acknowledged) => println!("outcome     good, {acknowledged} acknowledged"),
@@ -89,8 +94,10 @@ fn bugs() -> bool {
     std::panic::set_hook(Box::new(|_| {}));
     let mut good = true;
     println!("{:>3}  {:<42} {:>5}  caught by", "bug", "planted", "seeds");
-    for bug in hunt::table() {
-        let (seeds, by) = match hunt::hunt(&bug) {
+    for (found, bug) in
+        campaign::on_all_cores(hunt::table().into_iter(), |bug| (hunt::hunt(&bug), bug))
+    {
+        let (seeds, by) = match found {
             Some(caught) => {
                 if let Err(without) = caught.without {
                     good = false;

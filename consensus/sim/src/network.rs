@@ -207,7 +207,10 @@ impl SimNetwork {
 
     /// Changes the answer to a request, for a planted bug.
     pub(crate) fn tampered_answer(&self, lane: Lane, request: &[u8], answer: Bytes) -> Bytes {
-        let applies = self.planted == Planted::ReturnsTooEarly && lane == Lane::Control;
+        let applies = matches!(
+            self.planted,
+            Planted::ReturnsTooEarly | Planted::WitnessesForget
+        ) && lane == Lane::Control;
         let tampered = applies.then(|| tampering::without_cosignatures(request, &answer));
         tampered.flatten().unwrap_or(answer)
     }
@@ -228,6 +231,10 @@ impl SimNetwork {
             ) => Some(frames::grant(*ballot)),
             _ => None,
         }
+    }
+
+    pub(crate) fn has_cuts(&self) -> bool {
+        !self.state().cut.is_empty()
     }
 
     pub(crate) fn is_cut(&self, from: u64, to: u64) -> bool {

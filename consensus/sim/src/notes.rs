@@ -4,10 +4,12 @@
 //! should. Marks are detected from outside, in messages, disks and status, so nodes contain no code
 //! for them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use crate::invariants::Violation;
+use crate::mechanisms::{Mechanisms, Pair};
 
 /// Rare situations that a campaign must reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,10 +40,13 @@ pub enum Mark {
     StartedAboveItsCertificate,
     RecoveredFromALostDisk,
     OmittingLeaderDeposed,
+    OldCopyStopped,
+    RemovalFinished,
+    TransferContinued,
 }
 
 impl Mark {
-    pub const ALL: [Mark; 26] = [
+    pub const ALL: [Mark; 29] = [
         Mark::ElectedDuringInstall,
         Mark::CrashBetweenGuardAndSend,
         Mark::CrashBeforeThePointerMoved,
@@ -68,6 +73,9 @@ impl Mark {
         Mark::StartedAboveItsCertificate,
         Mark::RecoveredFromALostDisk,
         Mark::OmittingLeaderDeposed,
+        Mark::OldCopyStopped,
+        Mark::RemovalFinished,
+        Mark::TransferContinued,
     ];
 
     pub fn name(self) -> &'static str {
@@ -100,6 +108,9 @@ impl Mark {
             }
             Mark::RecoveredFromALostDisk => "member recovered from a lost disk",
             Mark::OmittingLeaderDeposed => "leader that left an entry out deposed",
+            Mark::OldCopyStopped => "node on an old copy stopped",
+            Mark::RemovalFinished => "files searched after a removal of erased bodies",
+            Mark::TransferContinued => "interrupted transfer kept what it had received",
         }
     }
 }
@@ -108,6 +119,8 @@ impl Mark {
 struct Noted {
     faults: BTreeMap<&'static str, u64>,
     marks: BTreeMap<Mark, u64>,
+    pairs: BTreeSet<Pair>,
+    longest_calm: Duration,
     violations: Vec<Violation>,
 }
 
@@ -127,6 +140,25 @@ impl Notes {
 
     pub fn mark(&self, mark: Mark) {
         *self.noted().marks.entry(mark).or_default() += 1;
+    }
+
+    /// Notes that these mechanisms are active together.
+    pub fn active(&self, mechanisms: Mechanisms) {
+        self.noted().pairs.extend(mechanisms.pairs());
+    }
+
+    pub fn pairs(&self) -> BTreeSet<Pair> {
+        self.noted().pairs.clone()
+    }
+
+    /// Notes the time from the end of the faults until every node had a new certificate.
+    pub fn calm_took(&self, took: Duration) {
+        let longest = &mut self.noted().longest_calm;
+        *longest = took.max(*longest);
+    }
+
+    pub fn longest_calm(&self) -> Duration {
+        self.noted().longest_calm
     }
 
     pub fn violation(&self, invariant: &'static str, what: String) {

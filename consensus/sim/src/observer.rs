@@ -97,6 +97,10 @@ impl Observer {
         self.state().disks.insert(node, disks);
     }
 
+    pub fn disks(&self, node: u64) -> Option<Disks> {
+        self.state().disks.get(&node).cloned()
+    }
+
     pub fn lies(&self, node: u64) {
         self.state().liar = Some(node);
     }
@@ -105,10 +109,6 @@ impl Observer {
         let state = &mut *self.state();
         state.recovering = node;
         node.inspect(|node| state.messages.forget_lost_elections(*node));
-    }
-
-    pub fn is_recovering(&self) -> bool {
-        self.state().recovering.is_some()
     }
 
     /// Forgets all messages, because other nodes continue the ledger.

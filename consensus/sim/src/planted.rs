@@ -75,4 +75,8 @@ pub enum Planted {
     NamesUnchecked,
     /// A node that lost its disk votes as soon as the others have answered it.
     ReturnsTooEarly,
+    /// Answers to the rollback check lack what the member has signed.
+    WitnessesForget,
+    /// Compactions remove nothing from the files.
+    NoCompaction,
 }

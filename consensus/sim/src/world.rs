@@ -25,6 +25,7 @@ use crate::database_versions::{Adopted, FaultyDatabaseVersions, Power};
 use crate::disks::{FaultyDisk, Tamper};
 use crate::fixture::{CHECKPOINT_EVERY, Ledger};
 use crate::invariants::{Violation, freshness_is_never_overstated};
+use crate::mechanisms::Mechanisms;
 use crate::network::SimNetwork;
 use crate::notes::{Mark, Notes};
 use crate::observer::{Disks, Observer};
@@ -56,6 +57,15 @@ pub struct Setup {
     pub planted: Planted,
     /// The edition of the rules for a ledger that can hold lotteries. `None`: the plain one.
     pub lotteries: Option<u32>,
+    /// The same for a ledger with restricted documents, which can be erased.
+    pub erasures: Option<u32>,
+    /// A checkpoint is forced after this many blocks.
+    pub checkpoint_every: u32,
+    pub snapshots: SnapshotRules,
+    /// The memory for the upper pages of the map.
+    pub page_bytes: usize,
+    /// What a storm draws from.
+    pub mechanisms: Mechanisms,
 }
 
 impl Setup {
@@ -64,6 +74,11 @@ impl Setup {
         threshold: None,
         planted: Planted::Nothing,
         lotteries: None,
+        erasures: None,
+        checkpoint_every: CHECKPOINT_EVERY.0,
+        snapshots: SNAPSHOTS,
+        page_bytes: 0,
+        mechanisms: Mechanisms::TRANSIENT,
         lone_notary: false,
     };
     pub const THREE: Setup = Setup {
@@ -93,6 +108,12 @@ impl Setup {
 }
 
 pub(crate) struct Node {
+    /// The number of its cosigning key and its network key.
+    pub(crate) keys: u64,
+    /// By member, the newest cosignature that it had received when it was killed, since its last power loss.
+    pub(crate) witnessed: BTreeMap<u64, u64>,
+    /// Whether its next sync fails.
+    pub(crate) will_fail: bool,
     pub(crate) raft: SimDisk,
     pub(crate) ledger: SimDatabaseVersions,
     pub(crate) adopted: Adopted,
@@ -146,8 +167,11 @@ pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Node {
-    fn new(start: Instant) -> Self {
+    fn new(id: u64, start: Instant) -> Self {
         Self {
+            keys: id,
+            witnessed: BTreeMap::new(),
+            will_fail: false,
             raft: SimDisk::new(),
             ledger: SimDatabaseVersions::new(),
             adopted: Adopted::default(),
@@ -181,7 +205,7 @@ impl World {
         };
         let every = match setup.planted {
             Planted::NoForcedCheckpoint => (u32::MAX, u64::MAX),
-            _ => CHECKPOINT_EVERY,
+            _ => (setup.checkpoint_every, CHECKPOINT_EVERY.1),
         };
         let ledger = Ledger::with_checkpoints(setup.members, setup.threshold, every);
         let ledger = if setup.lone_notary {
@@ -193,7 +217,11 @@ impl World {
             Some(edition) => ledger.with_lotteries(edition),
             None => ledger,
         };
-        let nodes = (1..=setup.members).map(|id| (id, Node::new(start)));
+        let ledger = match setup.erasures {
+            Some(edition) => ledger.with_erasures(edition),
+            None => ledger,
+        };
+        let nodes = (1..=setup.members).map(|id| (id, Node::new(id, start)));
         Self {
             setup,
             ledger,
@@ -260,7 +288,12 @@ impl World {
     /// Adds a node that is not in the genesis. It is down at first.
     pub fn add(&self, id: u64) {
         self.network.observer.members_change();
-        locked(&self.nodes).insert(id, Node::new(self.start));
+        locked(&self.nodes).insert(id, Node::new(id, self.start));
+    }
+
+    /// Gives the node the keys with this number, from its next start on. Returns whether they are other ones.
+    pub fn set_keys(&self, id: u64, keys: u64) -> bool {
+        std::mem::replace(&mut locked(&self.nodes).get_mut(&id).unwrap().keys, keys) != keys
     }
 
     /// The disks of a node: its Raft log and its state.
@@ -280,11 +313,13 @@ impl World {
             seen.certified.retain(|at, _| *at <= height);
             seen.certified_at.retain(|at, _| *at <= height);
         }
-        let node = |ledger| Node {
+        let node = |id, ledger| Node {
             ledger,
-            ..Node::new(self.start)
+            ..Node::new(id, self.start)
         };
-        let others = others.into_iter().map(|(id, ledger)| (id, node(ledger)));
+        let others = others
+            .into_iter()
+            .map(|(id, ledger)| (id, node(id, ledger)));
         *locked(&self.nodes) = others.collect();
     }
 
@@ -302,6 +337,7 @@ impl World {
             if node.running.is_some() {
                 return Ok(());
             }
+            node.ledger.hold_pages(self.setup.page_bytes);
             let port = Port::new(id, self.network.clone());
             let config_disk = node.raft.clone();
             let tamper = self.tamper.clone();
@@ -334,12 +370,12 @@ impl World {
             let config = CoreConfig {
                 raft_id: id,
                 chain: self.ledger.chain.clone(),
-                cosign_key: self.ledger.cosign_key(id),
-                peer_id: Ledger::peer_id(id),
+                cosign_key: self.ledger.cosign_key(node.keys),
+                peer_id: Ledger::peer_id(node.keys),
                 map_cache_bytes: 64 << 20,
                 raft_disk: Arc::new(raft_disk),
                 ledger: Arc::new(ledger),
-                snapshots: SNAPSHOTS,
+                snapshots: self.setup.snapshots,
                 network: Arc::new(port.clone()),
                 clock: Arc::new(node.clock.clone()),
                 timing: Timing::default(),
@@ -363,7 +399,7 @@ impl World {
         {
             self.notes.mark(Mark::MemberBehindThePurge);
         }
-        let core = if id > self.setup.members {
+        let core = if id > self.setup.members || config.peer_id != Ledger::peer_id(id) {
             Core::join(config).await?
         } else {
             Core::start(config).await?

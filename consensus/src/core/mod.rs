@@ -367,6 +367,13 @@ impl Core {
         self.shared.clock.now_ms()
     }
 
+    /// The epoch of a change of members that is recorded, and waits for its certificate.
+    pub fn waiting_epoch(&self) -> Option<u64> {
+        self.shared.cosigner.progress().changing?;
+        let recorded = members::newest(&*self.shared.store).ok()??.epoch;
+        (recorded > self.epochs().borrow().newest().epoch).then_some(recorded)
+    }
+
     /// The node's current status.
     pub fn status(&self) -> CoreStatus {
         let shared = &self.shared;
@@ -397,6 +404,7 @@ impl Core {
             raft_id,
             connected: shared.network.connected(raft_id),
             cosigned_height: shared.cosigner.seen(raft_id),
+            disagrees_at: shared.cosigner.disagrees_at(raft_id),
             clock_ahead_ms: clock_ahead_ms.get(&raft_id).map(|ms| ms.saturating_neg()),
             round_trip: shared.links.round_trip(raft_id),
             takes_no_part: has_other_keys(raft_id).or_else(|| shared.links.takes_no_part(raft_id)),
@@ -439,7 +447,8 @@ impl Core {
             prepared,
             wrong_setting,
             longest_round_trip: shared.links.limits.round_trip,
-            equivocations: shared.cosigner.conflicts(),
+            conflicts: shared.cosigner.conflicts(),
+            equivocations: shared.cosigner.proofs(),
             log_fork: shared.hashes.fork(),
             rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
             erasures: shared.snapshots.pending_erasures(shared.clock.now_ms()),

@@ -213,6 +213,7 @@ async fn start_raft(
         certified: ledger.cosigner.certified(),
         clock: ledger.clock.clone(),
         started: Instant::now(),
+        log_throttle: LogThrottle::default(),
     };
     let networks = RaftNetworks {
         checks: checks.clone(),
@@ -260,6 +261,7 @@ fn assemble(
     let quorum = watch::Sender::new(None);
     let links = Arc::new(Links::new(config.timing.limits()));
     let presence = Presence {
+        arrivals: Arc::default(),
         me,
         chain_id: config.chain.id,
         own_keys: key_proof::sign(&config.chain.id, &config.node_keys(), &config.cosign_key),

@@ -20,6 +20,8 @@ pub struct PeerView {
     pub connected: bool,
     /// The height of the newest header that it cosigned, as far as this node knows.
     pub cosigned_height: u64,
+    /// The first height at which it cosigned another header than this node's.
+    pub disagrees_at: Option<u64>,
     /// How far its clock is ahead of this node's clock, in milliseconds, if it has sent its time.
     pub clock_ahead_ms: Option<i64>,
     /// The round trip to it, if it ever answered.
@@ -84,6 +86,8 @@ pub struct CoreStatus {
     /// The longest round trip to another member that the timing settings allow.
     pub longest_round_trip: Duration,
     /// How many cosignatures contradicted this node's headers. More than 0 is an alarm.
+    pub conflicts: u64,
+    /// How many proofs this node has stored that a present member's key signed two headers for one height.
     pub equivocations: u64,
     /// A description of the leader that sent members different logs, if one did. This is an alarm.
     pub log_fork: Option<String>,

@@ -81,6 +81,7 @@ fn spawn_monitors(
         leadership.clone(),
     );
     let leader_monitor = LeaderMonitor {
+        snapshots: shared.snapshots.clone(),
         me: shared.me,
         raft: shared.raft.clone(),
         network: shared.network.clone(),

@@ -28,10 +28,7 @@ impl Cosigner {
         notice: &v1::CosignatureNotice,
     ) -> Result<v1::CosignatureAnswer, CosignError> {
         match self.check(from, notice) {
-            CosignatureCheck::Valid => {
-                locked(&self.inner).observer.note(from, notice);
-                self.count(from, notice)?;
-            }
+            CosignatureCheck::Valid => self.count(from, notice)?,
             CosignatureCheck::Invalid => {}
             CosignatureCheck::UnknownEpoch => {
                 self.request_epochs_from(from);
@@ -79,6 +76,11 @@ impl Cosigner {
         };
         let complete = {
             let inner = &mut *locked(&self.inner);
+            if member == self.me {
+                inner.observer.note(member, notice);
+            } else {
+                inner.observer.witness(self.guard.log(), member, notice)?;
+            }
             let Some(candidate) = inner.candidates.get_mut(&notice.height) else {
                 self.keep_early(inner, member, notice);
                 return self.on_late_cosignature(inner, member, notice);
@@ -90,7 +92,6 @@ impl Cosigner {
                 let (ours, known) = (ours.clone(), known.cloned());
                 return self.conflict(inner, member, notice, &ours, known);
             }
-            inner.observer.note(member, notice);
             let newer = candidate
                 .cosignatures
                 .get(&cosignature.public_key)
@@ -157,6 +158,7 @@ impl Cosigner {
             }
         };
         inner.conflicts += 1;
+        inner.disagreements.entry(member).or_insert(notice.height);
         if let Some(times) = self.log_throttle.record(member, ProblemKind::Equivocation) {
             tracing::error!(
                 member,

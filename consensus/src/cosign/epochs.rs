@@ -113,6 +113,22 @@ impl Cosigner {
         learned.map(|_| ())
     }
 
+    /// Takes the certificate of a recorded change from the epochs that another member has sent. It may never be
+    /// collected again: the keys that signed it may be gone, and the ledger waits until its leader has it.
+    pub(crate) fn adopt_learned_change(&self) -> Result<(), CosignError> {
+        let progress = self.progress();
+        if progress.changing <= progress.certified || progress.changing > Some(progress.tip) {
+            return Ok(());
+        }
+        let ended = members::state_of(&*self.store)?.map_or(0, |it| it.epoch.saturating_sub(1));
+        let epochs = self.epochs.borrow().clone();
+        let certificate = epochs
+            .changes_after(ended)
+            .first()
+            .and_then(|it| it.checkpoint.as_ref());
+        certificate.map_or(Ok(()), |it| self.adopt(it))
+    }
+
     /// Continues a membership change after a restart. There is no checkpoint after its block until
     /// it is certified, so its cosignatures are collected again.
     pub(super) fn resume_change(&self, tip: u64) -> Result<(), CosignError> {

@@ -87,7 +87,10 @@ pub(crate) async fn renew(cosigner: Arc<Cosigner>, every: Duration, failed: Stop
         if failed.cause().is_some() {
             return;
         }
-        if let Err(error) = cosigner.renew(every).and_then(|()| cosigner.keep_renewed()) {
+        let renewed = cosigner
+            .adopt_learned_change()
+            .and_then(|()| cosigner.renew(every));
+        if let Err(error) = renewed.and_then(|()| cosigner.keep_renewed()) {
             stop(&failed, &error);
             return;
         }

@@ -116,6 +116,8 @@ struct Inner {
     uncertified_since: Option<Instant>,
     /// How often a member cosigned another header than this node's.
     conflicts: u64,
+    /// By member, the first height at which it did.
+    disagreements: BTreeMap<u64, u64>,
 }
 
 /// This member's cosigning.
@@ -567,5 +569,21 @@ impl Cosigner {
     /// How often a member cosigned another header than this node's.
     pub(crate) fn conflicts(&self) -> u64 {
         locked(&self.inner).conflicts
+    }
+
+    /// The first height at which `member` did so since the start. That does not show which of the two is wrong.
+    pub(crate) fn disagrees_at(&self, member: u64) -> Option<u64> {
+        locked(&self.inner).disagreements.get(&member).copied()
+    }
+
+    /// The number of stored proofs of equivocation against keys that are still in force.
+    pub(crate) fn proofs(&self) -> u64 {
+        let epochs = self.epochs.borrow().clone();
+        let stored = self.store.list_equivocations().unwrap_or_default();
+        let in_force = stored.iter().filter(|(key, proof)| {
+            let both = epochs.member(key.raft_id).zip(proof.cosignature_a.as_ref());
+            both.is_some_and(|(member, signed)| member.cosign_key == signed.public_key)
+        });
+        in_force.count() as u64
     }
 }

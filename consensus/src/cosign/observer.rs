@@ -1,8 +1,8 @@
 //! The newest cosignature of each member, which detects disks that were rolled back.
 //!
 //! From notices and certificates, a node knows the newest header that each member cosigned, and
-//! stores it with the cosignature beside the Raft log whenever a later block is certified. That
-//! write is not synced by itself, but with the next sync of the log. When a node starts, it asks
+//! stores it with the cosignature beside the Raft log as soon as its height rises, also while nothing is
+//! certified. That write is synced only with the log, so a power loss may lose it. When a node starts, it asks
 //! the others for its own newest cosignature (`guard_state`). "No cosignature" and "height 0", the
 //! genesis, are different answers. The same record has the newest certificate, so that a node that
 //! starts alone knows until when its block was the latest.
@@ -25,7 +25,11 @@ use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
 /// The newest cosignature of each member.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Observer(BTreeMap<u64, v1::CosignatureNotice>);
+pub(super) struct Observer {
+    members: BTreeMap<u64, v1::CosignatureNotice>,
+    /// The certificate in the stored record.
+    certificate: Option<v1::Checkpoint>,
+}
 
 fn read(log: &LogStore) -> Result<v1::Observed, LogError> {
     let bytes = log.get_meta(Slot::Observed)?.unwrap_or_default();
@@ -42,33 +46,75 @@ pub(crate) fn stored_certificate(log: &LogStore) -> Result<Option<v1::Checkpoint
 
 impl Observer {
     pub(super) fn open(log: &LogStore) -> Result<Self, LogError> {
-        let members = read(log)?.members.into_iter();
-        let members = members.map(|m| (m.raft_id, m.notice.unwrap_or_default()));
-        Ok(Self(members.collect()))
+        let v1::Observed {
+            members,
+            certificate,
+        } = read(log)?;
+        let members = members
+            .into_iter()
+            .map(|m| (m.raft_id, m.notice.unwrap_or_default()));
+        Ok(Self {
+            members: members.collect(),
+            certificate,
+        })
     }
 
+    /// Stores a new or renewed certificate.
     pub(super) fn keep(
-        &self,
+        &mut self,
         log: &LogStore,
         newest: &CertifiedCheckpoint,
     ) -> Result<(), LogError> {
-        let members = self.0.iter().map(|(raft_id, notice)| v1::WitnessedMember {
-            raft_id: *raft_id,
-            notice: Some(notice.clone()),
-        });
+        let before = self.certificate.replace(newest.to_proto());
+        let is_new =
+            before.map(|it| it.header).as_ref() != self.certificate.as_ref().map(|it| &it.header);
+        // After a change of members, keys are retired, so nobody could sign its block again.
+        let is_last = is_new && super::epochs::ends(newest.header());
+        self.store(
+            log,
+            if is_last {
+                Durability::Synced
+            } else {
+                Durability::Buffered
+            },
+        )
+    }
+
+    /// Stores a verified cosignature of another member, if it is newer.
+    pub(super) fn witness(
+        &mut self,
+        log: &LogStore,
+        member: u64,
+        notice: &v1::CosignatureNotice,
+    ) -> Result<(), LogError> {
+        if self.height(member) >= Some(notice.height) {
+            return Ok(());
+        }
+        self.note(member, notice);
+        self.store(log, Durability::Buffered)
+    }
+
+    fn store(&self, log: &LogStore, durability: Durability) -> Result<(), LogError> {
+        let members = self
+            .members
+            .iter()
+            .map(|(raft_id, notice)| v1::WitnessedMember {
+                raft_id: *raft_id,
+                notice: Some(notice.clone()),
+            });
         let members = members.collect();
         let bytes = v1::Observed {
             members,
-            certificate: Some(newest.to_proto()),
+            certificate: self.certificate.clone(),
         }
         .encode_to_vec();
-        log.put_meta(Slot::Observed, &bytes, Durability::Buffered)
+        log.put_meta(Slot::Observed, &bytes, durability)
     }
 
     /// Notes a verified cosignature if it is newer.
     pub(super) fn note(&mut self, member: u64, notice: &v1::CosignatureNotice) {
         if self.height(member).is_none_or(|seen| seen < notice.height) {
-            self.0.insert(member, notice.clone());
+            self.members.insert(member, notice.clone());
         }
     }
 
@@ -95,11 +141,11 @@ impl Observer {
     }
 
     pub(super) fn height(&self, member: u64) -> Option<u64> {
-        self.0.get(&member).map(|notice| notice.height)
+        self.members.get(&member).map(|notice| notice.height)
     }
 
     pub(super) fn of(&self, member: u64) -> Option<&v1::CosignatureNotice> {
-        self.0.get(&member)
+        self.members.get(&member)
     }
 }
 

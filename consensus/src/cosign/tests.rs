@@ -189,6 +189,8 @@ fn whoever_signs_both_headers_in_either_order_is_proven_guilty_once() {
     let kept = || case.store.list_equivocations().unwrap().len();
     case.receive(2, &case.another());
     assert_eq!((case.cosigner.conflicts(), kept()), (1, 0), "an alarm");
+    let reported = (case.cosigner.proofs(), case.cosigner.disagrees_at(2));
+    assert_eq!(reported, (0, Some(case.block.header.height)));
     case.receive(2, &case.block.header);
     assert_eq!(kept(), 1);
     case.receive(3, &case.block.header);
@@ -200,6 +202,7 @@ fn whoever_signs_both_headers_in_either_order_is_proven_guilty_once() {
     };
     case.receive(3, &third);
     assert_eq!((case.cosigner.conflicts(), kept()), (3, 2));
+    assert_eq!(case.cosigner.proofs(), 2);
 }
 
 #[test]

@@ -6,6 +6,9 @@
 //! up its term and becomes a follower. Followers cannot acknowledge entries while their disks sync,
 //! so before it gives up for lack of answers, the leader sends them a request that needs no disk.
 //!
+//! A repaired node may have no snapshot until its next block, which may need the member that waits for the snapshot.
+//! Such a leader hands over, too.
+//!
 //! Followers replace leaders that are gone (`lost_leader`). Leaders that reach too few members for
 //! a certificate are handled in `relay`.
 
@@ -25,12 +28,15 @@ use crate::network::{Lane, Network, NetworkError};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::{Leadership, RaftHandle};
 use crate::raft::log::Durable;
+use crate::snapshot::Snapshots;
 
 /// The interval at which a leader checks itself.
 const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 /// How long a node waits before it hands over for a slow disk again. If all disks are slow, leaders
 /// need time to commit. A disk that hangs cannot commit at all.
 const SLOW_DISK_COOLDOWN: Duration = Duration::from_secs(30);
+/// Raft asks for a snapshot about once a second, and a busy ledger has the next one sooner.
+const MAX_MISSED_SNAPSHOTS: u64 = 8;
 
 /// Checks whether this node can lead.
 pub(crate) struct LeaderMonitor {
@@ -39,6 +45,7 @@ pub(crate) struct LeaderMonitor {
     pub(crate) network: Arc<dyn Network>,
     pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) durable: watch::Receiver<Durable>,
     /// The shortest and the longest election timeout.
     pub(crate) election: (Duration, Duration),
@@ -49,6 +56,7 @@ pub(crate) struct LeaderMonitor {
 enum LeaderFault {
     NoMajority,
     Disk,
+    NoSnapshot,
 }
 
 impl LeaderMonitor {
@@ -75,6 +83,10 @@ impl LeaderMonitor {
                     term = now.term,
                     "stepping down: too few members answer this leader"
                 ),
+                LeaderFault::NoSnapshot => tracing::warn!(
+                    term = now.term,
+                    "stepping down: a member needs a snapshot, and this node has none before its next block"
+                ),
                 LeaderFault::Disk => {
                     cooldown_end = Instant::now() + SLOW_DISK_COOLDOWN;
                     tracing::warn!(
@@ -95,8 +107,12 @@ impl LeaderMonitor {
         let mut log = DiskLag::default();
         let mut synced = StallTimer::default();
         let mut recorded = StallTimer::default();
+        let missed_before = self.snapshots.missed();
         loop {
             tokio::time::sleep(CHECK_INTERVAL).await;
+            if self.snapshots.missed() >= missed_before + MAX_MISSED_SNAPSHOTS {
+                return LeaderFault::NoSnapshot;
+            }
             let (acknowledged, committed, others) = {
                 let metrics = self.raft.metrics();
                 let metrics = metrics.borrow_watched();

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use cairn_ledger::admission::Admitted;
-use cairn_ledger::{members, signers};
+use cairn_ledger::{members, policy, signers};
 use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
 use prost::Message as _;
@@ -18,6 +18,7 @@ use crate::peers::liveness::Liveness;
 use crate::pending::entry::PendingEntry;
 use crate::pending::rejected::SubmitRejected;
 use crate::raft::presence::Presence;
+use crate::recovery::lost_disk;
 
 /// The members after an entry of this kind, if it changes them.
 fn next_members(kind: v1::EntryKind, entry: &v1::SignedEntry) -> Option<v1::MemberSet> {
@@ -70,6 +71,13 @@ pub(super) fn check(
         (None, new) => new.map_or(Liveness::Down, |new| presence.is_prepared(new)),
     };
     verdict(current, &next, is_prepared, liveness)?;
+    if next.epoch > current.epoch
+        && strands(current, &next, |id| {
+            presence.has_answered_since(&entry.id, id)
+        })
+    {
+        return Err(SubmitRejected::NoLeader);
+    }
     let Some(to) = successor(&entry.signed, epochs.newest(), &next, store, presence) else {
         return Ok(());
     };
@@ -130,7 +138,8 @@ fn verdict(
         let runs = |id| liveness(id) >= least;
         if !incoming.iter().copied().all(runs) {
             Err(SubmitRejected::NewMemberNotReady)
-        } else if members::shortfall(current, next, runs).is_some() {
+        } else if members::shortfall(current, next, runs).is_some() || strands(current, next, runs)
+        {
             Err(SubmitRejected::TooFewMembersRun)
         } else {
             Ok(())
@@ -138,6 +147,17 @@ fn verdict(
     };
     counting(Liveness::Unknown)?;
     counting(Liveness::Up).map_err(|_| SubmitRejected::NoLeader)
+}
+
+/// Whether the change would wait for an absent member, and keep that member from recovering if its disk is lost.
+/// Only a restart of the ledger would be left.
+fn strands(current: &v1::MemberSet, next: &v1::MemberSet, runs: impl Fn(u64) -> bool) -> bool {
+    let (running, absent): (Vec<_>, Vec<_>) =
+        current.members.iter().partition(|it| runs(it.raft_id));
+    !policy::satisfies(current, &running)
+        && absent
+            .iter()
+            .any(|it| lost_disk::is_prevented_by(current, next, it.raft_id))
 }
 
 #[cfg(test)]
@@ -149,6 +169,7 @@ mod tests {
     fn set(epoch: u64, ids: &[u64]) -> v1::MemberSet {
         let member = |&raft_id| v1::Member {
             raft_id,
+            institution: format!("institution {raft_id}"),
             role: if raft_id == 1 {
                 v1::Role::Notary
             } else {
@@ -165,6 +186,23 @@ mod tests {
                 min_roles: 2,
                 detect_only: false,
             }),
+        }
+    }
+
+    #[test]
+    fn in_an_outage_only_a_change_that_prevents_a_recovery_is_refused() {
+        let (three, four) = (set(0, &[1, 2, 3]), set(1, &[1, 2, 3, 4]));
+        let mut detecting = four.clone();
+        detecting.policy.as_mut().unwrap().detect_only = true;
+        for (next, third, expected) in [
+            (&four, Liveness::Down, Err(TooFewMembersRun)),
+            (&four, Liveness::Unknown, Err(NoLeader)),
+            (&four, Liveness::Up, Ok(())),
+            (&detecting, Liveness::Down, Ok(())),
+            (&set(1, &[1, 2, 4]), Liveness::Down, Ok(())),
+        ] {
+            let liveness = |id| if id == 3 { third } else { Liveness::Up };
+            assert_eq!(verdict(&three, next, true, liveness), expected, "{next:?}");
         }
     }
 

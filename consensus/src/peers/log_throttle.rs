@@ -32,6 +32,8 @@ pub(crate) enum ProblemKind {
     Members,
     /// Entries stay out of the blocks while it leads.
     Overdue,
+    /// It has to wait for the removal of erased bodies.
+    Paused,
     /// Its log lacks entries that it has acknowledged.
     Reversion,
 }

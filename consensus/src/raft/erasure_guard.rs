@@ -13,11 +13,13 @@ use cairn_proto::v1;
 use cairn_storage::StateStore;
 use openraft::EntryPayload;
 use openraft::errors::Unreachable;
+use openraft::raft::AppendEntriesRequest;
 use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::network::Clock;
+use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::snapshot::erasures::ErasureStep;
 use crate::snapshot::{Snapshots, StoredSnapshot};
 use crate::types::{Entry, Types};
@@ -33,47 +35,66 @@ pub(crate) struct ErasureGuard {
     pub(crate) clock: Arc<dyn Clock>,
     /// Right after the start of a node, its certificate is old although the ledger runs.
     pub(crate) started: Instant,
+    pub(crate) log_throttle: LogThrottle,
 }
 
 impl ErasureGuard {
-    /// Fails if one of these entries of the Raft log has an erased body. Raft's retries to a disconnected
-    /// node do not bring the erasure forward.
-    pub(crate) fn check_entries(
+    /// Removes the entries up to the last one with an erased body from an append, and returns whether there were
+    /// any. The node often has them, because a new leader searches for its position with entries from the middle of
+    /// the log. If it reports a conflict instead, call [`Self::pause`].
+    pub(crate) fn skip_erased(
         &self,
-        entries: &[Entry],
+        request: &mut AppendEntriesRequest<Types>,
         is_connected: bool,
-    ) -> Result<(), Unreachable<Types>> {
+    ) -> bool {
         let Some(erasure) = self.snapshots.erasures.newest_up_to(u64::MAX) else {
-            return Ok(());
+            return false;
         };
-        let is_earlier = |entry: &&Entry| entry.log_id.index < erasure.raft_index;
-        let mut earlier = entries.iter().take_while(is_earlier);
-        match earlier.any(|entry| has_erased_body(&self.store, entry)) {
-            true if !is_connected => Err(Unreachable::from_string("not connected")),
-            has_erased_body => self.hold_if(has_erased_body),
+        let is_erased = |entry: &Entry| {
+            entry.log_id.index < erasure.raft_index && has_erased_body(&self.store, entry)
+        };
+        let Some(last) = request.entries.iter().rposition(is_erased) else {
+            return false;
+        };
+        if is_connected && self.ledger_stands_still() {
+            self.snapshots.erasures.request();
+            return false;
         }
+        request.prev_log_id = Some(request.entries[last].log_id);
+        request.entries.drain(..=last);
+        true
     }
 
     /// Fails if this snapshot may have an erased body.
     pub(crate) fn check_snapshot(
         &self,
+        to: u64,
         snapshot: &StoredSnapshot,
     ) -> Result<(), Unreachable<Types>> {
         let erasure = self.snapshots.erasures.newest_up_to(u64::MAX);
-        self.hold_if(erasure.is_some_and(|erasure| snapshot.compacted < erasure.height))
-    }
-
-    fn hold_if(&self, has_erased_body: bool) -> Result<(), Unreachable<Types>> {
-        if !has_erased_body {
+        if erasure.is_none_or(|erasure| snapshot.compacted >= erasure.height) {
             return Ok(());
         }
-        self.snapshots.erasures.request();
-        match self.ledger_stands_still() {
-            true => Ok(()),
-            false => Err(Unreachable::from_string(
-                "replication is paused until erased bodies are removed",
-            )),
+        if !self.ledger_stands_still() {
+            return Err(self.pause(to));
         }
+        self.snapshots.erasures.request();
+        Ok(())
+    }
+
+    /// Begins the removal now, because `member` needs what has erased bodies. Returns the error for Raft.
+    pub(crate) fn pause(&self, member: u64) -> Unreachable<Types> {
+        const PAUSED: &str =
+            "replication to a member is paused until this node has removed erased bodies";
+        self.snapshots.erasures.request();
+        if self
+            .log_throttle
+            .record(member, ProblemKind::Paused)
+            .is_some()
+        {
+            tracing::warn!(member, "{PAUSED}");
+        }
+        Unreachable::from_string(PAUSED)
     }
 
     fn ledger_stands_still(&self) -> bool {

@@ -147,7 +147,7 @@ impl Peer {
         let peer = self.clone();
         async move {
             let is_connected = peer.network.connected(peer.target);
-            peer.guard.check_entries(&request.entries, is_connected)?;
+            let has_skipped = peer.guard.skip_erased(&mut request, is_connected);
             let (lane, kind) = (peer.appends, RequestKind::Append);
             let call = peer.call(lane, kind, RPCTypes::AppendEntries, &request, peer.deadline);
             let why = match (call.await?, request.prev_log_id) {
@@ -157,6 +157,9 @@ impl Peer {
                 }
                 (AppendAnswer::HigherVote(vote), _) => {
                     return Ok(Err(AppendError::HigherVote(vote)));
+                }
+                (AppendAnswer::Conflict, _) if has_skipped => {
+                    return Err(peer.guard.pause(peer.target).into());
                 }
                 (AppendAnswer::Conflict, Some(log_id)) => {
                     return Ok(Err(AppendError::Conflict { log_id, hint: None }));

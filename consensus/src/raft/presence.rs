@@ -1,14 +1,17 @@
 //! Which nodes run, with which keys, and which have caught up, as the leader sees them. This collects
 //! the evidence, and `peers::liveness` judges it.
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use openraft::async_runtime::Instant as _;
 use openraft::async_runtime::watch::WatchReceiver as _;
+use tokio::time::Instant;
 
+use crate::locked;
 use crate::network::Network;
 use crate::peers::deposed::Deposed;
 use crate::peers::key_proof;
@@ -32,9 +35,23 @@ pub(crate) struct Presence {
     pub(crate) deposed: Arc<Deposed>,
     /// Knows for how long this node has led.
     pub(crate) queue: Arc<Queue>,
+    /// When recent changes of members first arrived, by their ids.
+    pub(crate) arrivals: Arc<Mutex<BTreeMap<Hash, Instant>>>,
 }
 
 impl Presence {
+    /// Whether a node has acknowledged a message that was sent after this entry arrived. A node without power
+    /// closes no connection, so it seems to run for some seconds.
+    pub(crate) fn has_answered_since(&self, entry: &Hash, id: u64) -> bool {
+        let mut arrivals = locked(&self.arrivals);
+        arrivals.retain(|_, at| at.elapsed() < 2 * self.links.limits.deadline());
+        let waited = arrivals
+            .entry(*entry)
+            .or_insert_with(Instant::now)
+            .elapsed();
+        id == self.me || self.progress(id).is_some_and(|(_, ago)| ago < waited)
+    }
+
     /// Whether a member is connected and takes part with the right keys. It may lack blocks.
     pub(crate) fn runs(&self, member: &v1::Member) -> Liveness {
         let id = member.raft_id;

@@ -20,7 +20,6 @@ use crate::ledger_state::LedgerState;
 use crate::locked;
 use crate::recovery::rebuild::{Rebuild, compact_erased};
 use crate::snapshot::Snapshots;
-use crate::snapshot::erasures;
 use crate::threads::{Io, run_blocking};
 
 /// A certificate that has not come after this time is not waited for.
@@ -83,40 +82,71 @@ impl CertifiedState {
 
     async fn provide(self: &Arc<Self>, certified: Arc<CertifiedCheckpoint>) {
         let height = certified.header().height;
-        match self.ledger.view().map(|view| view.height()) {
-            None => {}
-            // Only a few uncertified checkpoints keep their database snapshots.
-            Some(served) if served < height => sleep(STALLED_AFTER).await,
-            Some(_) => {
-                _ = self
-                    .wanted
-                    .subscribe()
-                    .wait_for(|at| *at == Some(height))
-                    .await
-            }
+        let lacks_view = || self.ledger.view().is_none_or(|view| view.height() < height);
+        // Only a few uncertified checkpoints keep their database snapshots.
+        if lacks_view() && self.ledger.view().is_some() {
+            sleep(STALLED_AFTER).await;
         }
-        let cancelled = CancellationToken::new();
+        if lacks_view() {
+            // The map hides erased bodies, so reads need not wait for their removal.
+            let serve = move |this: &Self, state: StateStore, _: &_| {
+                this.cosigner.serve_rebuilt(height, state.snapshot()?);
+                Ok(())
+            };
+            self.rebuild_for(&certified, serve).await;
+            *locked(&self.result) = None;
+        }
+        _ = self
+            .wanted
+            .subscribe()
+            .wait_for(|at| *at == Some(height))
+            .await;
+        // A backup gets a state of its own, because no compaction removes what a view can read.
+        let clean =
+            |_: &Self, state, cancelled: &_| compact_erased(&state, cancelled).map(|()| state);
+        let state = self.rebuild_for(&certified, clean).await;
+        *locked(&self.result) = Some((height, Ok((state, certified))));
+    }
+
+    /// Rebuilds the state and passes it to `finish`, until that succeeds. Dropping the future cancels the work.
+    async fn rebuild_for<T: Send + 'static>(
+        self: &Arc<Self>,
+        certified: &Arc<CertifiedCheckpoint>,
+        finish: impl Fn(&Self, StateStore, &CancellationToken) -> Result<T, DataError>
+        + Copy
+        + Send
+        + 'static,
+    ) -> T {
+        let (height, cancelled) = (certified.header().height, CancellationToken::new());
         let _cancel_on_drop = cancelled.clone().drop_guard();
         loop {
             let (this, certified, cancelled) = (self.clone(), certified.clone(), cancelled.clone());
-            let result = run_blocking(self.io, move || this.rebuild(certified, cancelled)).await;
-            let result = result.map_err(|error| error.to_string());
-            *locked(&self.result) = Some((height, result.clone()));
-            let Err(error) = result else { return };
+            let work = move || {
+                finish(
+                    &this,
+                    this.rebuild(&certified, cancelled.clone())?,
+                    &cancelled,
+                )
+            };
+            let error = match run_blocking(self.io, work).await {
+                Ok(done) => return done,
+                Err(error) => error.to_string(),
+            };
             tracing::warn!(
                 height,
                 error,
                 "the state of the newest certified block could not be rebuilt; retrying"
             );
+            *locked(&self.result) = Some((height, Err(error)));
             sleep(RETRY_INTERVAL).await;
         }
     }
 
     fn rebuild(
         &self,
-        certified: Arc<CertifiedCheckpoint>,
+        certified: &CertifiedCheckpoint,
         cancelled: CancellationToken,
-    ) -> Result<Rebuilt, DataError> {
+    ) -> Result<StateStore, DataError> {
         let (height, began) = (certified.header().height, Instant::now());
         tracing::info!(
             height,
@@ -132,11 +162,7 @@ impl CertifiedState {
             cancelled,
         };
         let state = rebuild.state_at(height, &certified.to_proto())?;
-        // First, because no compaction removes what a view can read.
-        erasures::sweep_all(&state)?;
-        self.cosigner.serve_rebuilt(height, state.snapshot()?);
         tracing::info!(height, took = ?began.elapsed(), "the certified state was rebuilt");
-        compact_erased(&state)?;
-        Ok((state, certified))
+        Ok(state)
     }
 }

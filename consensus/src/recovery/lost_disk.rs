@@ -63,6 +63,11 @@ enum Refusal {
          dishonest (docs/emergencies.md, A member signed two histories)"
     )]
     OtherHistory { member: u64, height: u64 },
+    #[error(
+        "the leader's history lacks the certified change of members in block {0}, so the leader is faulty or dishonest \
+         (docs/emergencies.md, A member signed two histories)"
+    )]
+    OtherChange(u64),
 }
 
 impl From<Refusal> for Failure {
@@ -122,17 +127,36 @@ pub(super) async fn run(check: &RollbackCheck) -> Result<(), Failure> {
             }
         }
     }
-    // A dishonest member may hide the certificate of a recorded change, and what the old node signed after it.
-    // With `detect_only`, the offices have accepted that risk, and the change waits for this very node.
+    reach_newest_change(check).await?;
     let recorded = members::newest(check.cosigner.store()).map_err(CosignError::from)?;
-    let recorded = recorded.filter(|set| !set.policy.is_some_and(|policy| policy.detect_only));
-    recorded.map_or(Ok(()), |set| check_policy(&set, check.checks.me))?;
+    recorded.map_or(Ok(()), |set| check_recorded(&set, check.checks.me))?;
 
     check.cosigner.restore_guard()?;
     check.take_part(term).await?;
     check.recovery.send_replace(None);
     tracing::info!(took = ?check.started.elapsed(), "recovered; this node votes and cosigns");
     Ok(())
+}
+
+/// Waits for the block of the newest certified change of members. On a history without it, this node would sign in an
+/// earlier epoch, whose policy it has not checked, and whose members it may not have asked.
+async fn reach_newest_change(check: &RollbackCheck) -> Result<(), Failure> {
+    let epochs = check.cosigner.epochs().borrow().clone();
+    let change = epochs
+        .changes_after(0)
+        .last()
+        .and_then(|it| it.checkpoint.as_ref());
+    let Some(change) = change.and_then(|it| epochs.certify(it).ok()) else {
+        return Ok(());
+    };
+    let height = change.header().height;
+    loop {
+        match check.cosigner.hash_at(height)? {
+            Some(ours) if ours == change.header_hash() => return Ok(()),
+            Some(_) => return Err(Refusal::OtherChange(height).into()),
+            None => tokio::time::sleep(POLL_INTERVAL).await,
+        }
+    }
 }
 
 /// Waits until all other members have said how far they are.
@@ -170,6 +194,20 @@ async fn ask_all(check: &RollbackCheck) -> Result<Survey<'_>, Failure> {
             survey.answers.insert(member, answer);
         }
     }
+}
+
+/// Whether `member` can recover now, but no longer once the change to `next` is recorded.
+pub(crate) fn is_prevented_by(current: &v1::MemberSet, next: &v1::MemberSet, member: u64) -> bool {
+    check_policy(current, member).is_ok() && check_recorded(next, member).is_err()
+}
+
+/// A dishonest member may hide the certificate of a recorded change, and what the old node signed after it.
+/// With `detect_only`, the offices have accepted that risk, and the change waits for this very node.
+fn check_recorded(set: &v1::MemberSet, me: u64) -> Result<(), Refusal> {
+    if set.policy.is_some_and(|policy| policy.detect_only) {
+        return Ok(());
+    }
+    check_policy(set, me)
 }
 
 fn check_policy(set: &v1::MemberSet, me: u64) -> Result<(), Refusal> {

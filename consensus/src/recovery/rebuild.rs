@@ -32,11 +32,38 @@ impl Rebuild<'_> {
         height: u64,
         certificate: &v1::Checkpoint,
     ) -> Result<StateStore, DataError> {
-        let kept = self.versions.snapshots()?;
-        let base = kept
-            .iter()
-            .map(|(kept, _)| *kept)
-            .rfind(|kept| *kept <= height);
+        self.state_from(self.snapshot_up_to(height)?, height, certificate)
+    }
+
+    /// The same for a stopped node whose state ends earlier, with the block at `tip`. After a repair, it has no
+    /// snapshot, and its Raft log may continue only that state.
+    pub(crate) fn state_after(
+        &self,
+        tip: u64,
+        height: u64,
+        certificate: &v1::Checkpoint,
+    ) -> Result<StateStore, DataError> {
+        if self.snapshot_up_to(height)? >= Some(tip) {
+            return self.state_at(height, certificate);
+        }
+        // It has no note, so a start removes it if this is interrupted.
+        self.versions.create_snapshot(tip)?;
+        let made = self.state_from(Some(tip), height, certificate);
+        self.versions.remove_snapshot(tip)?;
+        made
+    }
+
+    fn snapshot_up_to(&self, height: u64) -> Result<Option<u64>, DataError> {
+        let mut kept = self.versions.snapshots()?.into_iter().map(|(kept, _)| kept);
+        Ok(kept.rfind(|kept| *kept <= height))
+    }
+
+    fn state_from(
+        &self,
+        base: Option<u64>,
+        height: u64,
+        certificate: &v1::Checkpoint,
+    ) -> Result<StateStore, DataError> {
         let disk = self.versions.temporary(base)?;
         let made = StateStore::open(disk, &self.chain.id)?;
         ensure_genesis(self.chain, &made)?;
@@ -85,8 +112,11 @@ impl Rebuild<'_> {
 }
 
 /// Removes the bodies that `state` has erased from its files, so that a backup lacks them.
-pub(crate) fn compact_erased(state: &StateStore) -> Result<(), DataError> {
-    erasures::sweep_all(state)?;
+pub(crate) fn compact_erased(
+    state: &StateStore,
+    cancelled: &CancellationToken,
+) -> Result<(), DataError> {
+    erasures::sweep_all(state, cancelled)?;
     let keys = erasures::body_keys(&erasures::unfinished(state)?);
     erasures::compact_all(state, keys)
 }

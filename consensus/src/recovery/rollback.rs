@@ -8,9 +8,9 @@
 //! too, so that all can start at the same time.
 //!
 //! With n members, this one included, ceil(n/2) of the others must answer. This overlaps with every
-//! majority that this node was part of, because majority - 1 + ceil(n/2) > n - 1. One case is not
-//! detected: a vote or cosignature that reached only members that are down now. Answers are checked
-//! in `cosign`.
+//! majority that this node was part of, because majority - 1 + ceil(n/2) > n - 1. A cosignature may have reached
+//! only one member, so the rest get one more deadline to answer. What only silent members know is not
+//! detected. Answers are checked in `cosign`.
 //!
 //! Two of three members would thus wait for the third after every restart. Under `detect_only`, the
 //! operator may vouch for the disk instead ([`RollbackCheck::resume`]), and the check goes on beside Raft.
@@ -112,6 +112,16 @@ impl RollbackCheck {
                 }
             }
         }
+        let of_the_rest = async {
+            while !survey.unanswered().is_empty() {
+                let answer = survey.next().await?;
+                survey.answers.extend(answer);
+            }
+            Ok::<_, Failure>(())
+        };
+        tokio::time::timeout(self.deadline, of_the_rest)
+            .await
+            .unwrap_or(Ok(()))?;
         self.cosigner.set_guard_complete()?;
         let (term, took) = (survey.term(), self.started.elapsed());
         tracing::info!(

@@ -82,20 +82,19 @@ impl<'a> Stopped<'a> {
         let Some((height, certificate)) = self.newest_certificate()? else {
             return Ok(None);
         };
-        let tip = apply::tip(&self.state)?;
-        let state = if tip.is_some_and(|tip| tip.header.height == height) {
-            self.state.clone()
-        } else {
-            let rebuild = Rebuild {
-                chain: self.chain,
-                versions: self.versions,
-                log: &self.log,
-                state: &self.state,
-                cancelled: CancellationToken::new(),
-            };
-            rebuild.state_at(height, &certificate)?
+        let rebuild = Rebuild {
+            chain: self.chain,
+            versions: self.versions,
+            log: &self.log,
+            state: &self.state,
+            cancelled: CancellationToken::new(),
         };
-        compact_erased(&state)?;
+        let state = match apply::tip(&self.state)?.map(|tip| tip.header.height) {
+            Some(tip) if tip == height => self.state.clone(),
+            Some(tip) if tip < height => rebuild.state_after(tip, height, &certificate)?,
+            _ => rebuild.state_at(height, &certificate)?,
+        };
+        compact_erased(&state, &CancellationToken::new())?;
         self.versions.stage_backup(&*state.disk())?;
         Ok(Some(certificate))
     }

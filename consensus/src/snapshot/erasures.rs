@@ -4,6 +4,7 @@
 //! as finished, so nothing is lost in a crash, and those of an older program are found, too. A state from
 //! another node or a backup lists none as finished. `raft::eraser` removes the bodies.
 
+use std::io;
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -14,6 +15,7 @@ use cairn_storage::StateStore;
 use cairn_storage::erased::{self, Purged};
 use tokio::sync::Notify;
 use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
 
 use crate::damage::DataError;
 use crate::locked;
@@ -45,7 +47,7 @@ pub enum ErasureStep {
     Transfer,
     /// The Raft log is being purged and rewritten.
     Log,
-    /// An older state is in use.
+    /// An older state is in use, or another one is being received.
     Backup,
 }
 
@@ -99,11 +101,17 @@ pub(crate) fn body_keys<'a>(erasures: impl IntoIterator<Item = &'a Erasure>) -> 
 }
 
 /// Removes the bodies of erased kinds from the files of a state that nobody else reads.
-pub(crate) fn sweep_all(state: &StateStore) -> Result<(), DataError> {
+pub(crate) fn sweep_all(
+    state: &StateStore,
+    cancelled: &CancellationToken,
+) -> Result<(), DataError> {
     while let Some(mut sweep) = state.unfinished_sweep()? {
         while !sweep.is_done() {
             let mut keys = Vec::new();
             for _ in 0..PAGES_PER_STRETCH {
+                if cancelled.is_cancelled() {
+                    return Err(io::Error::from(io::ErrorKind::Interrupted).into());
+                }
                 keys.extend(state.sweep_page(&mut sweep)?);
             }
             compact_all(state, keys)?;

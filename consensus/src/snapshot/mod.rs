@@ -112,6 +112,7 @@ struct Inner {
     /// Snapshots that are no longer kept but may still be being sent.
     retired: Vec<Arc<StoredSnapshot>>,
     installs: u64,
+    missed: u64,
     /// The position that openraft was given without a snapshot.
     awaited: Option<SnapshotMeta>,
     /// The index up to which the log may be purged, as last returned by [`Snapshots::settle`].
@@ -376,6 +377,16 @@ impl Snapshots {
 
     pub(crate) fn versions(&self) -> &Arc<dyn DatabaseVersions> {
         &self.versions
+    }
+
+    /// Notes that a connected member needs a snapshot while there is none.
+    pub(crate) fn note_missed(&self) {
+        locked(&self.inner).missed += 1;
+    }
+
+    /// How often that has happened since the start.
+    pub(crate) fn missed(&self) -> u64 {
+        locked(&self.inner).missed
     }
 
     /// How many states from other members were installed since the start.

@@ -58,16 +58,19 @@ pub(crate) fn check(
     Ok(())
 }
 
-/// Like [`check_all`], for a state from elsewhere, whose erasures are marked as unfinished.
+/// Like [`check_all`], for a state from elsewhere, whose erasures are marked as unfinished. Also returns whether
+/// a body was erased.
 pub(crate) fn check_state(
     chain: &Chain,
     state: &StateStore,
     certified: &CertifiedCheckpoint,
     meter: &Meter,
 ) -> Result<(Checked, bool), DataError> {
-    let (checked, has_erased) = check_all(chain, state, Some(certified), meter)?;
-    // What another node has removed from its files says nothing about this node's.
-    state.forget_swept()?;
+    let (checked, tally) = check_all(chain, state, Some(certified), meter)?;
+    // The tables have come along, so what was swept in them need not be swept again.
+    state.limit_swept(&tally.unswept)?;
+    // What another node has removed from its other files says nothing about this node's.
+    let has_erased = tally.has_erased;
     let below = if has_erased { 0 } else { checked.blocks };
     state.set_purged(Purged {
         below,
@@ -76,13 +79,13 @@ pub(crate) fn check_state(
     Ok((checked, has_erased))
 }
 
-/// Verifies everything in a state that a certificate covers, on all cores. Also returns whether a body was erased.
+/// Verifies everything in a state that a certificate covers, on all cores.
 pub(crate) fn check_all(
     chain: &Chain,
     state: &StateStore,
     certified: Option<&CertifiedCheckpoint>,
     meter: &Meter,
-) -> Result<(Checked, bool), DataError> {
+) -> Result<(Checked, Tally), DataError> {
     let plan = Plan::new(chain, state, certified, &secret())?;
     let (last, parts) = (plan.header.height, plan.costs().len());
     let newest = state.latest_checkpoint()?;
@@ -107,8 +110,8 @@ pub(crate) fn check_all(
             .map(|tally| locked(&all).add(&tally))
             .map_err(DataError::from),
     })?;
-    let all = locked(&all);
-    Ok((plan.finish(&all)?, all.has_erased))
+    let all = std::mem::take(&mut *locked(&all));
+    Ok((plan.finish(&all)?, all))
 }
 
 /// Verifies the certificates of one page of heights, and that each belongs to the block at its height.

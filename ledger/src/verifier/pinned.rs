@@ -146,6 +146,7 @@ mod tests {
             let next = receipt.epoch_changes[question.known_epoch as usize].clone();
             let answer = v1::GetEpochChangesResponse {
                 epoch_changes: vec![next],
+                waiting_epoch: 0,
             };
             assert!(pinned.learn(&answer).unwrap());
             assert!(!pinned.learn(&answer).unwrap());
@@ -170,6 +171,7 @@ mod tests {
 
         let answer = v1::GetEpochChangesResponse {
             epoch_changes: receipt.epoch_changes.clone(),
+            waiting_epoch: 0,
         };
         pinned.learn(&answer).unwrap();
         pinned.complete(&mut short.epoch_changes, short.checkpoint.as_ref());

@@ -444,6 +444,53 @@ mod tests {
         }
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn no_announcement_cuts_into_a_large_answer() {
+        const SIZE: usize = 60_000;
+        let listener = public(axum::Router::new().route("/", get(async || vec![b'x'; SIZE])));
+        let slot = listener
+            .slots
+            .enter(Ipv4Addr::LOCALHOST.into())
+            .await
+            .unwrap();
+        let address = slot.connection.limits().calls.clone();
+        let neighbour = ConnectionCalls::new(address, listener.public.clone().unwrap());
+        let (client, stream) = tokio::io::duplex(29);
+        tokio::spawn(listener.connect(stream, slot, CancellationToken::new()));
+        // The limit falls and rises while a frame is half written.
+        let (near, far) = tokio::io::duplex(1 << 10);
+        tokio::spawn(async move {
+            let ((mut from_node, mut to_node), (mut from_client, mut to_client)) =
+                (tokio::io::split(client), tokio::io::split(far));
+            tokio::spawn(async move { tokio::io::copy(&mut from_client, &mut to_node).await });
+            for count in 1_u32.. {
+                to_client.write_u8(from_node.read_u8().await?).await?;
+                if count.is_multiple_of(70_000) {
+                    let _held = Vec::from_iter(std::iter::from_fn(|| neighbour.admit().ok()));
+                    assert_eq!(neighbour.allowed(), 4);
+                } else if count.is_multiple_of(5_000) {
+                    tokio::time::sleep(Duration::from_millis(500)).await;
+                }
+            }
+            std::io::Result::Ok(())
+        });
+        let (mut calls, connection) = h2::client::handshake(near).await.unwrap();
+        tokio::spawn(connection);
+        let mut limits = std::collections::BTreeSet::new();
+        for _ in 0..4 {
+            let request = Request::get("http://node/").body(()).unwrap();
+            let (answer, _) = calls.send_request(request, true).unwrap();
+            let (mut body, mut received) = (answer.await.unwrap().into_body(), Vec::new());
+            while let Some(part) = body.data().await.transpose().unwrap() {
+                body.flow_control().release_capacity(part.len()).unwrap();
+                received.extend(part);
+                limits.insert(calls.current_max_send_streams());
+            }
+            assert!(received == [b'x'; SIZE]);
+        }
+        assert!(limits.len() > 2, "{limits:?}");
+    }
+
     #[tokio::test]
     async fn a_single_call_comes_before_the_many_of_another_connection() {
         let began = Arc::new(Mutex::new(Vec::new()));

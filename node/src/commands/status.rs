@@ -83,7 +83,7 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
     let peers = status.peers.iter().map(|peer| {
         fields! {
             peer, raft_id, institution, address, connected, trouble, takes_no_part, cosigned_height,
-            clock_ahead_ms, round_trip_ms
+            clock_ahead_ms, round_trip_ms, disagrees_at
         }
     });
     let mut json = fields! {
@@ -93,7 +93,7 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
         pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
         newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms,
         pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step, wrong_setting,
-        listed_raft_id, prepared, recovery, unanswered, can_resume, transfer
+        listed_raft_id, prepared, recovery, unanswered, can_resume, transfer, waiting_epoch
     };
     json["cosigners"] = status
         .cosigners
@@ -179,7 +179,12 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
     if !status.transfer.is_empty() {
         lines.push(format!("snapshot   {}", status.transfer));
     }
-    if status.prepared {
+    if status.waiting_epoch > 0 {
+        lines.push(format!(
+            "waiting    change {} of the members, for its certificate",
+            status.waiting_epoch
+        ));
+    } else if status.prepared {
         let ends = "until cairn member activate activates it, or cairn member withdraw cancels it";
         lines.push(format!("prepared   a change of members, {ends}"));
         lines.extend(status.prepared_nodes.iter().map(prepared_node));

@@ -16,6 +16,9 @@ const MAX_CLOCK_SKEW_MS: u64 = 1_000;
 /// With the default delay, a longer removal of erased bodies ends more than an hour after the erasure.
 const MAX_ERASURE_MS: u64 = 1_800_000;
 
+/// A change of members is usually certified within a moment.
+const MAX_CHANGE_MS: u64 = 3_000;
+
 /// The threshold of low disk space, which is also that of the alert in `packaging/monitoring`.
 const MIN_FREE_BYTES: u64 = 2 << 30;
 
@@ -137,6 +140,34 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             format!(
                 "a member signed two headers for one height ({proofs} proofs): export them with cairn audit \
                  evidence, and consult the other members before restarting any node"
+            ),
+        );
+    }
+    for peer in &status.peers {
+        let (Some(height), id, name) = (peer.disagrees_at, peer.raft_id, &peer.institution) else {
+            continue;
+        };
+        add(
+            format!(
+                "这个节点和{name}（{id}）的第 {height} 个区块不同，这还不能说明哪一方有错。\
+                 请不要删除任何数据，各机构先商量，不要重启节点。"
+            ),
+            format!(
+                "this node and {name} ({id}) disagree about block {height}, which does not show who is wrong: delete \
+                 nothing, and consult the other members before restarting any node (docs/emergencies.md, A member \
+                 signed two histories)"
+            ),
+        );
+    }
+    if status.waiting_epoch > 0 && status.uncertified_ms > MAX_CHANGE_MS {
+        let epoch = status.waiting_epoch;
+        add(
+            format!(
+                "第 {epoch} 次成员变更已经记录，正等待现有成员机构认证，不能撤回。请用现有密钥恢复缺席的节点。"
+            ),
+            format!(
+                "change {epoch} of the members is recorded, and waits for the certificate of the present members. It \
+                 cannot be withdrawn: bring back those that are absent, with their present keys"
             ),
         );
     }

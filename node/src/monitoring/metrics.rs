@@ -514,7 +514,7 @@ impl Metrics {
         set(&self.needed_cosigners, cosigners.needed.into());
         set(&self.answering_roles, cosigners.answering_roles.into());
         set(&self.needed_roles, cosigners.needed_roles.into());
-        set(&self.equivocations, status.equivocations);
+        set(&self.equivocations, status.conflicts);
         set(&self.log_fork, u64::from(status.log_fork.is_some()));
         set(&self.leader, u64::from(status.raft_state == "leader"));
         set(&self.stopped, u64::from(status.stopped.is_some()));

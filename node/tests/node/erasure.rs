@@ -274,22 +274,41 @@ async fn a_member_that_the_ledger_needs_is_not_kept_waiting_for_an_erasure() {
     let secret = Secret::new(&cluster, 1);
     let erasure = secret.erasure(&cluster);
     for entry in [&secret.entry, &erasure] {
-        let request = v1::SubmitEntryRequest {
-            entry: cairn_ledger::canonical::encode(entry),
-            wait_for: v1::WaitFor::Committed.into(),
-        };
-        cluster
-            .ledger(leader)
-            .await
-            .submit_entry(request)
-            .await
-            .unwrap();
+        cluster.committed(leader, entry).await;
     }
     wait_until_pending(&cluster, leader, 1).await;
     cluster.start(away).await;
     cluster.certified(away, erasure).await;
     cluster.run_ok("purge-erased", away, &[]).await;
     secret.assert_gone_from(&cluster.data(away));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_restarted_leader_catches_up_while_an_erasure_is_pending() {
+    let mut cluster = Cluster::in_edition(7);
+    cluster.form().await;
+    let mut height = 0;
+    for number in 0..15 {
+        height = cluster
+            .committed(1, &Secret::new(&cluster, number).entry)
+            .await;
+    }
+    cluster
+        .certified(1, erasure_of_documents(&cluster, height))
+        .await;
+    let old = cluster.leader().await;
+    cluster.stop(old).await;
+    let missed = cluster.certified(old % 4 + 1, cluster.evidence(1)).await;
+    cluster.start(old).await;
+    cluster.caught_up(old, missed.height).await;
+    // No node had to begin the removal for that.
+    for id in 1..=4 {
+        let status = cluster.status(id).await;
+        assert!(
+            status.pending_erasures == 1 && status.erasure_starts_in_ms > 0,
+            "{status:?}"
+        );
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -4,7 +4,7 @@ use std::fs;
 
 use cairn_testnet::copy_folder;
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, eventually};
 
 const OLDER: &str = "this node's data is older than what it signed";
 
@@ -41,6 +41,37 @@ async fn an_old_copy_of_a_data_folder_stops_its_node_and_the_newer_one_goes_on()
     cluster.caught_up(4, others.height).await;
     let last = cluster.certified(4, cluster.evidence(9)).await;
     assert!(last.height > others.height);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_restarted_witness_remembers_what_was_cosigned_in_an_outage() {
+    let mut cluster = Cluster::with_threshold(4);
+    cluster.form().await;
+    cluster.certified(1, cluster.evidence(0)).await;
+    cluster.stop(4).await;
+    cluster.stop(2).await;
+    let (data, old) = (cluster.data(2), cluster.folder(2).join("old"));
+    copy_folder(&data, &old).unwrap();
+    cluster.start(2).await;
+    let (before, mut number) = (cluster.status(1).await.applied_height, 0);
+    eventually(async || {
+        number += 1;
+        cluster.committed(1, &cluster.evidence(number)).await;
+        let peers = cluster.status(1).await.peers;
+        let has_seen = peers
+            .iter()
+            .any(|it| it.raft_id == 2 && it.cosigned_height > before);
+        has_seen.then_some(()).ok_or(format!("{peers:?}"))
+    })
+    .await;
+
+    (1..=3).for_each(|id| cluster.kill(id));
+    fs::remove_dir_all(&data).unwrap();
+    fs::rename(&old, &data).unwrap();
+    for id in [1, 3, 4, 2] {
+        cluster.start(id).await;
+    }
+    cluster.wait_for_log(2, OLDER).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -2025,6 +2025,9 @@ pub struct PeerStatus {
     /// far as this node knows.
     #[prost(string, tag = "9")]
     pub takes_no_part: ::prost::alloc::string::String,
+    /// The first height at which it cosigned another header than this node's, since this node's start. Absent: none.
+    #[prost(uint64, optional, tag = "10")]
+    pub disagrees_at: ::core::option::Option<u64>,
 }
 /// Something that is wrong, and what to do.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2076,7 +2079,7 @@ pub struct GetNodeStatusResponse {
     /// The other members.
     #[prost(message, repeated, tag = "12")]
     pub peers: ::prost::alloc::vec::Vec<PeerStatus>,
-    /// Number of conflicting cosignatures that this node has stored.
+    /// Number of stored proofs that a present member's key signed two headers for one height.
     #[prost(uint64, tag = "13")]
     pub equivocations: u64,
     /// Which leader sent members different Raft logs, in words. Empty: none, as far as this node knows.
@@ -2187,6 +2190,9 @@ pub struct GetNodeStatusResponse {
     /// Those of the faults that follow from no other field: damaged files, and a map that has outgrown its memory.
     #[prost(message, repeated, tag = "48")]
     pub data_faults: ::prost::alloc::vec::Vec<Fault>,
+    /// The epoch of a change of members that is recorded, and waits for its certificate. 0: there is none.
+    #[prost(uint64, tag = "49")]
+    pub waiting_epoch: u64,
 }
 /// The members that can cosign, and what a certificate needs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6254,6 +6260,9 @@ pub struct GetEpochChangesResponse {
     /// The changes after known_epoch, in order: at most 100, and as many as fit.
     #[prost(message, repeated, tag = "1")]
     pub epoch_changes: ::prost::alloc::vec::Vec<EpochChange>,
+    /// The epoch of a change that is recorded, and waits for its certificate. This has no proof. 0: there is none.
+    #[prost(uint64, tag = "2")]
+    pub waiting_epoch: u64,
 }
 /// The request of ListEquivocations.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

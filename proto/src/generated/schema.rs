@@ -1075,6 +1075,7 @@ pub(crate) static GET_EPOCH_CHANGES_REQUEST: Schema = Schema { name: "GetEpochCh
 impl Described for crate::v1::GetEpochChangesRequest { fn schema() -> &'static Schema { &GET_EPOCH_CHANGES_REQUEST } }
 pub(crate) static GET_EPOCH_CHANGES_RESPONSE: Schema = Schema { name: "GetEpochChangesResponse", doc: doc!("The answer of GetEpochChanges."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "epoch_changes", doc: doc!("The changes after known_epoch, in order: at most 100, and as many as fit."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "waiting_epoch", doc: doc!("The epoch of a change that is recorded, and waits for its certificate. This has no proof. 0: there is none."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetEpochChangesResponse { fn schema() -> &'static Schema { &GET_EPOCH_CHANGES_RESPONSE } }
 pub(crate) static LIST_EQUIVOCATIONS_REQUEST: Schema = Schema { name: "ListEquivocationsRequest", doc: doc!("The request of ListEquivocations."), label: NO_LABEL, fields: &[

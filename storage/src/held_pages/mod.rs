@@ -70,6 +70,11 @@ impl<D: Disk> HeldPages<D> {
         self.pages.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The disk below with all pages, for a simulated copy.
+    pub(crate) fn stored(&self) -> Result<&D, DiskError> {
+        self.store(&mut self.pages()).map(|()| self.below())
+    }
+
     /// Stores all held pages.
     fn store(&self, pages: &mut Held) -> Result<(), DiskError> {
         let mut batch = Batch::new();

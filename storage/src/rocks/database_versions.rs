@@ -237,7 +237,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         let mut open = self.opened();
         self.remove_dropped(&mut open);
         self.remove_incoming(&open)?;
-        Ok(open.dropped.is_empty())
+        Ok(open.dropped.is_empty() && open.begun.is_none())
     }
 
     fn free_bytes(&self) -> Result<u64, DiskError> {

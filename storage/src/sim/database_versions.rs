@@ -1,16 +1,20 @@
 //! Simulated versions: each is a simulated disk, and a copy is one file with all pairs.
 //!
 //! Keeps the guarantees of [`DatabaseVersions`] across [`SimDatabaseVersions::crash`]: pointer,
-//! copies and notes are durable at once, and a version that was only begun is lost.
+//! copies and notes are durable at once, and a version that was only begun is lost. Received bytes and a staged
+//! backup stay, and the map's upper pages are held in memory, as with RocksDB.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::{Buf, BufMut, Bytes};
 
 use crate::database_versions::{DatabaseVersions, SnapshotFile};
-use crate::disk::{Batch, Disk, DiskError, Durability, Limit};
-use crate::sim::SimDisk;
+use crate::disk::{Batch, Disk, DiskError, Durability};
+use crate::held_pages::HeldPages;
+use crate::sim::{Medium, SimDisk};
+
+type Database = HeldPages<SimDisk>;
 
 /// The one file of a simulated copy.
 const PAIRS: &str = "pairs";
@@ -21,16 +25,52 @@ const ROOM: u64 = 1 << 30;
 #[derive(Debug, Clone, Default)]
 struct Disks {
     current: SimDisk,
-    begun: Option<SimDisk>,
-    incoming: Option<Vec<u8>>,
+    /// The current version, once it is open.
+    open: Option<Arc<Database>>,
+    begun: Option<Arc<Database>>,
+    temporary: Vec<Weak<Database>>,
+    /// Replaced and temporary versions, which exist for as long as anybody reads them.
+    dropped: Vec<Weak<Mutex<Medium>>>,
+    incoming: Incoming,
     kept: BTreeMap<u64, (Bytes, Option<Bytes>)>,
     backup: Option<SimDisk>,
+    /// Each command that makes a backup has a clone.
+    backup_lock: Arc<()>,
+    page_bytes: usize,
+}
+
+/// The file that another node sends, or has sent.
+#[derive(Debug, Clone, Default)]
+struct Incoming {
+    /// The sender and its offer.
+    source: (u64, Vec<SnapshotFile>),
+    bytes: Vec<u8>,
+    is_arriving: bool,
 }
 
 impl Disks {
-    /// Bytes of the copy that is being received.
-    fn incoming(&self) -> u64 {
-        self.incoming.as_ref().map_or(0, |file| file.len() as u64)
+    fn current(&mut self) -> Result<Arc<Database>, DiskError> {
+        let open = self
+            .open
+            .clone()
+            .map_or_else(|| self.database(self.current.clone()), Ok)?;
+        Ok(self.open.insert(open).clone())
+    }
+
+    fn database(&self, disk: SimDisk) -> Result<Arc<Database>, DiskError> {
+        HeldPages::open(disk, self.page_bytes).map(Arc::new)
+    }
+
+    fn begin(&mut self, disk: SimDisk) -> Result<Arc<dyn Disk>, DiskError> {
+        let begun = self.database(disk)?;
+        self.begun = Some(begun.clone());
+        Ok(begun)
+    }
+
+    fn remove_incoming(&mut self) {
+        if !self.incoming.is_arriving && self.begun.is_none() {
+            self.incoming = Incoming::default();
+        }
     }
 }
 
@@ -51,17 +91,21 @@ impl SimDatabaseVersions {
     pub fn crash(&self, keep: impl FnOnce(u64) -> u64) -> SimDatabaseVersions {
         let mut disks = self.disks();
         if let Some(begun) = disks.begun.take() {
-            let _dead = begun.crash(|_| 0);
+            let _dead = begun.below().crash(|_| 0);
         }
         let mut kept = disks.kept.clone();
         kept.retain(|_, (_, note)| note.is_some());
         Self {
             disks: Arc::new(Mutex::new(Disks {
                 current: disks.current.crash(keep),
-                begun: None,
-                incoming: None,
+                incoming: Incoming {
+                    is_arriving: false,
+                    ..disks.incoming.clone()
+                },
                 kept,
-                backup: None,
+                backup: disks.backup.clone(),
+                page_bytes: disks.page_bytes,
+                ..Disks::default()
             })),
         }
     }
@@ -74,8 +118,39 @@ impl SimDatabaseVersions {
     /// Whether a version was begun or is being received and not yet adopted, and its disk.
     pub fn begun(&self) -> (bool, Option<SimDisk>) {
         let disks = self.disks();
-        let there = disks.begun.is_some() || disks.incoming.is_some();
-        (there, disks.begun.clone())
+        let there = disks.begun.is_some() || disks.incoming.is_arriving;
+        (there, disks.begun.as_ref().map(|it| it.below().clone()))
+    }
+
+    /// Sets the memory for the map's upper pages, of the versions that are opened from now on.
+    pub fn hold_pages(&self, bytes: usize) {
+        self.disks().page_bytes = bytes;
+    }
+
+    /// Keeps a staged backup from being removed, until the result is dropped. `None`: another command has the lock.
+    pub fn lock_backup(&self) -> Option<Arc<()>> {
+        let lock = &self.disks().backup_lock;
+        (Arc::strong_count(lock) == 1).then(|| lock.clone())
+    }
+
+    /// All that a search of the folder would find, by place.
+    pub fn contents(&self) -> [(&'static str, Vec<Bytes>); 5] {
+        let disks = self.disks();
+        let dropped = disks.dropped.iter().filter_map(Weak::upgrade);
+        let dropped = dropped.flat_map(|medium| SimDisk { medium, start: 0 }.contents());
+        [
+            ("the state", disks.current.contents()),
+            (
+                "a snapshot",
+                disks.kept.values().map(|it| it.0.clone()).collect(),
+            ),
+            ("another version", dropped.collect()),
+            (
+                "a staged backup",
+                disks.backup.iter().flat_map(SimDisk::contents).collect(),
+            ),
+            ("received files", vec![disks.incoming.bytes.clone().into()]),
+        ]
     }
 
     /// Takes the state that was staged for a backup.
@@ -103,7 +178,7 @@ fn not_begun() -> DiskError {
 
 fn pairs_of(disk: &SimDisk) -> Bytes {
     let mut bytes = Vec::new();
-    for (key, value) in disk.dump() {
+    for (key, value) in disk.pairs_with_remnants() {
         for part in [key, value] {
             bytes.put_u64(part.len() as u64);
             bytes.put_slice(&part);
@@ -129,36 +204,53 @@ fn disk_of(mut bytes: Bytes) -> Result<SimDisk, DiskError> {
 
 impl DatabaseVersions for SimDatabaseVersions {
     fn current(&self) -> Result<Arc<dyn Disk>, DiskError> {
-        Ok(Arc::new(self.disk()))
+        Ok(self.disks().current()?)
     }
 
     fn begin(&self) -> Result<Arc<dyn Disk>, DiskError> {
-        let disk = SimDisk::new();
-        self.disks().begun = Some(disk.clone());
-        Ok(Arc::new(disk))
+        self.disks().begin(SimDisk::new())
     }
 
     fn abort(&self) {
         let mut disks = self.disks();
-        (disks.begun, disks.incoming) = (None, None);
+        (disks.begun, disks.incoming.is_arriving) = (None, false);
+    }
+
+    fn discard(&self) -> Result<(), DiskError> {
+        self.abort();
+        self.disks().remove_incoming();
+        Ok(())
+    }
+
+    fn remove_unused(&self) -> Result<bool, DiskError> {
+        let mut disks = self.disks();
+        if disks.backup.is_some() && Arc::strong_count(&disks.backup_lock) > 1 {
+            return Ok(false);
+        }
+        disks.backup = None;
+        disks.remove_incoming();
+        disks.dropped.retain(|it| it.strong_count() > 0);
+        Ok(disks.dropped.is_empty() && !disks.incoming.is_arriving && disks.begun.is_none())
     }
 
     fn free_bytes(&self) -> Result<u64, DiskError> {
-        let disks = self.disks();
-        Ok(ROOM.saturating_sub(disks.incoming()))
+        Ok(ROOM.saturating_sub(self.disks().incoming.bytes.len() as u64))
     }
 
     fn adopt(&self) -> Result<Arc<dyn Disk>, DiskError> {
         let mut disks = self.disks();
         let begun = disks.begun.take().ok_or_else(not_begun)?;
         begun.sync()?;
-        disks.current = begun.clone();
-        Ok(Arc::new(begun))
+        let replaced = std::mem::replace(&mut disks.current, begun.below().clone());
+        disks.dropped.push(Arc::downgrade(&replaced.medium));
+        disks.open = Some(begun.clone());
+        Ok(begun)
     }
 
     fn create_snapshot(&self, height: u64) -> Result<(), DiskError> {
         let mut disks = self.disks();
-        disks.current.sync()?;
+        disks.remove_incoming();
+        disks.current()?.stored()?.sync()?;
         let pairs = pairs_of(&disks.current);
         disks.kept.insert(height, (pairs, None));
         Ok(())
@@ -208,41 +300,47 @@ impl DatabaseVersions for SimDatabaseVersions {
     }
 
     fn stage_backup(&self, state: &dyn Disk) -> Result<(), DiskError> {
-        let (copy, mut batch) = (SimDisk::new(), Batch::new());
-        for (key, value) in state.scan(&[], &[], Limit::pairs(usize::MAX))? {
-            batch.put(key.to_vec(), value.to_vec());
-        }
-        copy.write(&batch, Durability::Synced)?;
-        self.disks().backup = Some(copy);
+        let mut disks = self.disks();
+        let mut temporary = disks.temporary.iter().filter_map(Weak::upgrade);
+        let temporary = temporary.find(|it| std::ptr::addr_eq(Arc::as_ptr(it), state));
+        let database = temporary.map_or_else(|| disks.current(), Ok)?;
+        disks.backup = Some(disk_of(pairs_of(database.stored()?))?);
         Ok(())
     }
 
     fn temporary(&self, from: Option<u64>) -> Result<Arc<dyn Disk>, DiskError> {
         let pairs = from.map(|height| self.read_file(height, PAIRS, 0, usize::MAX));
-        Ok(Arc::new(disk_of(pairs.transpose()?.unwrap_or_default())?))
+        let disk = disk_of(pairs.transpose()?.unwrap_or_default())?;
+        let mut disks = self.disks();
+        disks.dropped.push(Arc::downgrade(&disk.medium));
+        let database = disks.database(disk)?;
+        disks.temporary.push(Arc::downgrade(&database));
+        Ok(database)
     }
 
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError> {
-        let mut disks = self.disks();
-        let (pairs, _) = disks.kept.get(&height).ok_or_else(|| absent(height))?;
-        let disk = disk_of(pairs.clone())?;
-        disks.begun = Some(disk.clone());
-        Ok(Arc::new(disk))
+        let disk = disk_of(self.read_file(height, PAIRS, 0, usize::MAX)?)?;
+        self.disks().begin(disk)
     }
 
-    fn receive(&self, _from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError> {
+    fn receive(&self, from: u64, files: &[SnapshotFile]) -> Result<u64, DiskError> {
         if files.iter().any(|file| file.name != PAIRS) {
             return Err(not_begun());
         }
-        let mut disks = self.disks();
-        disks.begun = None;
-        disks.incoming = Some(Vec::new());
-        Ok(0)
+        let (mut disks, source) = (self.disks(), (from, files.to_vec()));
+        if disks.incoming.source != source {
+            (disks.incoming.source, disks.incoming.bytes) = (source, Vec::new());
+        }
+        (disks.begun, disks.incoming.is_arriving) = (None, true);
+        Ok(disks.incoming.bytes.len() as u64)
     }
 
     fn write_file(&self, _name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {
         let mut disks = self.disks();
-        let file = disks.incoming.as_mut().ok_or_else(not_begun)?;
+        if !disks.incoming.is_arriving {
+            return Err(not_begun());
+        }
+        let file = &mut disks.incoming.bytes;
         let from = usize::try_from(offset).unwrap_or(usize::MAX);
         let end = from.saturating_add(bytes.len());
         if end as u64 > ROOM {
@@ -259,9 +357,10 @@ impl DatabaseVersions for SimDatabaseVersions {
 
     fn received(&self) -> Result<Arc<dyn Disk>, DiskError> {
         let mut disks = self.disks();
-        let file = disks.incoming.take().ok_or_else(not_begun)?;
-        let disk = disk_of(file.into())?;
-        disks.begun = Some(disk.clone());
-        Ok(Arc::new(disk))
+        if !std::mem::take(&mut disks.incoming.is_arriving) {
+            return Err(not_begun());
+        }
+        let disk = disk_of(disks.incoming.bytes.clone().into())?;
+        disks.begin(disk)
     }
 }

@@ -8,6 +8,7 @@
 
 mod database_versions;
 mod power;
+mod remnants;
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -17,6 +18,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::Bytes;
 
 pub use self::database_versions::SimDatabaseVersions;
+use self::remnants::Remnant;
 use crate::disk::{Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
 /// A value as written by the batch with this number.
@@ -33,6 +35,7 @@ type Marker = Option<(u64, Bytes)>;
 #[derive(Debug, Default)]
 struct Medium {
     pairs: BTreeMap<Bytes, Vec<Version>>,
+    remnants: Vec<Remnant>,
     /// The newest batch.
     written: u64,
     /// The newest batch that survives a crash.
@@ -212,6 +215,7 @@ impl Medium {
     }
 
     fn roll_back_to(&mut self, batch: u64) {
+        self.remnants.retain(|it| it.removed_by <= batch);
         self.carried.retain(|carries, _| *carries <= batch);
         self.pairs.retain(|_, versions| {
             versions.retain(|version| version.batch <= batch);
@@ -249,6 +253,9 @@ impl Medium {
     fn set(&mut self, key: Bytes, value: Option<Bytes>) {
         let needed = self.forget_history();
         let batch = self.written;
+        if value.as_ref().is_none_or(Bytes::is_empty) {
+            self.keep_remnant(&key);
+        }
         self.tombstones += usize::from(value.is_none());
         let versions = self.pairs.entry(key).or_default();
         let first = versions
@@ -462,6 +469,20 @@ impl Disk for SimDisk {
             Some((key.len() + value.len()) as u64)
         });
         Ok(bytes.sum())
+    }
+
+    fn approximate_bytes_between(&self, first: &[u8], last: &[u8]) -> u64 {
+        let medium = self.medium();
+        let from = medium
+            .pairs
+            .range::<[u8], _>((Bound::Included(first), Bound::Unbounded));
+        let within = from.take_while(|(key, _)| &key[..] <= last);
+        let values = within.filter_map(|(_, versions)| versions.last()?.value.as_ref());
+        values.map(|value| value.len() as u64).sum()
+    }
+
+    fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
+        self.writable("compacting")?.compact(first, last)
     }
 
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {

@@ -304,7 +304,12 @@ fn copies_travel(from: &dyn DatabaseVersions, to: &dyn DatabaseVersions) {
     );
 
     let files = from.files(7).unwrap();
+    assert!(to.remove_unused().unwrap());
     to.receive(1, &files).unwrap();
+    assert!(
+        !to.remove_unused().unwrap(),
+        "the files may have erased bodies"
+    );
     for file in &files {
         let mut offset = 0;
         while offset < file.bytes {

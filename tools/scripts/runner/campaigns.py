@@ -55,7 +55,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "extended": lambda run: rust.stage(run, "extended"),
         "long-tests": lambda run: rust.stage(run, "long-tests"),
         # With fewer seeds, a rare situation may not occur, which fails the campaign.
-        "simulations": program(f"sim --seeds {size(300, 1000)} --from {seed}"),
+        "simulations": program(f"sim --seeds {size(1000, 3000)} --from {seed}"),
         "planted": program("sim --planted"),
         "large-model": command("consensus/model/check --large", SPIN),
         "fuzz": program(f"cairn-fuzz --seed {seed} --seconds {size(5, 30)}"),

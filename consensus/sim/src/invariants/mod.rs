@@ -3,8 +3,12 @@
 pub mod a_chain_only_grows;
 pub mod a_leader_counts_only_its_own_term;
 pub mod acknowledged_is_never_lost;
+pub mod an_old_copy_stops;
+pub mod erased_bytes_are_gone;
 pub mod freshness_is_never_overstated;
+pub mod members_catch_up;
 pub mod no_altered_proof_is_believed;
+pub mod no_honest_member_is_accused;
 pub mod no_node_stops_unexpectedly;
 pub mod no_reply_leaves_before_it_is_durable;
 pub mod no_two_certified_headers_conflict;

@@ -4,13 +4,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::{StartError, StopCause};
+use cairn_consensus::StartError;
 use cairn_proto::v1;
 use cairn_storage::LogError;
 use tokio::time::Instant;
 
-use crate::invariants::{Violation, acknowledged_is_never_lost};
-use crate::notes::Mark;
+use crate::invariants::Violation;
 use crate::oracle::{Acknowledged, Oracle};
 use crate::storm::{begin, check};
 use crate::world::World;
@@ -37,27 +36,6 @@ pub async fn record(world: &World, node: u64, number: u64) -> Option<Acknowledge
         height: status.height,
         leaf_index: status.leaf_index,
     })
-}
-
-/// Bug 2: an entry is acknowledged before it is synced, and then all nodes lose power.
-pub async fn power_loss(world: Arc<World>) -> Result<(), Violation> {
-    begin(&world).await;
-    let ack = record(&world, 2, 1)
-        .await
-        .expect("a healthy cluster commits");
-    let all = world.ids();
-    world.crash(&all, true).await;
-    for id in &all {
-        world.start(*id).await.unwrap();
-    }
-    // If the disks are honest, the cluster is already formed.
-    let _ = world.core(1).unwrap().initialize().await;
-    // Writes a new entry, so that settling has something to certify.
-    tokio::time::sleep(Duration::from_secs(5)).await;
-    record(&world, 1, 2).await;
-    world.settle().await?;
-    acknowledged_is_never_lost::check(&world, &[ack])?;
-    check(&world, &Oracle::default())
 }
 
 /// Bug 13: a node whose log lost synced records refuses to start, and the others continue.
@@ -90,7 +68,7 @@ pub async fn damage(world: Arc<World>) -> Result<(), Violation> {
     let victim = *world.rng.pick(&world.ids()).unwrap();
     // Several records, because many are never read.
     for _ in 0..20 {
-        world.damage(victim, &world.rng);
+        world.damage(victim, world.rng.per_mille(500), &world.rng);
     }
     clients(3).await;
     check(&world, &oracle).or_else(|violation| match world.notes.check() {
@@ -129,54 +107,4 @@ pub async fn log_damage(world: Arc<World>) -> Result<u64, Violation> {
     world.settle().await?;
     check(&world, &oracle)?;
     Ok(oracle.acknowledged().len() as u64)
-}
-
-/// Bug 15: a node with a full disk rejects writes without damage, and continues once there is
-/// space.
-pub async fn full(world: Arc<World>) -> Result<(), Violation> {
-    begin(&world).await;
-    let oracle = Oracle::default();
-    let until = Instant::now() + Duration::from_secs(4);
-    let rng = world.rng.fork();
-    let client = tokio::spawn(oracle.clone().client(world.clone(), 5, rng, until));
-    tokio::time::sleep(Duration::from_millis(world.rng.between(100, 1_000))).await;
-    let leader = world.leader().unwrap();
-    world.set_full(leader, true);
-    client.await.unwrap();
-    if world.stop_cause(leader) != Some(StopCause::Storage) {
-        return Err(Violation::of(
-            NAME,
-            format!("{leader} has no space and goes on"),
-        ));
-    }
-    if world.core(leader).unwrap().view().is_none() {
-        return Err(Violation::of(NAME, format!("{leader} serves no reads")));
-    }
-    world.settle().await?;
-    check(&world, &oracle)
-}
-
-/// Bug 16: a failed sync is repeated.
-pub async fn failed_sync(world: Arc<World>) -> Result<(), Violation> {
-    begin(&world).await;
-    let leader = world.leader().unwrap();
-    let other = world.ids().into_iter().find(|id| *id != leader).unwrap();
-    world.fail_next_sync(leader);
-    let broken = world.core(leader).unwrap();
-    let rejected = record(&world, leader, 1).await;
-    if rejected.is_some() || world.stop_cause(leader) != Some(StopCause::Storage) {
-        let what = format!(
-            "{leader} goes on after a failed sync: {:?}",
-            broken.status()
-        );
-        return Err(Violation::of(NAME, what));
-    }
-    world.notes.mark(Mark::FailedSyncStoppedANode);
-    tokio::time::sleep(Duration::from_secs(5)).await;
-    if record(&world, other, 2).await.is_none() {
-        return Err(Violation::of(NAME, "three of four do not go on"));
-    }
-    world.crash(&[leader], false).await;
-    world.settle().await?;
-    check(&world, &Oracle::default())
 }

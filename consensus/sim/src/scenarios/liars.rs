@@ -58,7 +58,7 @@ pub async fn two_faced_leader(world: &World) -> (u64, BTreeSet<u64>) {
 /// The number of alarms that the members raised.
 pub fn alarms(world: &World) -> u64 {
     let running = world.running();
-    let alarms = running.iter().map(|(_, core)| core.status().equivocations);
+    let alarms = running.iter().map(|(_, core)| core.status().conflicts);
     alarms.sum()
 }
 

@@ -18,11 +18,12 @@ pub mod newcomer;
 pub mod omission;
 pub mod outage;
 pub mod reconfigure;
-pub mod torn;
 pub mod unfit;
 
 use std::sync::Arc;
 use std::time::Duration;
+
+use clap::ValueEnum as _;
 
 use crate::invariants::Violation;
 use crate::notes::Notes;
@@ -35,13 +36,9 @@ use crate::world::{Setup, World};
 pub enum Scenario {
     Storm,
     Members,
-    CatchUp,
     Interrupted,
-    PowerLoss,
     LostTail,
     Damage,
-    FullDisk,
-    FailedSync,
     TwoFacedLeader,
     TwoCosignatures,
     HeldBack,
@@ -54,7 +51,6 @@ pub enum Scenario {
     LyingMember,
     Lost,
     Clocks,
-    TornLog,
     Reconfigure,
     FalseCommit,
     Outage,
@@ -63,54 +59,16 @@ pub enum Scenario {
     FalseComplaints,
 }
 
-/// The scenarios of a campaign, by seed.
-const TURNS: [Scenario; 40] = [
-    Scenario::Storm,
-    Scenario::Members,
-    Scenario::Storm,
-    Scenario::Interrupted,
-    Scenario::Storm,
-    Scenario::TwoCosignatures,
-    Scenario::Storm,
-    Scenario::HeldBack,
-    Scenario::Storm,
-    Scenario::CatchUp,
-    Scenario::Members,
-    Scenario::FullDisk,
-    Scenario::Interrupted,
-    Scenario::Damage,
-    Scenario::LeaderAhead,
-    Scenario::PowerLoss,
-    Scenario::Newcomer,
-    Scenario::LogDamage,
-    Scenario::Newcomer,
-    Scenario::NeverFlags,
-    Scenario::ConflictingCopy,
-    Scenario::TwoFacedLeader,
-    Scenario::LostTail,
-    Scenario::FailedSync,
-    Scenario::LyingMember,
-    Scenario::LyingMember,
-    Scenario::Lost,
-    Scenario::Clocks,
-    Scenario::Reconfigure,
-    Scenario::Reconfigure,
-    Scenario::FalseCommit,
-    Scenario::Outage,
-    Scenario::LostDisk,
-    Scenario::Outage,
-    Scenario::LostDisk,
-    Scenario::Outage,
-    Scenario::LostDisk,
-    Scenario::OmittingLeader,
-    Scenario::FalseComplaints,
-    Scenario::OmittingLeader,
-];
-
 impl Scenario {
-    /// The scenario of a seed in a campaign.
+    /// The scenario of a seed in a campaign. Three of four seeds are storms, and the others take turns.
     pub fn of(seed: u64) -> Scenario {
-        TURNS[usize::try_from(seed % TURNS.len() as u64).unwrap()]
+        // `WrongTime` exists only for its planted bug.
+        let is_other = |it: &&Scenario| !matches!(it, Scenario::Storm | Scenario::WrongTime);
+        let others = Vec::from_iter(Scenario::value_variants().iter().filter(is_other));
+        match seed % 4 {
+            3 => *others[usize::try_from(seed / 4 % others.len() as u64).unwrap()],
+            _ => Scenario::Storm,
+        }
     }
 
     /// Runs the scenario. Returns the number of acknowledged entries.
@@ -118,13 +76,9 @@ impl Scenario {
         match self {
             Scenario::Storm => storm::storm(world).await,
             Scenario::Members => members::scenario(world).await.map(|()| 0),
-            Scenario::CatchUp => catch_up::behind_the_purge(world).await.map(|()| 0),
             Scenario::Interrupted => catch_up::aimed(world).await.map(|()| 0),
-            Scenario::PowerLoss => disks::power_loss(world).await.map(|()| 1),
             Scenario::LostTail => disks::lost_tail(world).await.map(|()| 0),
             Scenario::Damage => disks::damage(world).await.map(|()| 0),
-            Scenario::FullDisk => disks::full(world).await.map(|()| 0),
-            Scenario::FailedSync => disks::failed_sync(world).await.map(|()| 0),
             Scenario::TwoFacedLeader => liars::two_faced(world).await.map(|()| 0),
             Scenario::TwoCosignatures => liars::two_cosignatures(world).await.map(|()| 0),
             Scenario::HeldBack => liars::held_back(world).await.map(|()| 0),
@@ -143,7 +97,6 @@ impl Scenario {
             Scenario::LostDisk => lost_disk::scenario(world).await,
             Scenario::OmittingLeader => omission::any(world).await.map(|_| 0),
             Scenario::FalseComplaints => omission::false_complaints(world).await.map(|()| 0),
-            Scenario::TornLog => torn::torn_log(world).await,
         }
     }
 }

@@ -6,6 +6,7 @@
 mod cancelled;
 mod catch_up;
 mod clocks;
+mod erasures;
 mod forged;
 mod lost_disk;
 mod lotteries;
@@ -13,11 +14,11 @@ mod membership;
 mod omission;
 mod outage;
 mod planted;
+mod repair;
 mod resume;
 mod rollback;
 mod status;
 mod stops;
-mod torn;
 mod unfit;
 
 use std::collections::BTreeSet;
@@ -26,11 +27,10 @@ use std::sync::{Arc, Mutex};
 use cairn_consensus::Lane;
 use cairn_sim::campaign::{self, What};
 use cairn_sim::network::Delivery;
-use cairn_sim::run::{simulate, simulate_noted};
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::Scenario;
 use cairn_sim::scenarios::catch_up::behind_the_purge;
 use cairn_sim::scenarios::flapping::flapping;
-use cairn_sim::storm::storm;
 use cairn_sim::world::{Setup, World};
 use cairn_sim::{lies, logs};
 
@@ -62,27 +62,7 @@ fn a_line_that_flaps_unseats_no_leader_that_others_hear() {
 
 #[test]
 fn whatever_happens_the_invariants_hold() {
-    logs();
-    let mut failed = Vec::new();
-    for seed in seeds() {
-        let ran = simulate_noted(seed, Setup::FOUR, storm);
-        match ran.answer {
-            Ok(acknowledged) => println!(
-                "seed {seed}: trace {}, {} events, {acknowledged} acknowledged, marks {:?}",
-                ran.hash,
-                ran.events,
-                ran.notes.marks()
-            ),
-            Err(violation) => {
-                println!(
-                    "seed {seed}: {violation}\nreplay: CAIRN_SIM_SEED={seed} cargo test \
-                     -p cairn-sim --test simulation whatever -- --nocapture",
-                );
-                failed.push(seed);
-            }
-        }
-    }
-    assert!(failed.is_empty(), "violations with the seeds {failed:?}");
+    holds_for_all_seeds(Scenario::Storm);
 }
 
 /// The messages of a lying member must have the format of real ones.
@@ -110,9 +90,13 @@ fn a_liar_speaks_as_members_do() {
 
 #[test]
 fn a_member_that_says_anything_gets_nothing_and_ends_nothing() {
+    holds_for_all_seeds(Scenario::LyingMember);
+}
+
+fn holds_for_all_seeds(scenario: Scenario) {
     logs();
     let what = What {
-        scenario: Some(Scenario::LyingMember),
+        scenario: Some(scenario),
         ..What::default()
     };
     for seed in seeds() {
@@ -125,6 +109,6 @@ fn a_member_that_says_anything_gets_nothing_and_ends_nothing() {
 #[test]
 fn one_seed_run_twice_is_one_trace() {
     logs();
-    let run = || simulate(1, Setup::FOUR, storm).1;
+    let run = || campaign::one(1, What::default()).hash;
     assert_eq!(run(), run());
 }

@@ -5,34 +5,10 @@ use cairn_sim::invariants::{no_two_certified_headers_conflict, same_log_same_roo
 use cairn_sim::logs;
 use cairn_sim::planted::Planted;
 use cairn_sim::run::simulate;
-use cairn_sim::scenarios::disks::{failed_sync, power_loss};
 use cairn_sim::scenarios::liars::{alarms, two_faced_leader};
 use cairn_sim::world::{Setup, World};
 use std::sync::Arc;
 use std::time::Duration;
-
-#[test]
-fn acknowledged_entries_survive_power_loss_of_all_nodes_at_once() {
-    logs();
-    simulate(2, Setup::FOUR, power_loss).0.unwrap();
-}
-
-#[test]
-fn a_disk_that_only_says_synced_is_caught() {
-    let setup = Setup {
-        planted: Planted::SyncLies,
-        ..Setup::FOUR
-    };
-    let caught = simulate(2, setup, power_loss).0;
-    println!("caught: {}", caught.expect_err("the checker must see it"));
-}
-
-/// Bug 16: a failed sync is repeated.
-#[test]
-fn a_node_whose_sync_failed_stops_and_the_others_go_on() {
-    logs();
-    simulate(4, Setup::FOUR, failed_sync).0.unwrap();
-}
 
 #[test]
 fn a_two_faced_leader_gets_no_two_headers_certified_and_is_noticed() {

@@ -124,6 +124,6 @@ fn a_false_statement_is_found_out_when_the_third_returns() {
             "it still signs"
         );
         let status = [1, 3].map(|id| world.core(id).unwrap().status());
-        assert!(status.iter().any(|it| it.equivocations > 0), "{status:?}");
+        assert!(status.iter().any(|it| it.conflicts > 0), "{status:?}");
     });
 }

@@ -400,11 +400,11 @@ impl Receiver {
     }
 }
 
-/// Abandons the transfer if no request comes for [`STALLED_AFTER`].
+/// Abandons the transfer if no request comes for [`STALLED_AFTER`], or if this node has caught up without it. The
+/// removal of erased bodies waits for that.
 async fn watch(receiver: Weak<Receiver>, transfer: u64) {
-    let mut until = Instant::now() + STALLED_AFTER;
     loop {
-        tokio::time::sleep_until(until).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
         let Some(receiver) = receiver.upgrade() else {
             return;
         };
@@ -413,7 +413,12 @@ async fn watch(receiver: Weak<Receiver>, transfer: u64) {
         let Some(now) = now.filter(|now| now.transfer == transfer) else {
             return;
         };
-        until = now.last_request
+        if receiver.applier.position().last_applied >= now.meta.last_log_id {
+            receiver.abort(transfers).await;
+            // If this fails, the next snapshot removes the files.
+            return drop(receiver.on_disk(|versions| versions.discard()).await);
+        }
+        let until = now.last_request
             + if now.checking.is_some() {
                 PATIENCE
             } else {

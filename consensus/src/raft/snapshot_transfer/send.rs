@@ -67,18 +67,16 @@ pub(crate) async fn send(
     snapshot: RaftSnapshot,
     cancel: impl Future<Output = ReplicationClosed>,
 ) -> Result<SnapshotResponse<Types>, Failure> {
-    let snapshot = match snapshot.snapshot {
-        SnapshotData::Kept(snapshot) => snapshot,
-        SnapshotData::Checked(_) | SnapshotData::Awaited => {
-            return Err(unreachable("there is no certified snapshot yet"));
-        }
-    };
     // Raft tries again every second while a member is away. A new snapshot for each attempt would
     // cost disk space and time.
     if !peer.network.connected(peer.target) {
         return Err(unreachable("not connected"));
     }
-    peer.guard.check_snapshot(&snapshot)?;
+    let SnapshotData::Kept(snapshot) = snapshot.snapshot else {
+        peer.guard.snapshots.note_missed();
+        return Err(unreachable("there is no certified snapshot yet"));
+    };
+    peer.guard.check_snapshot(peer.target, &snapshot)?;
     let unwanted = &snapshot.unwanted;
     let sent = async {
         // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
@@ -86,7 +84,7 @@ pub(crate) async fn send(
         let fresh = peer.guard.snapshots.fresh(&snapshot, peer.io).await;
         let snapshot = &fresh.map_err(unreachable)?;
         // An erasure may have come during the wait.
-        peer.guard.check_snapshot(snapshot)?;
+        peer.guard.check_snapshot(peer.target, snapshot)?;
         let sending = Sending {
             peer,
             snapshot,

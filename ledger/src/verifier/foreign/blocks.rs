@@ -154,6 +154,9 @@ impl Records<'_> {
         } else {
             let own = hash::plain(&body).to_bytes() == envelope.body_hash;
             ensure(own, name, "another body")?;
+            if erased.is_some() {
+                self.tally.note_unswept(envelope.kind, height);
+            }
         }
         self.tally.entries += 1;
         let record = [

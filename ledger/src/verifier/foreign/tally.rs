@@ -1,10 +1,15 @@
 //! What the parts of a verification have counted.
 
+use std::collections::BTreeMap;
+
 /// The result of one part, or the sum of several.
 #[derive(Debug, Default)]
 pub struct Tally {
     /// Whether a body was erased.
     pub has_erased: bool,
+    /// By kind, the height of the first erased body that is still there.
+    #[doc(hidden)]
+    pub unswept: BTreeMap<i32, u64>,
     pub(super) parts: usize,
     pub(super) entries: u64,
     pub(super) keys: u64,
@@ -22,6 +27,14 @@ impl Tally {
         self.keys += other.keys;
         self.of_blocks.merge(other.of_blocks.0);
         self.by_entry.merge(other.by_entry.0);
+        for (kind, height) in &other.unswept {
+            self.note_unswept(*kind, *height);
+        }
+    }
+
+    pub(super) fn note_unswept(&mut self, kind: i32, height: u64) {
+        let first = self.unswept.entry(kind).or_insert(height);
+        *first = height.min(*first);
     }
 }
 

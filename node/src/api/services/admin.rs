@@ -69,6 +69,7 @@ impl AdminService for AdminApi {
                 institution: self.institution(peer.raft_id),
                 connected: peer.connected,
                 cosigned_height: peer.cosigned_height,
+                disagrees_at: peer.disagrees_at,
                 address: link.address,
                 trouble: link.problem,
                 clock_ahead_ms: peer.clock_ahead_ms,
@@ -103,6 +104,7 @@ impl AdminService for AdminApi {
             tree_size,
             queued_entries: status.queued_entries,
             peers: peers.collect(),
+            waiting_epoch: self.core.waiting_epoch().unwrap_or(0),
             equivocations: status.equivocations,
             clock_ahead_ms: status.clock_ahead_ms(),
             log_fork: status.log_fork.unwrap_or_default(),
@@ -296,7 +298,9 @@ fn describe(step: ErasureStep) -> String {
         ErasureStep::Snapshot => "waiting for the certificate of a new snapshot",
         ErasureStep::Transfer => "waiting until another node has received an older snapshot",
         ErasureStep::Log => "purging the Raft log",
-        ErasureStep::Backup => "waiting for a backup, or for reads of a replaced state",
+        ErasureStep::Backup => {
+            "waiting for a backup, for a snapshot that is being received, or for reads of a replaced state"
+        }
     };
     text.to_owned()
 }

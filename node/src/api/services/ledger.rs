@@ -340,6 +340,11 @@ impl LedgerService for LedgerApi {
         let fit = changes.take_while(|change| budget.try_take(change.encoded_len()));
         Ok(Response::new(v1::GetEpochChangesResponse {
             epoch_changes: fit.cloned().collect(),
+            waiting_epoch: self
+                .backend
+                .core()
+                .and_then(Core::waiting_epoch)
+                .unwrap_or(0),
         }))
     }
 

@@ -137,6 +137,17 @@ impl Cluster {
         .await
     }
 
+    /// Submits an entry until it is in a block, and returns the block's height.
+    pub async fn committed(&self, id: u8, entry: &v1::SignedEntry) -> u64 {
+        eventually(async || {
+            match submit_entry(&mut self.ledger(id).await, entry, v1::WaitFor::Committed).await {
+                Ok(status) if status.height > 0 => Ok(status.height),
+                answer => Err(format!("{answer:?}")),
+            }
+        })
+        .await
+    }
+
     /// Submits an entry, and waits until every running member has certified it.
     pub async fn certified(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
         let status = self.certified_at(id, entry).await;

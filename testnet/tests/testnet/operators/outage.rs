@@ -132,6 +132,33 @@ fn an_operator_brings_a_member_back_alone_after_a_lost_disk() {
 }
 
 #[test]
+fn no_activation_keeps_an_absent_member_from_recovering() {
+    const ACTIVATE: &str = "member activate --key 1/office.key";
+    let mut site = Site::with_members(3);
+    site.init(4, "--join");
+    site.propose("--card 4/member.card --prepare");
+    site.ok("entry sign change.draft --key 3/office.key --yes --submit");
+    site.start(4);
+    until("cairn member activate", || site.node(4, "status"));
+    site.kill(3);
+    wipe(&site, 3);
+    for n in [1, 2] {
+        until("nothing is certified", || site.node(n, "status"));
+    }
+    until("from recovering a lost disk", || site.refused(ACTIVATE));
+
+    let recovered = site.node(3, &format!("{RECOVER} --wait 90"));
+    assert!(
+        recovered.contains("may vote and cosign again"),
+        "{recovered}"
+    );
+    site.start(3);
+    site.record();
+    until("exit status: 0", || site.cairn(ACTIVATE).status.to_string());
+    site.record();
+}
+
+#[test]
 fn two_of_three_go_on_by_their_operators_word_but_do_not_recover() {
     let mut site = Site::with_plan(3, "[policy]\nthreshold = 2\ndetect_only = true");
     until("true", || {

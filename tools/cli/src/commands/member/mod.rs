@@ -15,7 +15,7 @@ use cairn_client::drafts;
 use cairn_client::session::{self, Session};
 use cairn_office::members::{self, Change, Edits, old_keys, prepared};
 use cairn_office::{gate_needs, key_file};
-use cairn_proto::v1::EntryKind;
+use cairn_proto::v1::{self, EntryKind};
 use clap::{ArgGroup, Args, Subcommand};
 
 use crate::commands::entry;
@@ -202,7 +202,17 @@ async fn show(global: &Global, session: &Session) -> Result<(), Failure> {
     let in_force = members::in_force(session).await?;
     let prepared = prepared::current(session, &in_force).await?;
     let old_keys = old_keys::of_former_offices(session, &in_force).await?;
-    print_members(global, &in_force, prepared.as_ref(), old_keys);
+    let request = v1::GetEpochChangesRequest {
+        known_epoch: in_force.epoch,
+    };
+    let changes = session.retry("asking for a waiting change", async |channel| {
+        session::ledger_client(channel)
+            .get_epoch_changes(request)
+            .await
+    });
+    let waiting =
+        Some(changes.await?.into_inner().waiting_epoch).filter(|it| *it == in_force.epoch + 1);
+    print_members(global, &in_force, prepared.as_ref(), waiting, old_keys);
     output::note_age("this is", session.ledger_time_ms().await);
     Ok(())
 }

@@ -69,6 +69,9 @@ struct ShowView {
     in_force: MembersView,
     #[serde(skip_serializing_if = "Option::is_none")]
     prepared: Option<MembersView>,
+    /// The epoch of a change that waits for its certificate, by the node's word.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waiting_epoch: Option<u64>,
     #[serde(flatten)]
     old_keys: OldKeys,
 }
@@ -77,9 +80,11 @@ pub(super) fn print_members(
     global: &Global,
     in_force: &v1::MemberSet,
     prepared: Option<&v1::MemberSet>,
+    waiting_epoch: Option<u64>,
     old_keys: Vec<Both>,
 ) {
     let view = ShowView {
+        waiting_epoch,
         in_force: MembersView::of(in_force),
         prepared: prepared.map(MembersView::of),
         old_keys: OldKeys::of(old_keys),
@@ -98,14 +103,22 @@ pub(super) fn print_members(
             });
             changes
                 .extend(new.map(|new| format!("{} has raft_id {}", new.institution, new.raft_id)));
-            changes.push(
-                "make it with cairn member activate, or end it with cairn member withdraw"
-                    .to_owned(),
-            );
+            if waiting_epoch.is_none() {
+                let advice =
+                    "make it with cairn member activate, or end it with cairn member withdraw";
+                changes.push(advice.to_owned());
+            }
             lines.push(line("prepared", changes.join("\n")));
             let losses = Losses::of(losses::of(next)).line();
             lines.extend(losses.map(|(name, text)| (format!("then, {name}"), text)));
         }
+        lines.extend(waiting_epoch.map(|epoch| {
+            let text = format!(
+                "the node says that change {epoch} is recorded, and cannot be withdrawn;\n\
+                 the present members have to certify it, with their present keys"
+            );
+            line("waiting", text)
+        }));
         lines
     });
 }

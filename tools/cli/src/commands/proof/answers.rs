@@ -152,7 +152,10 @@ fn missing(what: &str, method: &str, flags: &str) -> Failure {
 }
 
 fn learn(pinned: &mut Pinned, epoch_changes: Vec<v1::EpochChange>) -> Result<(), Failure> {
-    let learned = pinned.learn(&v1::GetEpochChangesResponse { epoch_changes });
+    let learned = pinned.learn(&v1::GetEpochChangesResponse {
+        epoch_changes,
+        waiting_epoch: 0,
+    });
     learned
         .map(drop)
         .map_err(|error| session::rejected(error.into()))

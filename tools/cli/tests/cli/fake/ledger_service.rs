@@ -137,6 +137,7 @@ impl Backend {
         let known = request.known_epoch;
         Ok(v1::GetEpochChangesResponse {
             epoch_changes: members::changes_after(&self.ledger.state, known, 100).unwrap(),
+            waiting_epoch: 0,
         })
     }
 

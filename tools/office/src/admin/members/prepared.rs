@@ -68,7 +68,7 @@ async fn end(
     let members = in_force(session).await?;
     let Some(next) = current(session, &members).await? else {
         return Err(Failure::NotFound(
-            "no change of members is prepared; one that was made already is undone only by another change"
+            "no change of members is prepared in the certified blocks; one that was made already is undone only by another change"
                 .to_owned(),
         ));
     };

@@ -1,0 +1,132 @@
+//! Damaged and lost disks in a storm, and what `docs/emergencies.md` tells operators to do about them.
+//!
+//! Only one member is affected between two calms, and only if the ledger can recover or replace it.
+
+use std::time::Duration;
+
+use cairn_consensus::StopCause;
+use cairn_ledger::policy;
+use cairn_proto::v1;
+use tokio::time::Instant;
+
+use super::Storm;
+use crate::mechanisms::Mechanism;
+use crate::notes::Mark;
+
+/// After this time, a leader knows that a member is down.
+const NOTICED_AFTER: Duration = Duration::from_secs(5);
+
+/// How far a member has come after the loss of data.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Loss {
+    DamagedState,
+    DamagedLog,
+    /// The node is off, and has no disk.
+    Lost(Instant),
+    Recovering(Instant),
+    /// The members have to replace it.
+    Gone,
+    Over,
+}
+
+impl Storm {
+    /// Whether the member can recover under all members that may be in force, or be replaced under all.
+    pub(super) fn survives_loss_of(&self, id: u64) -> bool {
+        let mut sets = self.proposed.iter().chain([&self.members]);
+        let can_replace = |set: &v1::MemberSet| {
+            let others: Vec<_> = set.members.iter().filter(|it| it.raft_id != id).collect();
+            // Two of three would wait for it after their next start.
+            others.len() > 2 && policy::satisfies(set, &others)
+        };
+        let detects_only = self.members.policy.is_some_and(|it| it.detect_only);
+        !detects_only
+            && (sets.clone().all(|set| policy::is_safe_without(set, id)) || sets.all(can_replace))
+    }
+
+    /// The member that the leader may still take for healthy.
+    pub(super) fn unnoticed_loss(&self) -> Option<u64> {
+        match self.loss? {
+            (id, Loss::DamagedState | Loss::DamagedLog) => Some(id),
+            (id, Loss::Lost(at) | Loss::Recovering(at)) => {
+                (at.elapsed() < NOTICED_AFTER).then_some(id)
+            }
+            (_, Loss::Gone | Loss::Over) => None,
+        }
+    }
+
+    fn victim(&self) -> Option<u64> {
+        let id = self.any_node();
+        (self.loss.is_none() && self.is_member(id) && self.survives_loss_of(id)).then_some(id)
+    }
+
+    pub(super) fn damage(&mut self) -> Option<()> {
+        let (id, in_log) = (self.victim()?, self.rng.per_mille(500));
+        let loss = if in_log {
+            Loss::DamagedLog
+        } else {
+            Loss::DamagedState
+        };
+        self.world
+            .damage(id, in_log, &self.rng)
+            .then(|| self.loss = Some((id, loss)))
+    }
+
+    pub(super) async fn lose_disk(&mut self) -> Option<()> {
+        let id = match self.loss {
+            Some((id, Loss::DamagedState | Loss::DamagedLog)) => id,
+            _ => self.victim()?,
+        };
+        self.world.lose_disk(id).await;
+        self.copies.remove(&id);
+        self.loss = Some((id, Loss::Lost(Instant::now())));
+        Some(())
+    }
+
+    /// Lets the node start on its new disk, which may have a backup. The node decides whether the policy allows that.
+    pub(super) fn recover(&mut self) -> Option<()> {
+        let (id, Loss::Lost(at)) = self.loss? else {
+            return None;
+        };
+        if let Some(state) = self.rng.per_mille(500).then(|| self.restored()).flatten() {
+            self.world.put_state(id, state);
+        }
+        self.loss = Some((id, Loss::Recovering(at)));
+        Some(())
+    }
+
+    /// Notes the end of a recovery or a replacement.
+    pub(super) async fn follow_loss(&mut self) {
+        let (Some((id, loss)), world) = (self.loss, self.world.clone()) else {
+            return;
+        };
+        let is_recovering = matches!(loss, Loss::Recovering(_));
+        if loss != Loss::Over && !self.is_member(id) {
+            self.retire(id).await;
+            self.loss = Some((id, Loss::Over));
+        } else if is_recovering && world.stop_cause(id) == Some(StopCause::RecoveryRefused) {
+            self.retire(id).await;
+            self.loss = Some((id, Loss::Gone));
+        } else if is_recovering
+            && world
+                .core(id)
+                .is_some_and(|it| it.status().recovery.is_none())
+        {
+            world.notes.mark(Mark::RecoveredFromALostDisk);
+            self.note_done(Mechanism::Recover);
+            self.loss = Some((id, Loss::Over));
+        }
+    }
+
+    /// Takes the next step of the manual. Returns false if none is left.
+    pub(super) async fn handle_loss(&mut self) -> bool {
+        match self.loss {
+            None | Some((_, Loss::Over)) => return false,
+            Some((_, Loss::DamagedState)) => self.repair().await.or_else(|| self.back_up()),
+            Some((_, Loss::DamagedLog)) => self.lose_disk().await,
+            Some((_, Loss::Lost(_))) => self.recover(),
+            Some((id, Loss::Gone)) if self.commands.is_empty() => self.replace(id),
+            Some((_, Loss::Recovering(_) | Loss::Gone)) => None,
+        };
+        true
+    }
+}

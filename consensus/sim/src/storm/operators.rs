@@ -1,0 +1,223 @@
+//! What operators do in a storm: they start and retire nodes, change their keys, and run the node's commands.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_consensus::backup::{self, StageError};
+use cairn_consensus::stopped::Stopped;
+use cairn_consensus::{Meter, StartError, StopCause, fsck};
+use cairn_ledger::members;
+use cairn_storage::{DatabaseVersions as _, Disk as _, SimDatabaseVersions, StateStore};
+use tokio::time::Instant;
+
+use super::Storm;
+use super::losses::Loss;
+use crate::fixture::Ledger;
+use crate::folders;
+use crate::invariants::{Violation, an_old_copy_stops, erased_bytes_are_gone};
+use crate::mechanisms::Mechanism;
+use crate::world::locked;
+
+const BACKUP: &str = "a_backup_can_be_made_and_restored";
+
+impl Storm {
+    /// Looks after each node with this chance in 1,000.
+    pub(super) async fn tend(&mut self, chance: u64) -> Result<(), Violation> {
+        let world = self.world.clone();
+        while self.commands.try_join_next().is_some() {}
+        for (_, core) in world.running() {
+            let epochs = core.epochs().borrow().clone();
+            if epochs.newest().epoch > self.members.epoch {
+                self.members = epochs.newest().clone();
+            }
+            if self.mechanisms.has(Mechanism::Resume) && core.status().can_resume {
+                self.commands
+                    .spawn(async move { drop(core.resume().await) });
+            }
+        }
+        self.follow_loss().await;
+        if self.rng.per_mille(chance) {
+            world.reap().await;
+        }
+        let prepared = self.prepared().unwrap_or_default().members;
+        for member in self.members.members.iter().chain(&prepared) {
+            let id = member.raft_id;
+            if !world.ids().contains(&id) && !self.retired.contains(&id) {
+                world.add(id);
+                world.set_keys(id, Ledger::keys_of(member));
+            }
+        }
+        for id in world.ids() {
+            let is_away = self
+                .away
+                .get(&id)
+                .is_some_and(|until| until.elapsed().is_zero());
+            let has_no_disk = matches!(self.loss, Some((lost, Loss::Lost(_))) if lost == id);
+            if !is_away && !has_no_disk && self.rng.per_mille(chance) {
+                self.keep_running(id).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Starts the node if it is down, or if the members have certified other keys for it.
+    async fn keep_running(&mut self, id: u64) -> Result<(), Violation> {
+        let world = self.world.clone();
+        let listed = self.members.members.iter().find(|it| it.raft_id == id);
+        if listed.is_some_and(|it| world.set_keys(id, Ledger::keys_of(it))) {
+            world.kill(&[id]).await;
+            self.note_done(Mechanism::KeyChange);
+        }
+        if world.core(id).is_some() {
+            return Ok(());
+        }
+        if matches!(self.loss, Some((lost, Loss::Recovering(_))) if lost == id) {
+            world.allow_stop(id, StopCause::RecoveryRefused);
+        } else if let Some(copies) = self.copies.get(&id).filter(|_| self.is_member(id))
+            && an_old_copy_stops::check(&world, &self.members, id, copies).await?
+        {
+            self.note_done(Mechanism::OldCopy);
+        }
+        match world.start(id).await {
+            Ok(()) | Err(StartError::Removed { .. }) => Ok(()),
+            // No running node has shown that change, so the operator learns it from this message.
+            Err(StartError::KeysReplaced { .. }) => {
+                let state = StateStore::new_unchecked(world.disks(id).1.current().unwrap());
+                self.members = members::recorded(&state, self.members.epoch + 1)
+                    .unwrap()
+                    .unwrap();
+                Ok(())
+            }
+            Err(error) => world.check_refusal(id, &error),
+        }
+    }
+
+    pub(super) async fn retire(&mut self, id: u64) {
+        if self.retired.insert(id) {
+            self.world.retire(id).await;
+        }
+    }
+
+    /// Copies the nodes' folders, like snapshots of their virtual machines. Later starts try a copy first.
+    pub(super) fn copy_folders(&mut self) {
+        for id in self.world.ids() {
+            let (folders, is_intact) = (self.world.folders(id), self.is_intact(id));
+            if is_intact {
+                self.copies
+                    .entry(id)
+                    .or_default()
+                    .entry(folders.signed())
+                    .or_insert_with(|| folders.copied());
+            }
+        }
+    }
+
+    fn is_intact(&self, id: u64) -> bool {
+        self.loss
+            .is_none_or(|(lost, loss)| lost != id || loss == Loss::Over)
+    }
+
+    /// Lets the members that are away return, and keeps another one away, so that a node needs `resume`.
+    pub(super) async fn force_resume(&mut self) -> Option<()> {
+        let world = self.world.clone();
+        (self.members.policy?.detect_only && self.members.members.len() == 3).then_some(())?;
+        if world
+            .running()
+            .iter()
+            .all(|(_, core)| core.status().raft_state != "asking")
+        {
+            let (id, _) = self.any_running()?;
+            let restarted = self.away.keys().next().copied().unwrap_or(self.any_node());
+            self.away = [(
+                id,
+                Instant::now() + Duration::from_secs(self.rng.between(5, 15)),
+            )]
+            .into();
+            world.kill(&[id]).await;
+            world.kill(&[restarted]).await;
+        }
+        Some(())
+    }
+
+    pub(super) fn compact(&mut self) -> Option<()> {
+        let (_, core) = self.any_running()?;
+        self.commands
+            .spawn(async move { drop(core.compact().await) });
+        Some(())
+    }
+
+    /// Makes a backup of a running or a stopped node.
+    pub(super) fn back_up(&mut self) -> Option<()> {
+        let id =
+            Some(self.any_node()).filter(|id| self.is_intact(*id) && !self.world.is_full(*id))?;
+        let (world, newest, (raft, ledger)) = (
+            self.world.clone(),
+            self.backup.clone(),
+            self.world.disks(id),
+        );
+        let lock = ledger.lock_backup()?;
+        let (core, versions) = (world.core(id), ledger.clone());
+        let finish = move |staged: Result<_, StageError>, certified| match staged {
+            Ok(certificate) => {
+                let Some(state) = ledger.take_backup() else {
+                    return;
+                };
+                erased_bytes_are_gone::check_backup(&world, id, &state, certified);
+                *locked(&newest) = Some((certificate, state));
+            }
+            Err(StageError::Io(error)) if !world.is_damaged(id) => {
+                world.notes.violation(BACKUP, format!("{id}: {error}"))
+            }
+            Err(_) => {}
+        };
+        let Some(core) = core else {
+            let stopped = Stopped::open(&self.world.ledger.chain, Arc::new(raft), &versions);
+            let staged = stopped.and_then(|it| it.stage_backup()).transpose()?;
+            finish(staged.map_err(StageError::Io), None);
+            return Some(());
+        };
+        self.commands.spawn(async move {
+            let (_lock, certified) = (lock, core.status().certified_height.or(Some(0)));
+            let staged = core.stage_backup().await;
+            let has_crashed = raft.tail_marker().is_err();
+            if core.stop_signal().cause().is_none() && !has_crashed {
+                finish(staged, certified);
+            }
+        });
+        Some(())
+    }
+
+    /// The last backup of any member, verified and ready for use.
+    pub(super) fn restored(&self) -> Option<SimDatabaseVersions> {
+        let (certificate, state) = locked(&self.backup).clone()?;
+        let (world, copy) = (&self.world, folders::state_from(&state));
+        let restored = backup::restore_state(
+            &world.ledger.chain,
+            &copy,
+            &certificate,
+            None,
+            &Default::default(),
+        );
+        restored
+            .map_err(|error| world.notes.violation(BACKUP, error.to_string()))
+            .ok()?;
+        // The command ends, and closes the database.
+        Some(copy.crash(|unsynced| unsynced))
+    }
+
+    /// Replaces a node's state by the last backup, if its Raft log can continue from there.
+    pub(super) async fn repair(&mut self) -> Option<()> {
+        let id = match self.loss {
+            Some((id, Loss::DamagedState)) => id,
+            _ => Some(self.any_node()).filter(|id| self.is_intact(*id))?,
+        };
+        let restored = self.restored()?;
+        self.world.kill(&[id]).await;
+        let raft = fsck::raft(Arc::new(self.world.disks(id).0), &Meter::new(|_| {})).ok()?;
+        let state = StateStore::new_unchecked(Arc::new(restored.disk()));
+        fsck::check_consistent(&raft, &state).ok()?;
+        self.world.put_state(id, restored);
+        self.loss.take_if(|(_, loss)| *loss == Loss::DamagedState);
+        Some(())
+    }
+}

@@ -1,0 +1,96 @@
+//! The sweep for an erased kind neither delays reads, nor is repeated without need.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use cairn_consensus::SnapshotRules;
+use cairn_ledger::canonical;
+use cairn_proto::v1::{self, EntryKind};
+use cairn_sim::fixture::GRANTERS;
+use cairn_sim::storm::begin;
+use cairn_sim::world::{Setup, World};
+use cairn_storage::{Batch, Disk as _, Durability, StateStore};
+
+use crate::repair::{back_up, restored};
+use crate::rollback::{pause, run_with};
+
+const SETUP: Setup = Setup {
+    erasures: Some(7),
+    snapshots: SnapshotRules {
+        after_erasure: std::time::Duration::from_secs(1_800),
+        ..Setup::THREE.snapshots
+    },
+    ..Setup::THREE
+};
+
+/// Records a restricted document and erases its kind. Returns the key and the value of its body.
+async fn erase(world: &World) -> (Bytes, Bytes) {
+    begin(world).await;
+    let (core, secret) = (world.core(1).unwrap(), world.ledger.evidence(0, 2));
+    core.submit(vec![secret.clone()], v1::WaitFor::Certified)
+        .await;
+    pause().await;
+    let erasure = v1::BodyErasure {
+        legal_basis: "a law".to_owned(),
+        kind: EntryKind::Evidence.into(),
+        through_height: core.status().applied_height,
+        before_ms: u64::MAX,
+        ..Default::default()
+    };
+    let erasure = world.ledger.signed_by_members(
+        EntryKind::BodyErasure,
+        canonical::encode(&erasure),
+        &GRANTERS,
+        1,
+    );
+    core.submit(vec![erasure], v1::WaitFor::Certified).await;
+    pause().await;
+    assert_eq!(core.status().erasures.count, 1);
+    let mut pairs = world.disks(1).1.disk().dump().into_iter();
+    pairs
+        .find(|(_, value)| *value == secret.signed.body)
+        .unwrap()
+}
+
+#[test]
+fn a_rebuilt_state_is_swept_only_for_a_backup() {
+    run_with(1, SETUP, |world| async move {
+        let (_, body) = erase(&world).await;
+        world.kill(&[3]).await;
+        pause().await;
+        let waiting = vec![world.ledger.evidence(0, 3)];
+        world
+            .core(1)
+            .unwrap()
+            .submit(waiting, v1::WaitFor::Committed)
+            .await;
+        pause().await;
+        world.kill(&[1]).await;
+        world.start(1).await.unwrap();
+        pause().await;
+        assert!(world.core(1).unwrap().view().is_some());
+        let [_, _, (_, rebuilt), ..] = world.disks(1).1.contents();
+        assert!(rebuilt.contains(&body));
+        assert!(!back_up(&world).await.1.contents().contains(&body));
+    });
+}
+
+#[test]
+fn a_restored_state_is_swept_again_only_if_it_has_an_erased_body() {
+    run_with(2, SETUP, |world| async move {
+        let (key, body) = erase(&world).await;
+        let (certificate, state) = back_up(&world).await;
+        let needs_sweep = || {
+            let copy = restored(&world, &certificate, &state);
+            StateStore::new_unchecked(Arc::new(copy.disk()))
+                .unfinished_sweep()
+                .unwrap()
+                .is_some()
+        };
+        assert!(!needs_sweep());
+        let mut batch = Batch::new();
+        batch.put(&key[..], &body[..]);
+        state.write(&batch, Durability::Synced).unwrap();
+        assert!(needs_sweep());
+    });
+}
