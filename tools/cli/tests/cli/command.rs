@@ -20,7 +20,10 @@ pub fn cairn(args: &[&str]) -> Command {
             command.env_remove(variable);
         }
     }
-    command.env("CAIRN_NODE", dead_url());
+    // An update has no default node, and would wait for this one.
+    if !args.starts_with(&["trust", "update"]) {
+        command.env("CAIRN_NODE", dead_url());
+    }
     command.args(args).timeout(TIME_LIMIT);
     command
 }

@@ -209,9 +209,14 @@ fn an_update_with_a_node_finds_a_rollback_and_names_a_lost_revocation() {
     let [daily, gate] = ["daily", "gate"].map(|name| cities.scene.path(name));
     let update = ["trust", "update", &daily, "--trust", &gate];
     assert_eq!(reasons(&json(&cities.node.args(&update))), ["ENDED"]);
+    let offline = cairn(&update)
+        .args(["--node", &crate::fake::dead_url(), "--timeout", "1"])
+        .assert()
+        .success();
+    assert!(crate::command::stderr_of(&offline).contains("no node has compared"));
 
     cities.node = Node::start(&before);
-    cities.node.change(|it| it.grow(5));
+    (0..2).for_each(|n| cities.toggle_rejection(n));
     let told = crate::command::fails(&cities.node.args(&update), 12);
     assert!(told.contains("has lost its end"), "{told}");
 }

@@ -65,10 +65,11 @@ fn an_object_relies_on_indexes_only_on_request() {
     let late = id(LATE[1]);
     let search = ["entry", "list", "--author", &late, "--as-object"];
     let list = |flags: &[&str]| run([&first, &second], &[&search[..], flags].concat()).0;
-    let (plain, indexed) = (list(&[]), list(&["--index"]));
+    let plain = list(&[]);
     assert_eq!(plain["entries"], list(&["--no-index"])["entries"]);
     assert_eq!(plain["complete"], true);
     assert!(plain["indexes"].as_array().unwrap().is_empty());
+    let indexed = list(&["--index"]);
     assert_ne!(indexed["entries"], plain["entries"]);
     assert_eq!(indexed["indexes"].as_array().unwrap().len(), 2);
 }
