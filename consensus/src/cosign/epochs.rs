@@ -126,7 +126,14 @@ impl Cosigner {
             .changes_after(ended)
             .first()
             .and_then(|it| it.checkpoint.as_ref());
-        certificate.map_or(Ok(()), |it| self.adopt(it))
+        if let Some(certificate) = certificate {
+            return self.adopt(certificate);
+        }
+        // No message mentions the next epoch before its first checkpoint, so the others are asked in turn.
+        let last = *self.behind.borrow();
+        let next = others(&epochs, self.me).min_by_key(|id| (Some(*id) <= last, *id));
+        self.behind.send_replace(next);
+        Ok(())
     }
 
     /// Continues a membership change after a restart. There is no checkpoint after its block until

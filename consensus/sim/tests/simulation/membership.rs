@@ -145,6 +145,9 @@ fn a_leader_that_missed_the_last_cosignature_of_a_replaced_key_goes_on() {
             .await
             .unwrap();
         world.kill(&[3]).await;
+        // After a restart, member 2 has no single cosignatures to relay.
+        world.kill(&[2]).await;
+        world.start(2).await.unwrap();
         world.network.honest();
         world.set_keys(3, 9);
         world.start(3).await.unwrap();
