@@ -4,7 +4,7 @@ import { test } from "../../web/tests/time-limit.mjs";
 import { behind, between, serve } from "./servers.mjs";
 import { cairn } from "./testnet.mjs";
 
-const { hashDocument, InvalidProof, NotFound, Unknown } = cairn;
+const { hashDocument, InvalidProof, NotFound, Outdated, Unknown } = cairn;
 /** As long as an equal entry is the same one. */
 const FIVE_MINUTES = 300_000;
 
@@ -88,7 +88,8 @@ export function failover(world) {
     });
     for (place of [0.2, 0.5, 0.8]) {
       const [both, alone] = [await net.connect([wrong, newest()]), await net.connect([wrong])];
-      await assert.rejects(alone.receipt(entry_id), InvalidProof);
+      // The changed byte may be the number of a field, which then looks like one of a later version.
+      await assert.rejects(alone.receipt(entry_id), (error) => error instanceof InvalidProof || error instanceof Outdated);
       assert.equal((await both.receipt(entry_id)).facts.leaf_index, leaf_index);
       assert.equal(both.node, newest());
     }
