@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used)]
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -26,6 +27,7 @@ use crate::encoding::canonical;
 use crate::engine::apply::{self, Applied, ApplyError, Bodies, Caches, Place, Proposal, Rejection};
 use crate::governance::members;
 use crate::runtime::allowance;
+use crate::verifier::foreign::indexes;
 
 // Authors, by the byte that their keys are made of.
 pub const ORGANISER: u8 = 1;
@@ -368,6 +370,12 @@ impl Ledger {
         Err(outcome.rejected())
     }
 
+    /// Checks that a node which repairs its state gets exactly these records, from the essential ones.
+    pub fn assert_completed(&self) {
+        let completed = completed(&self.chain, self.state.pairs().clone()).unwrap();
+        assert_eq!(completed.pairs(), self.state.pairs());
+    }
+
     pub fn tip(&self) -> apply::Tip {
         apply::tip(&self.state).unwrap().unwrap()
     }
@@ -487,4 +495,39 @@ pub fn certificate(
         header,
         cosignatures,
     }
+}
+
+/// What [`indexes::complete`] makes of the essential ones of these records.
+pub fn completed(
+    chain: &Chain,
+    records: BTreeMap<Vec<u8>, Bytes>,
+) -> Result<MemoryState, StateError> {
+    struct Growing(RefCell<MemoryState>);
+    impl StateRead for Growing {
+        fn get(&self, key: &[u8]) -> Result<Option<Bytes>, StateError> {
+            self.0.borrow().get(key)
+        }
+
+        fn scan(
+            &self,
+            prefix: &[u8],
+            from: &[u8],
+            limit: usize,
+        ) -> Result<Vec<(Bytes, Bytes)>, StateError> {
+            self.0.borrow().scan(prefix, from, limit)
+        }
+    }
+    let state = Growing(RefCell::default());
+    let store = |writes| {
+        state.0.borrow_mut().commit(writes);
+        Ok(())
+    };
+    store(
+        records
+            .into_iter()
+            .filter(|(key, _)| indexes::is_essential(key))
+            .collect(),
+    )?;
+    indexes::complete(chain, &state, &store)?;
+    Ok(state.0.into_inner())
 }

@@ -2,6 +2,7 @@
 //!
 //! They are computed again from a state that has passed that check, or verified against its map. Its
 //! [verified](is_verified) records and these are all that a replay needs, so nothing else of the sender has to be kept.
+//! A node also answers with the acts of authorities and the rankings of voided attempts: see [`complete`].
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,13 +10,13 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 
-use super::cursor::{corrupt, ensure};
+use super::cursor::{Cursor, corrupt, ensure};
 use crate::apps::health_codes::code::acts;
-use crate::apps::lottery::rules::rebuild_indexes;
+use crate::apps::lottery::rules::{rebuild_indexes, rebuild_voided};
 use crate::crypto::hash::{self, Hash};
 use crate::data::chain::Chain;
 use crate::data::keyspace::{
-    self, BLOCK, BODY, ENTRY, EPOCH, HISTORY, LEAF, MAP_PAGE, MAP_VALUE, OUTCOME, TILE, TIP,
+    self, ACT, BLOCK, BODY, ENTRY, EPOCH, HISTORY, LEAF, MAP_PAGE, MAP_VALUE, OUTCOME, TILE, TIP,
 };
 use crate::data::log::TreeId;
 use crate::data::records;
@@ -35,6 +36,38 @@ pub fn is_verified(key: &[u8]) -> bool {
         .contains(kind),
         [] => false,
     }
+}
+
+/// Whether [`complete`] needs the records of this kind. It computes all others.
+pub fn is_essential(key: &[u8]) -> bool {
+    is_verified(key) || key.first() == Some(&ACT)
+}
+
+/// Turns the [essential](is_essential) records of a state that has passed [`check`](super::check) into all that applying
+/// its blocks would have written. `store` adds records to `state`.
+pub fn complete(
+    chain: &Chain,
+    state: &dyn StateRead,
+    store: &dyn Fn(Writes) -> Result<(), StateError>,
+) -> Result<(), StateError> {
+    let mut verified_acts = 0;
+    for index in list(chain, state)? {
+        match index {
+            Index::Lottery(id, chunks) => {
+                store(rebuild_indexes(state, &id, &chunks)?)?;
+                store(rebuild_voided(state, &id)?)?;
+            }
+            Index::Acts(authority) => {
+                verified_acts += acts::rebuild_tiles(state, &authority, store)?;
+            }
+        }
+    }
+    let (mut stored, mut stored_acts) = (Cursor::new(state, ACT, None, None), 0);
+    while stored.next()?.is_some() {
+        stored_acts += 1;
+    }
+    let place = || "the acts of authorities".to_owned();
+    ensure(stored_acts == verified_acts, place, "more than the map has")
 }
 
 /// Records that belong together, and fit into memory.

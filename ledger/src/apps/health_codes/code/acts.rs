@@ -17,7 +17,7 @@ use super::{ACTS_OF_NAMESPACE, COUNTER_NAMESPACE, DAY_MS, counter_key};
 use crate::crypto::hash::Hash;
 use crate::data::log::TreeHash;
 use crate::data::log::{self, LogError, ProofError, TreeId};
-use crate::data::state::{StateError, StateRead, Writes};
+use crate::data::state::{Overlay, StateError, StateRead, Writes};
 use crate::data::{keyspace, map};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -71,6 +71,31 @@ pub(crate) fn last_tiles(
         });
     }
     Ok(tiles)
+}
+
+/// Verifies the acts of `authority` against the map, and passes the tiles of their log to `store`, which adds them to
+/// `state`. Returns the number of acts.
+pub(crate) fn rebuild_tiles(
+    state: &dyn StateRead,
+    authority: &[u8],
+    store: &dyn Fn(Writes) -> Result<(), StateError>,
+) -> Result<u64, StateError> {
+    const ACTS_PER_READ: u64 = 1_024;
+    let (certified, mut root) = (log_of(state, authority)?, TreeHash::Blake3.empty_root());
+    for first in (0..certified.size).step_by(ACTS_PER_READ as usize) {
+        let indexes = first..certified.size.min(first + ACTS_PER_READ);
+        let keys = Vec::from_iter(indexes.map(|index| act_key(authority, index)));
+        let acts = state.multi_get(&keys)?.into_iter();
+        let leaves: Option<Vec<_>> = acts.map(|act| Some(TreeHash::Blake3.leaf(&act?))).collect();
+        let leaves = leaves.ok_or_else(|| corrupt(authority, "one is missing"))?;
+        let mut tiles = Overlay::new(state);
+        root = log::append(&mut tiles, &tree_of(authority)?, first, &leaves)?;
+        store(tiles.into_writes())?;
+    }
+    if certified.root != root.0[..] {
+        return Err(corrupt(authority, "they do not have the root in the map"));
+    }
+    Ok(certified.size)
 }
 
 /// Counts `act`, an order or its effect, for the day of its block.

@@ -48,7 +48,7 @@ pub use open::{
 pub use other_draws::MAX_NAMED_DRAWS;
 pub(crate) use periods::{confirm_periods, postpone, put_unconfirmed};
 pub use places::MAX_PROMOTED;
-pub(crate) use rebuild::rebuild_indexes;
+pub(crate) use rebuild::{rebuild_indexes, rebuild_voided};
 pub use redemption::{Freshness, SIGNATURE_AHEAD_MS, SIGNATURE_LIFETIME_MS, freshness};
 pub use roster::{MAX_CORRECTIONS, MAX_REMOVED};
 pub use seeding::{MAX_CONTRIBUTING, MAX_DICE, note_certificate};

@@ -4,7 +4,7 @@ use cairn_proto::v1;
 
 use super::{not_in_map, results, roster, rules_of};
 use crate::apps::lottery::roster::Columns;
-use crate::apps::lottery::{NAMESPACE, index};
+use crate::apps::lottery::{NAMESPACE, index, prove};
 use crate::crypto::hash::Hash;
 use crate::data::map;
 use crate::data::records::{self, Bodies};
@@ -44,6 +44,21 @@ pub(crate) fn rebuild_indexes(
     }
     if let Some(seed) = Hash::from_slice(&lottery.seed) {
         results::draw(&mut indexes, id, &mut lottery, &seed)?;
+    }
+    Ok(indexes.into_writes())
+}
+
+/// The rankings of the attempts of the lottery `id` that were voided after their draw. `state` has the indexes of its
+/// roster.
+pub(crate) fn rebuild_voided(state: &dyn StateRead, id: &Hash) -> Result<Writes, StateError> {
+    let lottery = prove::lottery(state, id)?.ok_or_else(|| not_in_map(id.as_bytes()))?;
+    let mut indexes = Overlay::new(state);
+    for attempt in 1..lottery.attempt {
+        let voided = prove::voided_attempt(state, id, attempt)?;
+        let mut voided = voided.ok_or_else(|| not_in_map(id.as_bytes()))?;
+        if let Some(seed) = Hash::from_slice(&voided.seed) {
+            results::draw(&mut indexes, id, &mut voided, &seed)?;
+        }
     }
     Ok(indexes.into_writes())
 }

@@ -258,6 +258,22 @@ impl World {
         let chain = &self.ledger.chain;
         let certified = checkpoint::certify(&chain.id, &chain.members, &proto).unwrap();
         foreign::check(chain, &self.ledger.state, &certified, &[7; 32]).unwrap();
+        self.ledger.assert_completed();
+        // A sender can neither change an act, nor leave one out, nor add one.
+        let records = self.ledger.state.pairs();
+        if let Some((key, act)) = records
+            .iter()
+            .find(|(key, _)| key[0] == crate::data::keyspace::ACT)
+        {
+            let (mut changed, mut fewer, mut more) =
+                (records.clone(), records.clone(), records.clone());
+            changed.insert(key.clone(), act.slice(1..));
+            fewer.remove(key);
+            more.insert([key, &[0][..]].concat(), act.clone());
+            for false_records in [changed, fewer, more] {
+                assert!(crate::testing::completed(chain, false_records).is_err());
+            }
+        }
     }
 
     /// The logs and counters say the same, and no more than that.

@@ -146,6 +146,18 @@ fn the_next_attempt_draws_anew_on_the_same_roster_and_the_old_batches_are_reject
 }
 
 #[test]
+fn a_repair_computes_the_rankings_of_a_voided_attempt_again() {
+    use crate::data::keyspace::{RANK_OF, RANKING};
+    let (ledger, id) = drawn_again();
+    let mut stored = ledger.state.pairs().clone();
+    stored.retain(|key, _| [RANKING, RANK_OF].contains(&key[0]) && key[33..37] == [0, 0, 0, 1]);
+    let mut computed = crate::apps::lottery::rules::rebuild_voided(&ledger.state, &id).unwrap();
+    computed.retain(|(key, _)| [RANKING, RANK_OF].contains(&key[0]));
+    assert!(!stored.is_empty());
+    assert_eq!(stored, computed.into_iter().collect());
+}
+
+#[test]
 fn contributions_of_one_attempt_are_none_of_the_next() {
     let (mut ledger, id) = contributing();
     let mut old = contribution_body(&ledger, &id, 1);
