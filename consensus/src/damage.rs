@@ -1,5 +1,8 @@
 //! Errors of work on a node's data, and whether they show damage. The advice for damage cannot be undone, so every
 //! match here is exhaustive: a new variant has to be decided.
+//!
+//! A file that the disk cannot read is damaged, too. Only storage can tell that from a disk that is away, by reading
+//! again, and it then reports [`DiskError::Corrupt`].
 
 #![deny(clippy::wildcard_enum_match_arm)]
 

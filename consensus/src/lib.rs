@@ -28,6 +28,7 @@
 //! | `core` | [`Core`]: the start, requests of other members, the status |
 //! | `ordering` | the write path: submitting, forwarding, overdue entries, the sequencer |
 //! | `leadership` | elections after a lost leader, stepping down, deposing a leader, leadership transfer |
+//! | [`repair`] | replacing a damaged state by another member's |
 //! | `recovery` | detection of a disk that was rolled back; the certified state during an outage; [`lost_disk`], [`backup`], [`fsck`], [`stopped`] |
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
@@ -59,6 +60,7 @@ mod peers;
 mod pending;
 mod raft;
 mod recovery;
+pub mod repair;
 mod snapshot;
 mod stop;
 mod threads;
@@ -72,6 +74,7 @@ pub use crate::core::lag::Lag;
 pub use crate::core::start::check_log_has;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
+pub use crate::cosign::stored_epochs;
 pub use crate::damage::{DataError, is_damage};
 pub use crate::leadership::leadership_transfer::TransferError;
 pub use crate::map_changes::MapChanges;
@@ -84,6 +87,8 @@ pub use crate::peers::quorum::{Cosigners, Quorum};
 pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
+pub use crate::recovery::enquiry;
+pub use crate::recovery::log_repair::LogRepair;
 pub use crate::recovery::rollback::ResumeError;
 pub use crate::recovery::{backup, fsck, lost_disk, stopped};
 pub use crate::snapshot::erasures::{ErasureStep, PendingErasures};

@@ -17,6 +17,8 @@ pub enum StopCause {
     Diverged,
     /// The node's data are older than what it signed.
     RolledBack,
+    /// The same, found only after the node had been resumed, so it may have signed on old data.
+    ResumedOnCopy,
     /// The members know the node under another `raft_id`.
     WrongRaftId,
     /// The member cannot return safely after the loss of its disk.
@@ -25,6 +27,13 @@ pub enum StopCause {
     ShutDown,
     /// A thread or a task panicked, which is a bug.
     Panic,
+}
+
+impl StopCause {
+    /// Whether a failed read or write may be all that is wrong, so that another state could help.
+    pub fn is_of_storage(self) -> bool {
+        matches!(self, StopCause::Storage | StopCause::Apply)
+    }
 }
 
 /// Stops a node, and tells why it stopped. Clones share the reason, and keep no database open.

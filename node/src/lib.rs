@@ -15,6 +15,7 @@
 //! - `api`: gRPC and HTTP for clients, with access control and limits. An entry arrives in
 //!   `api::services::submit`, and its receipt is made in `api::services::ledger`.
 //! - `monitoring`: metrics for Prometheus, and the faults that are reported to the operator.
+//! - `self_repair`: when a member replaces its damaged state without a command.
 //! - `inbox`: drafts on their way between institutions, outside of the ledger.
 //! - `index`: the index of entries by kind, subject and signer.
 //! - `transparency`: checkpoints for transparency-log tools (C2SP), and their witnesses.
@@ -27,11 +28,13 @@
 //! - `config`: settings, keys and genesis.
 //! - `peers`: connections to the other members, over which consensus runs.
 //! - `disk`: the data folder, and checks of the disk that holds it.
+//! - `cause`: the kinds of faults that an operator can meet.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod api;
 mod backend;
+mod cause;
 mod commands;
 mod config;
 mod disk;
@@ -41,10 +44,14 @@ mod log;
 mod monitoring;
 mod peers;
 mod replica;
+mod self_repair;
 mod server;
 mod tls;
 mod transparency;
 
+/// For the test that walks through all of them.
+#[doc(hidden)]
+pub use cause::Cause;
 pub use commands::main;
 
 /// The decoders of untrusted bytes, for `cairn-fuzz`.

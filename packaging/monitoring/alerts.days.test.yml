@@ -209,6 +209,24 @@ tests:
           - labels: '{alertname="CairnBackupUnverified", severity="warning", instance="one"}'
             value: 1
 
+  - name: a node has repaired itself
+    interval: 5m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x400
+      - series: cairn_last_repair_timestamp_seconds{job="cairn", ledger="housing", instance="one"}
+        values: 0x23 7200x376
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples:
+          - labels: '{alertname="CairnStateRepaired", severity="warning", instance="one"}'
+            value: 1
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 27h
+
   - name: a prepared change is forgotten
     interval: 5m
     input_series:

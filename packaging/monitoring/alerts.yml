@@ -42,7 +42,7 @@ groups:
             whether cairn-node runs; if not, start it, and it says what keeps it from starting. If it runs, curl
             http://HOST:PORT/metrics with the address of its listener `metrics` shows whether only Prometheus
             cannot reach it. A node that left the ledger is taken out of prometheus.yml.
-          runbook: docs/emergencies.md#the-node-does-not-start
+          runbook: docs/emergencies.md#run-doctor
 
       # Each outage is two changes. One that lasts gives CairnNodeDown, and a planned restart is one outage.
       - alert: CairnNodeUnsteady
@@ -69,7 +69,7 @@ groups:
             It records and signs nothing any more, and what it answers grows old. It found its disk or its data
             damaged, or in contradiction with what the others have. Do not restart it and do not delete anything
             before you know why: the last error in its log says it, and the section says what to do for each.
-          runbook: docs/emergencies.md#the-node-runs-but-has-stopped-taking-part
+          runbook: docs/emergencies.md#run-doctor
 
       - alert: CairnRulesUnknown
         expr: cairn_unknown_rules == 1
@@ -183,7 +183,7 @@ groups:
             The node goes by the other members' clocks, and the time in its cosignatures is wrong. On its machine,
             timedatectl shows whether the clock is synchronised; start chrony or systemd-timesyncd, and check that its
             NTP servers answer.
-          runbook: docs/emergencies.md#a-clock-is-wrong
+          runbook: docs/emergencies.md#run-doctor
       - alert: CairnClockWrong
         expr: abs(cairn_clock_offset_seconds) > 2
         for: 1m
@@ -195,7 +195,7 @@ groups:
             The ledger's time is right as long as the clocks of a majority are: it can bear one wrong clock less. Set
             the clock and have NTP keep it: timedatectl set-ntp true. The node needs no restart; its log says when
             the clock is right again.
-          runbook: docs/emergencies.md#a-clock-is-wrong
+          runbook: docs/emergencies.md#run-doctor
 
       # 0 is a node without TLS.
       - alert: CairnCertificateEnds
@@ -241,7 +241,17 @@ groups:
           summary: Files of node {{ $labels.instance }} are damaged.
           description: >-
             They do not match their checksums. The node may stop when it needs them, and its backups may fail.
-            cairn-node status names the files. Repair the node today, and have its disk examined.
+            cairn-node doctor says whether the node is repairing itself, or what to run today.
+          runbook: docs/emergencies.md#a-file-is-damaged
+      - alert: CairnStateRepaired
+        expr: time() - cairn_last_repair_timestamp_seconds < 86400 and cairn_last_repair_timestamp_seconds > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} has repaired its damaged state.
+          description: >-
+            Nothing is lost, but its disk may be failing. Read dmesg, and have the disk examined. Further damage within
+            a day is left to you.
           runbook: docs/emergencies.md#a-file-is-damaged
       - alert: CairnDataUnchecked
         expr: cairn_last_scrub_timestamp_seconds and time() - max_over_time(cairn_last_scrub_timestamp_seconds[7d]) > 7 * 86400 and cairn_last_scrub_timestamp_seconds offset 7d
@@ -251,7 +261,7 @@ groups:
           summary: Node {{ $labels.instance }} has not read all its files for a week.
           description: >-
             Damage may go unnoticed. Search its log for "a file could not be checked", and read dmesg.
-          runbook: docs/emergencies.md#files-are-not-checked
+          runbook: docs/emergencies.md#a-file-is-damaged
 
       # A quiet ledger syncs rarely, and then one slow sync is the slowest in a hundred: it has to happen again
       # and again for longer than the ten minutes that one stays in the rate.

@@ -25,7 +25,7 @@ pub const DISK_FULL: &str = "the disk is full";
 /// Why a disk operation failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DiskError {
-    /// The data read are not the data written. Stop the node, then restore it or let it rejoin.
+    /// The data read are not the data written, or the disk fails again and again to read one file.
     #[error("corrupt: {place}: {detail}")]
     Corrupt {
         /// What is damaged.
@@ -243,6 +243,12 @@ pub trait Disk: DiskRead {
     /// What the database has done. Only RocksDB counts it, and only for the state.
     fn activity(&self) -> Activity {
         Activity::default()
+    }
+
+    /// The first error that has shown damaged data, to any reader or writer since the database was opened. Only the
+    /// versions of the state remember it.
+    fn damage(&self) -> Option<DiskError> {
+        None
     }
 
     /// Removes from all files the overwritten and deleted values of the keys from `first` to `last`,

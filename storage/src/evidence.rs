@@ -91,6 +91,23 @@ impl StateStore {
         self.equivocations_after(None, usize::MAX)
     }
 
+    /// The evidence of a damaged state, up to the first record that cannot be read, and from the next member on.
+    pub fn readable_equivocations(
+        &self,
+        members: impl Iterator<Item = u64>,
+    ) -> Vec<(EquivocationKey, v1::Equivocation)> {
+        let of = |raft_id: u64| {
+            let before = raft_id.checked_sub(1).map(|raft_id| EquivocationKey {
+                raft_id,
+                height: u64::MAX,
+            });
+            let next = move |after| self.equivocations_after(after, 1).ok()?.pop();
+            std::iter::successors(next(before), move |(key, _)| next(Some(*key)))
+                .take_while(move |(key, _)| key.raft_id == raft_id)
+        };
+        members.flat_map(of).collect()
+    }
+
     /// At most `limit` pieces of evidence after `after`, ordered by member and height. An
     /// unreadable record is logged and skipped, so that it does not hide the others.
     pub fn equivocations_after(

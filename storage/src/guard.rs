@@ -37,6 +37,17 @@ impl LastSigned {
         bytes
     }
 
+    /// Decodes the value of [`Slot::SignGuard`].
+    pub(crate) fn of_slot(value: Option<Bytes>) -> Result<Option<Self>, LogError> {
+        let malformed = || LogError::Damaged {
+            place: "the sign guard".into(),
+            detail: "the record is malformed",
+        };
+        value
+            .map(|bytes| Self::from_bytes(&bytes).ok_or_else(malformed))
+            .transpose()
+    }
+
     fn from_bytes(bytes: &Bytes) -> Option<Self> {
         let (epoch, rest) = bytes.split_first_chunk::<8>()?;
         let (height, hash) = rest.split_first_chunk::<8>()?;
@@ -95,17 +106,7 @@ pub struct SignGuard {
 impl SignGuard {
     /// Opens the guard in `store`.
     pub fn open(store: Arc<LogStore>) -> Result<Self, LogError> {
-        let held = match store.get_meta(Slot::SignGuard)? {
-            None => None,
-            Some(bytes) => {
-                Some(
-                    LastSigned::from_bytes(&bytes).ok_or_else(|| LogError::Damaged {
-                        place: "the sign guard".into(),
-                        detail: "the record is malformed",
-                    })?,
-                )
-            }
-        };
+        let held = LastSigned::of_slot(store.get_meta(Slot::SignGuard)?)?;
         Ok(Self {
             store,
             held: Mutex::new(held),

@@ -15,12 +15,13 @@
 //!   `seal`: checksums of records.
 //! - **Implementations** of both interfaces. `rocks`: RocksDB, and what it loses in a power
 //!   failure. `sim`: in memory, with injected faults. `held_pages`: keeps the upper pages of the
-//!   map in memory, in front of another disk.
+//!   map in memory, in front of another disk. `watched`: remembers the first damage that a disk has shown.
 //! - **The database `raft/` of a data folder.** `raft_log`: the Raft log and the vote. `guard`: the sign guard,
-//!   which permits one cosigned header per height.
+//!   which permits one cosigned header per height. `damaged_log`: what a repair saves of both.
 //! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
 //!   `erased`: removing erased bodies from its files. `sweeps`: finding those of an erased kind.
 //!   `evidence`: proofs of equivocation. `view`: a certified state, from which reads are answered.
+//!   `foreign_records`: what is kept of another node's state.
 //!
 //! Key files (`keys/`) and file operations that differ between systems (`platform/`) are crates of
 //! their own, so that clients do not link RocksDB.
@@ -28,10 +29,12 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
+mod damaged_log;
 pub mod database_versions;
 pub mod disk;
 pub mod erased;
 pub mod evidence;
+mod foreign_records;
 pub mod guard;
 pub mod held_pages;
 pub mod raft_log;
@@ -41,7 +44,9 @@ pub mod sim;
 pub mod state_store;
 mod sweeps;
 pub mod view;
+mod watched;
 
+pub use damaged_log::DamagedLog;
 pub use database_versions::{DatabaseVersions, SnapshotFile};
 pub use disk::{Activity, Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
 pub use evidence::EquivocationKey;

@@ -22,7 +22,7 @@ use crate::disk::{Batch, Disk, DiskError, Durability, Limit};
 use crate::seal::{Unsealed, seal, unseal};
 
 /// Key prefix of records; the index (8) follows.
-const RECORD: u8 = b'r';
+pub(crate) const RECORD: u8 = b'r';
 /// Key prefix of slots; one byte follows.
 const SLOT: u8 = b'm';
 /// Internal slot: the number of the last write.
@@ -57,7 +57,19 @@ pub enum Slot {
 }
 
 impl Slot {
-    fn key(self) -> [u8; 2] {
+    /// All slots.
+    pub const ALL: [Slot; 6] = [
+        Slot::Vote,
+        Slot::Committed,
+        Slot::SignGuard,
+        Slot::Identity,
+        Slot::Observed,
+        Slot::GuardState,
+    ];
+
+    pub(crate) fn key(self) -> [u8; 2] {
+        // A slot cannot be used before it is in the list, so a repair cannot lose it.
+        assert!(Self::ALL.contains(&self), "Slot::ALL lacks {self:?}");
         let slot = match self {
             Slot::Vote => b'v',
             Slot::Committed => b'c',
@@ -77,8 +89,7 @@ pub enum LogError {
     /// The disk failed.
     #[error(transparent)]
     Disk(#[from] DiskError),
-    /// A record is damaged. The node's log cannot be used any more; let the node rejoin under a new
-    /// raft id.
+    /// A record is damaged. `damaged_log` can save the slots and the later records.
     #[error("the raft log is damaged at {place}: {detail}")]
     Damaged {
         /// Which record.
@@ -158,7 +169,7 @@ impl std::fmt::Debug for LogStore {
     }
 }
 
-fn record_key(index: u64) -> Vec<u8> {
+pub(crate) fn record_key(index: u64) -> Vec<u8> {
     let mut key = Vec::with_capacity(9);
     key.push(RECORD);
     key.extend_from_slice(&index.to_be_bytes());
@@ -175,7 +186,7 @@ fn index_of(key: &[u8]) -> Result<u64, LogError> {
         })
 }
 
-fn read_sealed(disk: &dyn Disk, key: &[u8]) -> Result<Option<Bytes>, LogError> {
+pub(crate) fn read_sealed(disk: &dyn Disk, key: &[u8]) -> Result<Option<Bytes>, LogError> {
     let Some(sealed) = disk.get(key)? else {
         return Ok(None);
     };
@@ -197,37 +208,82 @@ fn number(value: &Bytes, place: &'static str) -> Result<(u64, Bytes), LogError> 
     }
 }
 
+/// The last purged index and the bytes stored with it.
+pub(crate) fn read_purged(disk: &dyn Disk) -> Result<Option<(u64, Bytes)>, LogError> {
+    let value = read_sealed(disk, &[SLOT, PURGED])?;
+    value
+        .map(|value| number(&value, "the purged index"))
+        .transpose()
+}
+
+/// Checks that a pair of the database is the record `expected`, and returns its content.
+pub(crate) fn open_record(expected: u64, key: &[u8], sealed: &Bytes) -> Result<Bytes, LogError> {
+    let damaged = |detail| LogError::Damaged {
+        place: format!("record {expected}"),
+        detail,
+    };
+    if index_of(key)? != expected {
+        return Err(damaged("missing"));
+    }
+    unseal(key, sealed).ok_or_else(|| damaged("the checksum does not match"))
+}
+
+/// The content of the tail marker.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Synced {
+    /// The number of the last write that is known to be synced.
+    pub(crate) writes: u64,
+    /// The index after the last record at that time.
+    pub(crate) next: u64,
+}
+
+impl Synced {
+    pub(crate) fn to_bytes(self) -> Vec<u8> {
+        [self.writes, self.next].map(u64::to_be_bytes).concat()
+    }
+}
+
+/// Checks that no synced write is missing. Returns the number of the last write, and the tail marker, which only
+/// a new database lacks.
+pub(crate) fn check_tail(disk: &dyn Disk) -> Result<(u64, Option<Synced>), LogError> {
+    let writes = match read_sealed(disk, &[SLOT, WRITE_NUMBER])? {
+        Some(value) => number(&value, "the write number")?.0,
+        None => 0,
+    };
+    let Some(marker) = disk.tail_marker()? else {
+        if writes > 0 {
+            return Err(LogError::NoTailMarker { writes });
+        }
+        return Ok((writes, None));
+    };
+    let (synced, rest) = number(&marker, "the tail marker")?;
+    let (next, _) = number(&rest, "the tail marker")?;
+    if writes < synced {
+        return Err(LogError::LostTail {
+            synced,
+            synced_next_index: next,
+            found: writes,
+        });
+    }
+    Ok((
+        writes,
+        Some(Synced {
+            writes: synced,
+            next,
+        }),
+    ))
+}
+
 impl LogStore {
     /// Opens the log on `disk`, and checks that no synced record is missing.
     pub fn open(disk: Arc<dyn Disk>) -> Result<Self, LogError> {
-        let writes = match read_sealed(&*disk, &[SLOT, WRITE_NUMBER])? {
-            Some(value) => number(&value, "the write number")?.0,
-            None => 0,
-        };
-        let marked = match disk.tail_marker()? {
-            Some(marker) => {
-                let (synced, rest) = number(&marker, "the tail marker")?;
-                let (synced_next_index, _) = number(&rest, "the tail marker")?;
-                if writes < synced {
-                    return Err(LogError::LostTail {
-                        synced,
-                        synced_next_index,
-                        found: writes,
-                    });
-                }
-                synced
-            }
-            None if writes > 0 => return Err(LogError::NoTailMarker { writes }),
-            None => {
-                // The marker exists from before the first write.
-                disk.set_tail_marker(&[0; 16], Durability::Synced)?;
-                0
-            }
-        };
-        let purged = match read_sealed(&*disk, &[SLOT, PURGED])? {
-            Some(value) => Some(number(&value, "the purged index")?.0),
-            None => None,
-        };
+        let (writes, synced) = check_tail(&*disk)?;
+        if synced.is_none() {
+            // The marker exists from before the first write.
+            disk.set_tail_marker(&Synced::default().to_bytes(), Durability::Synced)?;
+        }
+        let marked = synced.unwrap_or_default().writes;
+        let purged = read_purged(&*disk)?.map(|(index, _)| index);
         let first = disk.scan(&[RECORD], &[], Limit::pairs(1))?;
         let first = first.first().map(|(key, _)| index_of(key)).transpose()?;
         let last = disk.last(&[RECORD])?;
@@ -342,21 +398,10 @@ impl LogStore {
                 detail: "missing",
             });
         }
-        let mut records = Vec::with_capacity(pairs.len());
-        for (expected, (key, sealed)) in (start..).zip(pairs) {
-            if index_of(&key)? != expected {
-                return Err(LogError::Damaged {
-                    place: format!("record {expected}"),
-                    detail: "missing",
-                });
-            }
-            let bytes = unseal(&key, &sealed).ok_or_else(|| LogError::Damaged {
-                place: format!("record {expected}"),
-                detail: "the checksum does not match",
-            })?;
-            records.push((expected, bytes));
-        }
-        Ok(records)
+        (start..)
+            .zip(pairs)
+            .map(|(index, (key, sealed))| Ok((index, open_record(index, &key, &sealed)?)))
+            .collect()
     }
 
     /// Removes the records from `index` (included) on.
@@ -396,9 +441,7 @@ impl LogStore {
         if let Some(first) = extent.first {
             remove(&mut batch, first, extent.next.min(index + 1));
         }
-        let key = [SLOT, PURGED];
-        let value = [&index.to_be_bytes(), record].concat();
-        batch.put(key.to_vec(), seal(&key, &value));
+        put_purged(&mut batch, index, record);
         self.write(&mut extent, batch)?;
         extent.removals += 1;
         extent.purged = Some(index);
@@ -446,10 +489,7 @@ impl LogStore {
 
     /// The last purged index and the bytes stored with it.
     pub fn purged(&self) -> Result<Option<(u64, Bytes)>, LogError> {
-        match read_sealed(&*self.disk, &[SLOT, PURGED])? {
-            Some(value) => number(&value, "the purged index").map(Some),
-            None => Ok(None),
-        }
+        read_purged(&*self.disk)
     }
 
     /// Writes a slot.
@@ -484,9 +524,8 @@ impl LogStore {
         let mut marked = self.marked.lock().unwrap_or_else(PoisonError::into_inner);
         // The marker never covers more than a completed sync, and never decreases.
         if covered.writes > *marked {
-            let mut marker = [0; 16];
-            marker[..8].copy_from_slice(&covered.writes.to_be_bytes());
-            marker[8..].copy_from_slice(&covered.next.to_be_bytes());
+            let Extent { writes, next, .. } = covered;
+            let marker = Synced { writes, next }.to_bytes();
             self.disk.set_tail_marker(&marker, Durability::Buffered)?;
             *marked = covered.writes;
         }
@@ -505,13 +544,25 @@ impl LogStore {
     /// Writes `batch` with the next write number. The caller holds the lock on the extent, so that
     /// numbers increase in the order of the batches.
     fn write(&self, extent: &mut Extent, mut batch: Batch<'_>) -> Result<(), LogError> {
-        let key = [SLOT, WRITE_NUMBER];
         let writes = extent.writes + 1;
-        batch.put(key.to_vec(), seal(&key, &writes.to_be_bytes()));
+        put_write_number(&mut batch, writes);
         self.disk.write(&batch, Durability::Buffered)?;
         extent.writes = writes;
         Ok(())
     }
+}
+
+pub(crate) fn put_purged(batch: &mut Batch<'_>, index: u64, record: &[u8]) {
+    let key = [SLOT, PURGED];
+    batch.put(
+        key.to_vec(),
+        seal(&key, &[&index.to_be_bytes(), record].concat()),
+    );
+}
+
+pub(crate) fn put_write_number(batch: &mut Batch<'_>, writes: u64) {
+    let key = [SLOT, WRITE_NUMBER];
+    batch.put(key.to_vec(), seal(&key, &writes.to_be_bytes()));
 }
 
 /// Removes the records from `start` (included) to `end` (excluded).

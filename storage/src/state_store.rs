@@ -33,7 +33,7 @@ const APPLIED: [u8; 2] = [OWN, b'a'];
 /// A [`Purged`]: next height (8) ‖ whether there was an erasure (1).
 const PURGED: [u8; 2] = [OWN, b'p'];
 /// Certified checkpoints: height (8).
-const CHECKPOINTS: [u8; 2] = [OWN, b'c'];
+pub(crate) const CHECKPOINTS: [u8; 2] = [OWN, b'c'];
 
 /// Why the state store could not be opened or written.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

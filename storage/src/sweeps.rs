@@ -10,7 +10,7 @@ use crate::disk::{Batch, DiskError, Durability, Limit};
 use crate::state_store::{OWN, StateStore};
 
 /// A [`Swept`] for each kind (4): leaf of the erasure (8) ‖ height (8).
-const SWEPT: [u8; 2] = [OWN, b's'];
+pub(crate) const SWEPT: [u8; 2] = [OWN, b's'];
 
 fn swept_key(kind: i32) -> Vec<u8> {
     [&SWEPT[..], &kind.to_be_bytes()].concat()

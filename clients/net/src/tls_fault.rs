@@ -35,6 +35,24 @@ impl<'a> TlsFault<'a> {
     }
 }
 
+/// What is wrong with a server's certificate itself, for the faults that rustls does not put into words. No choice of
+/// trusted authorities helps against them.
+pub fn flaw(why: &CertificateError) -> Option<&'static str> {
+    let CertificateError::Other(other) = why else {
+        return None;
+    };
+    Some(match other.0.downcast_ref()? {
+        webpki::Error::CaUsedAsEndEntity => {
+            "it is marked as that of an authority (CA:TRUE), and a server's must not be. With openssl req, add \
+             -addext basicConstraints=critical,CA:FALSE"
+        }
+        webpki::Error::EndEntityUsedAsCa => "its issuer is not marked as an authority (CA:TRUE)",
+        webpki::Error::UnsupportedCertVersion => "it is not of X.509 version 3",
+        webpki::Error::UnsupportedCriticalExtension => "it has an unknown critical extension",
+        _ => return None,
+    })
+}
+
 /// `error` and its causes, including those inside I/O errors, which `source` skips.
 pub fn causes<'a>(
     error: &'a (dyn Error + 'static),

@@ -2,9 +2,10 @@
 //! TLS on one side only, and a server that is no node.
 
 use std::error::Error;
+use std::io::{self, ErrorKind};
 use std::time::Duration;
 
-use cairn_net::tls_fault::{TlsFault, causes};
+use cairn_net::tls_fault::{TlsFault, causes, flaw};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_rustls::rustls::CertificateError;
@@ -18,6 +19,11 @@ use crate::not_grpc::NotGrpc;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The first bytes of a client of HTTP/2.
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+
+/// The first message of libp2p, which the port for members repeats.
+const PEER_GREETING: &[u8] = b"\x13/multistream/1.0.0\n";
+const PEER_PORT: &str = "the port is wrong: it is the one at which members connect to each other, as the genesis lists \
+                         it. Ask its operator for the port for clients, which is usually 7401";
 
 /// A fault that remains until somebody changes the settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,11 +46,15 @@ pub(crate) async fn diagnose(node: &str, status: &Status) -> Option<Diagnosis> {
     if let Some(answer) = NotGrpc::behind(status) {
         return (answer.is_permanent()).then(|| permanent(None, answer.to_string()));
     }
-    let (cause, message) = find(status.source()?)?;
+    let Some((cause, message)) = find(status.source()?) else {
+        return is_peer_port(node, status)
+            .await
+            .then(|| permanent(None, PEER_PORT.to_owned()));
+    };
     let address = node.rsplit("://").next().unwrap_or(node);
     let message = match cause {
         Cause::OnlyTls if node.starts_with("http://") => {
-            let first = tokio::time::timeout(PROBE_TIMEOUT, first_bytes(node)).await;
+            let first = tokio::time::timeout(PROBE_TIMEOUT, first_bytes(node, PREFACE)).await;
             return other_protocol(address, &first.ok()??);
         }
         // A frame that is too long has other causes over TLS.
@@ -57,11 +67,30 @@ pub(crate) async fn diagnose(node: &str, status: &Status) -> Option<Diagnosis> {
     Some(permanent(Some(cause), message))
 }
 
-/// How the server at `node` answers a client of HTTP/2. Every other protocol looks like a frame that is too long.
-async fn first_bytes(node: &str) -> Option<Vec<u8>> {
+/// Whether a connection broke because `node` is the port for members. That closes it without a word, as a node that
+/// has just ended does.
+async fn is_peer_port(node: &str, status: &Status) -> bool {
+    let is_closed = |cause: &(dyn Error + 'static)| {
+        let kind = cause.downcast_ref::<io::Error>().map(io::Error::kind);
+        let http2 = || Some(cause.downcast_ref::<h2::Error>()?.get_io()?.kind());
+        matches!(
+            kind.or_else(http2),
+            Some(ErrorKind::ConnectionReset | ErrorKind::BrokenPipe | ErrorKind::UnexpectedEof)
+        )
+    };
+    if !causes(status).any(is_closed) {
+        return false;
+    }
+    let first = tokio::time::timeout(PROBE_TIMEOUT, first_bytes(node, PEER_GREETING)).await;
+    first.is_ok_and(|first| first.is_some_and(|first| first.starts_with(PEER_GREETING)))
+}
+
+/// How the server at `node` answers a `greeting`. To a client of HTTP/2, every other protocol looks like a frame that
+/// is too long.
+async fn first_bytes(node: &str, greeting: &[u8]) -> Option<Vec<u8>> {
     let url: Uri = node.parse().ok()?;
     let mut stream = TcpStream::connect(url.authority()?.as_str()).await.ok()?;
-    stream.write_all(PREFACE).await.ok()?;
+    stream.write_all(greeting).await.ok()?;
     let mut first = Vec::new();
     stream.read_buf(&mut first).await.ok()?;
     Some(first)
@@ -111,6 +140,11 @@ fn find(error: &(dyn Error + 'static)) -> Option<(Cause, String)> {
 }
 
 fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
+    if let Some(flaw) = flaw(why) {
+        let message =
+            format!("its TLS certificate is not valid, and its operator has to replace it: {flaw}");
+        return (Cause::BadCertificate, message);
+    }
     let invalid = format!("its TLS certificate is not valid: {why}");
     match why {
         CertificateError::UnknownIssuer => {
@@ -137,6 +171,10 @@ fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
             let message = format!("{invalid}; check this machine's clock");
             (Cause::BadCertificate, message)
         }
+        CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
+            let message = format!("{invalid}; its operator has to replace it");
+            (Cause::BadCertificate, message)
+        }
         _ => (Cause::Untrusted, invalid),
     }
 }
@@ -144,8 +182,6 @@ fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use std::io;
-
     use futures::FutureExt as _;
     use tokio_rustls::rustls;
 

@@ -283,11 +283,9 @@ impl World {
     }
 
     pub(crate) fn check_refusal(&self, id: u64, error: &StartError) -> Result<(), Violation> {
-        let mut nodes = locked(&self.nodes);
-        let node = nodes.get_mut(&id).unwrap();
-        // The next process opens the files again, which drops what the previous one had not synced.
-        node.raft = node.raft.crash(|unsynced| unsynced);
-        node.ledger = node.ledger.crash(|unsynced| unsynced);
+        self.close_databases(id);
+        let nodes = locked(&self.nodes);
+        let node = &nodes[&id];
         if !(error.cause()).is_some_and(|cause| self.explains(id, node, cause)) {
             let what = format!("{id} does not start again: {error}");
             return Err(Violation::of("a_node_starts_again", what));

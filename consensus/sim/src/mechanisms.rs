@@ -24,6 +24,8 @@ pub enum Mechanism {
     Recover,
     Resume,
     Repair,
+    /// A node replaces its state by another member's.
+    SelfRepair,
     Backup,
     Compact,
     ErasureByIds,

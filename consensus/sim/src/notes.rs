@@ -43,10 +43,15 @@ pub enum Mark {
     OldCopyStopped,
     RemovalFinished,
     TransferContinued,
+    RepairedWhileTakingPart,
+    RepairedAfterAStop,
+    RepairedBeforeTheStart,
+    LogRepaired,
+    KeysSwitched,
 }
 
 impl Mark {
-    pub const ALL: [Mark; 29] = [
+    pub const ALL: [Mark; 34] = [
         Mark::ElectedDuringInstall,
         Mark::CrashBetweenGuardAndSend,
         Mark::CrashBeforeThePointerMoved,
@@ -76,6 +81,11 @@ impl Mark {
         Mark::OldCopyStopped,
         Mark::RemovalFinished,
         Mark::TransferContinued,
+        Mark::RepairedWhileTakingPart,
+        Mark::RepairedAfterAStop,
+        Mark::RepairedBeforeTheStart,
+        Mark::LogRepaired,
+        Mark::KeysSwitched,
     ];
 
     pub fn name(self) -> &'static str {
@@ -110,6 +120,11 @@ impl Mark {
             Mark::OmittingLeaderDeposed => "leader that left an entry out deposed",
             Mark::OldCopyStopped => "node on an old copy stopped",
             Mark::RemovalFinished => "files searched after a removal of erased bodies",
+            Mark::RepairedWhileTakingPart => "state repaired by a node that takes part",
+            Mark::RepairedAfterAStop => "state repaired by a node that has stopped",
+            Mark::RepairedBeforeTheStart => "state repaired by a node that cannot start",
+            Mark::LogRepaired => "Raft log repaired",
+            Mark::KeysSwitched => "node switched to its next keys by itself",
             Mark::TransferContinued => "interrupted transfer kept what it had received",
         }
     }

@@ -158,6 +158,15 @@ impl Applier {
 
     fn try_apply(&self, entry: ReadEntry) -> Result<Applied, DataError> {
         let mut position = self.position();
+        // The repair of a node that has stopped may have overtaken entries that were on their way.
+        if position
+            .last_applied
+            .is_some_and(|last| last.index >= entry.log_id.index)
+        {
+            return Err(DataError::Unsuitable(
+                "the state has this entry already".to_owned(),
+            ));
+        }
         position.last_applied = Some(entry.log_id);
         let done = match entry.content {
             Content::Nothing => self.commit(&Writes::new(), &position).map(|()| None),

@@ -77,4 +77,17 @@ impl Installer {
         tracing::info!(height, "a snapshot of the state was installed");
         Ok(())
     }
+
+    /// Makes the version that a repair has begun the current state. The caller has locked the state.
+    ///
+    /// Caches and cosignatures stay valid: the new state has the same blocks, unless the node has stopped and applies no
+    /// more.
+    pub(crate) fn continue_on_new_version(&self, position: Position) -> Result<(), DataError> {
+        self.log.sync()?;
+        self.ledger
+            .store
+            .replace(self.snapshots.versions().adopt()?);
+        self.applier.moved_to(position);
+        self.snapshots.repaired()
+    }
 }

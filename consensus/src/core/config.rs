@@ -11,7 +11,7 @@ use cairn_storage::{DatabaseVersions, Disk, LogError, StoreError};
 use ed25519_dalek::SigningKey;
 
 use crate::cosign::CosignError;
-use crate::damage::DataError;
+use crate::damage::{DataError, is_damage};
 use crate::network::{Clock, Network};
 use crate::raft::timing::Timing;
 use crate::snapshot::rules::SnapshotRules;
@@ -127,6 +127,9 @@ pub enum StartError {
         /// The last index that the log no longer has.
         purged: u64,
     },
+    /// The state is damaged. `repair::Repair::before_start` can replace it.
+    #[error(transparent)]
+    DamagedState(Box<StartError>),
     /// The Raft log could not be opened.
     #[error("the Raft log: {0}")]
     Log(#[from] LogError),
@@ -157,17 +160,43 @@ pub enum StartError {
 
 impl From<DataError> for StartError {
     fn from(error: DataError) -> Self {
-        Self::Io(error.into())
+        // The start meets this type only while it opens the state and its snapshots.
+        let is_of_state = is_damage(&error) && !matches!(error, DataError::Log(_));
+        let error = Self::Io(error.into());
+        if is_of_state {
+            Self::DamagedState(error.into())
+        } else {
+            error
+        }
     }
 }
 
 impl StartError {
+    /// Wraps this error in [`Self::DamagedState`] if the state has caused it.
+    pub(super) fn blame_state(self, ledger: &dyn DatabaseVersions) -> Self {
+        let is_of_state = match &self {
+            Self::DamagedState(_) => false,
+            Self::Store(error) => is_damage(error),
+            Self::State(error) => is_damage(error),
+            _ => {
+                self.cause().is_some_and(StopCause::is_of_storage)
+                    && ledger.current().is_ok_and(|disk| disk.damage().is_some())
+            }
+        };
+        if is_of_state {
+            Self::DamagedState(self.into())
+        } else {
+            self
+        }
+    }
+
     /// The cause for which the same failure stops a running node. `None`: it occurs only at a start.
     pub fn cause(&self) -> Option<StopCause> {
         match self {
             Self::Log(_) | Self::Store(_) | Self::State(_) | Self::Io(_) => {
                 Some(StopCause::Storage)
             }
+            Self::DamagedState(error) => error.cause(),
             Self::Cosign(error) => Some(error.cause()),
             Self::Raft { cause, .. } => Some(*cause),
             _ => None,

@@ -99,6 +99,10 @@ pub(crate) async fn handle(
     match lane {
         Lane::Forward => shared.submitter.forwarded(from, &request).await,
         Lane::Snapshot => {
+            // The requests of Raft's transfer begin with a smaller number.
+            if let Some((RequestKind::State, body)) = RequestKind::split(&request) {
+                return shared.state_sender.handle(from, &body).await;
+            }
             check_ready(shared, is_catching_up)?;
             shared.checks.deposed.check(from)?;
             shared.receiver.handle(from, request).await
@@ -119,6 +123,7 @@ pub(crate) async fn handle(
                 RequestKind::Cosignatures => cosignatures(shared, &body),
                 RequestKind::Overdue => shared.submitter.passed_on(from, body).await,
                 RequestKind::Accusation => shared.omission.accused_by(from, &body),
+                RequestKind::State => Err("that request belongs on the snapshot lane".to_owned()),
             }
         }
     }

@@ -6,7 +6,8 @@
 //!
 //! - `config`: what a start needs, and why it fails.
 //! - `start`: opens the disks and starts Raft. `tasks` spawns every task, and `shared` holds the result.
-//! - `compact`: shortens the Raft log for the operator.
+//! - `compact`: shortens the Raft log for the operator. `repair`: replaces a damaged state.
+//! - `key_switch`: when a node may switch to its next keys.
 //! - `inbound`: answers the requests of other members.
 //! - `status`, `lag`, `backlog`, `quorum_monitor`: what operators and clients learn of this node.
 
@@ -14,8 +15,10 @@ pub(crate) mod backlog;
 pub(crate) mod compact;
 pub(crate) mod config;
 mod inbound;
+mod key_switch;
 pub(crate) mod lag;
 mod quorum_monitor;
+mod repair;
 mod shared;
 pub(crate) mod start;
 pub(crate) mod status;

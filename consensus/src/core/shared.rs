@@ -10,6 +10,7 @@ use cairn_storage::{LogStore, StateStore};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
+use crate::apply::installer::Installer;
 use crate::core::lag::Lag;
 use crate::cosign::Cosigner;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
@@ -31,6 +32,7 @@ use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::recovery::certified_state::CertifiedState;
 use crate::recovery::participation::RollbackCheck;
+use crate::repair::send::Sender;
 use crate::snapshot::Snapshots;
 use crate::stop::StopSignal;
 
@@ -49,7 +51,9 @@ pub(crate) struct Shared {
     pub(crate) follower: Follower,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) snapshots: Arc<Snapshots>,
+    pub(crate) installer: Arc<Installer>,
     pub(crate) receiver: Arc<Receiver>,
+    pub(crate) state_sender: Arc<Sender>,
     pub(crate) submitter: Arc<Submitter>,
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,

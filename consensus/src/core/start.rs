@@ -49,6 +49,7 @@ use crate::raft::state_machine::StateMachine;
 use crate::recovery::certified_state::CertifiedState;
 use crate::recovery::lost_disk::Recovery;
 use crate::recovery::participation::RollbackCheck;
+use crate::repair::send::Sender;
 use crate::snapshot::Snapshots;
 use crate::stop::{StopCause, StopSignal};
 use crate::types::Runtime;
@@ -65,14 +66,19 @@ pub(super) enum StartMode {
 
 /// Starts the member on its disks.
 pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared, StartError> {
+    let started = start_on_disks(&config, mode).await;
+    started.map_err(|error| error.blame_state(&*config.ledger))
+}
+
+async fn start_on_disks(config: &CoreConfig, mode: StartMode) -> Result<Shared, StartError> {
     check_blocks(&config.chain)?;
-    let stores = open_stores(&config)?;
+    let stores = open_stores(config)?;
     let epochs = stored_epochs(&config.chain, &stores.state)?;
     let certificate = stored_certificate(&stores.log)?;
-    let ledger = open_ledger(&config, stores)?;
-    check_member(&config, mode, &epochs, &ledger)?;
+    let ledger = open_ledger(config, stores)?;
+    check_member(config, mode, &epochs, &ledger)?;
     check_state_reaches_log(&ledger)?;
-    let (raft, follow_leader) = start_raft(&config, &ledger).await?;
+    let (raft, follow_leader) = start_raft(config, &ledger).await?;
     // Raft has now applied the committed blocks again. A crash may have cost the state their certificates.
     let of_snapshot = ledger.snapshots.newest().map(|it| it.certificate.clone());
     let mut certificates = certificate.iter().chain(&of_snapshot);
@@ -80,10 +86,10 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
         gossip::stop(&raft.stopped, &error);
     }
     let (publisher, leadership) = watch::channel(Leadership::default());
-    let mut shared = assemble(&config, ledger, raft, &leadership);
+    let mut shared = assemble(config, ledger, raft, &leadership);
 
     let mut tasks = vec![tokio::spawn(follow_leader)];
-    tasks.extend(tasks::spawn(&config, &shared, publisher));
+    tasks.extend(tasks::spawn(config, &shared, publisher));
     shared.tasks = Mutex::new(tasks);
     Ok(shared)
 }
@@ -169,6 +175,8 @@ fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, Start
 struct RaftParts {
     handle: RaftHandle,
     follower: Follower,
+    installer: Arc<Installer>,
+    guard: Arc<ErasureGuard>,
     stopped: StopSignal,
     checks: MessageChecks,
     hashes: Arc<LogHashes>,
@@ -201,24 +209,24 @@ async fn start_raft(
         applier,
         log.clone(),
         log.durable(),
-        installer,
+        installer.clone(),
         stopped.clone(),
         io,
     )?;
     let checks = MessageChecks::new(me, config.chain.clone(), ledger.clock.clone());
     let notices = CommitNotices::default();
-    let guard = ErasureGuard {
+    let guard = Arc::new(ErasureGuard {
         snapshots: ledger.snapshots.clone(),
         store: ledger.state.store.clone(),
         certified: ledger.cosigner.certified(),
         clock: ledger.clock.clone(),
         started: Instant::now(),
         log_throttle: LogThrottle::default(),
-    };
+    });
     let networks = RaftNetworks {
         checks: checks.clone(),
         network: config.network.clone(),
-        guard: Arc::new(guard),
+        guard: guard.clone(),
         notices: notices.clone(),
         heartbeat_deadline: config.timing.heartbeat_deadline(),
         io,
@@ -237,6 +245,8 @@ async fn start_raft(
     let parts = RaftParts {
         handle,
         follower,
+        installer,
+        guard,
         stopped,
         checks,
         hashes,
@@ -296,7 +306,7 @@ fn assemble(
     let receiver = Receiver {
         chain: config.chain.clone(),
         store: store.clone(),
-        versions: ledger.snapshots.versions().clone(),
+        snapshots: ledger.snapshots.clone(),
         applier: ledger.applier,
         cosigner: ledger.cosigner.clone(),
         raft: raft.handle.clone(),
@@ -306,6 +316,12 @@ fn assemble(
         meter: Arc::new(crate::meter::Meter::new(|line| tracing::info!("{line}"))),
         transfers: Arc::default(),
     };
+    let state_sender = Sender::new(
+        ledger.state.clone(),
+        ledger.cosigner.clone(),
+        raft.guard,
+        config.io,
+    );
     Shared {
         me,
         chain: config.chain.clone(),
@@ -317,7 +333,9 @@ fn assemble(
         follower: raft.follower,
         cosigner: ledger.cosigner,
         snapshots: ledger.snapshots,
+        installer: raft.installer,
         receiver: Arc::new(receiver),
+        state_sender: Arc::new(state_sender),
         submitter: Arc::new(submitter),
         tracker: ledger.tracker,
         queue: ledger.queue,
@@ -405,6 +423,8 @@ fn check_member(
         // The others may need its vote to take it out of Raft's configuration.
         Standing::Removed { .. } if voters.voter_ids().any(|id| id == raft_id) => Ok(()),
         Standing::Removed { height } => Err(StartError::Removed { raft_id, height }),
+        // The others may need its old keys to get the certificate of the change (`key_switch`).
+        Standing::KeysReplaced { .. } if mode == StartMode::Joining => Ok(()),
         Standing::KeysReplaced { height } => Err(StartError::KeysReplaced { raft_id, height }),
         Standing::NotListed if mode == StartMode::Joining || node.is_in(&recorded) => Ok(()),
         // It learns the present members from the others.

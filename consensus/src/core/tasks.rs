@@ -41,6 +41,7 @@ pub(super) fn spawn(
     tasks.push(spawn_eraser(config, shared));
     tasks.push(tokio::spawn(shared.submitter.clone().follow_overdue()));
     tasks.push(tokio::spawn(shared.omission.clone().run(durable)));
+    tasks.push(tokio::spawn(shared.state_sender.clone().run()));
     tasks
 }
 

@@ -5,6 +5,7 @@
 //! member cosigns only headers of epochs that list its `raft_id` with its key. Raft's configuration
 //! and connections follow in `raft::membership`.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cairn_ledger::chain::Chain;
@@ -33,7 +34,7 @@ pub(super) fn ends(header: &v1::Header) -> bool {
 
 /// The epochs according to the state: all changes whose certificate is in the chain, and the next
 /// one if this node has its certificate.
-pub(crate) fn stored_epochs(chain: &Chain, store: &StateStore) -> Result<Epochs, CosignError> {
+pub fn stored_epochs(chain: &Chain, store: &StateStore) -> Result<Epochs, CosignError> {
     let changes = members::changes_after(store, 0, usize::MAX)?;
     let mut epochs = Epochs::follow(chain, &changes).map_err(corrupt)?;
     let state = members::state_of(store)?.unwrap_or_default();
@@ -62,6 +63,20 @@ impl Cosigner {
     /// can get the blocks that made that leader a member.
     pub(crate) fn request_epochs_from(&self, member: u64) {
         self.behind.send_replace(Some(member));
+    }
+
+    /// Notes that `member` has sent these changes, and so has their certificates.
+    pub(crate) fn note_known(&self, member: u64, changes: &[v1::EpochChange]) {
+        if let Some(set) = changes.last().and_then(|it| it.next_members.as_ref()) {
+            locked(&self.known_by).insert(member, set.epoch);
+        }
+    }
+
+    /// The members that have sent the change that began `epoch`, or a later one.
+    pub(crate) fn members_that_know(&self, epoch: u64) -> BTreeSet<u64> {
+        let known_by = locked(&self.known_by);
+        let knowing = known_by.iter().filter(|(_, known)| **known >= epoch);
+        knowing.map(|(member, _)| *member).collect()
     }
 
     /// Reads the certified changes from the state, after another state was installed.

@@ -82,7 +82,8 @@ impl CosignError {
             Self::Contradiction { .. } | Self::Diverged { .. } | Self::Guard(_) => {
                 StopCause::Diverged
             }
-            Self::Older { .. } | Self::ResumedOnCopy { .. } => StopCause::RolledBack,
+            Self::Older { .. } => StopCause::RolledBack,
+            Self::ResumedOnCopy { .. } => StopCause::ResumedOnCopy,
         }
     }
 }

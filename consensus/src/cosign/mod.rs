@@ -59,7 +59,8 @@ use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-pub(crate) use self::epochs::{others, stored_epochs};
+pub(crate) use self::epochs::others;
+pub use self::epochs::stored_epochs;
 pub use self::error::CosignError;
 use self::evidence::Contradictions;
 pub(crate) use self::guard_state::GuardState;
@@ -144,6 +145,8 @@ pub(crate) struct Cosigner {
     /// The epochs that this node knows, with their members and certified changes.
     epochs: watch::Sender<Arc<Epochs>>,
     learning: Mutex<()>,
+    /// By member, the newest epoch whose change it has sent to this node.
+    known_by: Mutex<BTreeMap<u64, u64>>,
     /// The member that last mentioned an epoch that this node does not know.
     behind: watch::Sender<Option<u64>>,
     log_throttle: LogThrottle,
@@ -195,6 +198,7 @@ impl Cosigner {
             certified: watch::Sender::new(certified),
             epochs: watch::Sender::new(Arc::new(epochs)),
             learning: Mutex::default(),
+            known_by: Mutex::default(),
             behind: watch::Sender::new(None),
             log_throttle: LogThrottle::default(),
             own_clock: OwnClock::default(),

@@ -17,6 +17,8 @@ pub(crate) enum RequestKind {
     Cosignatures = 9,
     Overdue = 10,
     Accusation = 11,
+    /// Only on the snapshot lane.
+    State = 12,
 }
 
 impl RequestKind {
@@ -33,6 +35,7 @@ impl RequestKind {
             9 => RequestKind::Cosignatures,
             10 => RequestKind::Overdue,
             11 => RequestKind::Accusation,
+            12 => RequestKind::State,
             _ => return None,
         };
         Some((kind, request.slice(1..)))

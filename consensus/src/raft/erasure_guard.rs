@@ -20,8 +20,8 @@ use tokio::time::Instant;
 
 use crate::network::Clock;
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
+use crate::snapshot::Snapshots;
 use crate::snapshot::erasures::ErasureStep;
-use crate::snapshot::{Snapshots, StoredSnapshot};
 use crate::types::{Entry, Types};
 
 /// Without a certificate for this time, the ledger counts as stalled. Members renew theirs every 3 s.
@@ -65,14 +65,10 @@ impl ErasureGuard {
         true
     }
 
-    /// Fails if this snapshot may have an erased body.
-    pub(crate) fn check_snapshot(
-        &self,
-        to: u64,
-        snapshot: &StoredSnapshot,
-    ) -> Result<(), Unreachable<Types>> {
+    /// Fails if a snapshot or a view may have an erased body. It has none of the erasures up to the height `compacted`.
+    pub(crate) fn check_state(&self, to: u64, compacted: u64) -> Result<(), Unreachable<Types>> {
         let erasure = self.snapshots.erasures.newest_up_to(u64::MAX);
-        if erasure.is_none_or(|erasure| snapshot.compacted >= erasure.height) {
+        if erasure.is_none_or(|erasure| compacted >= erasure.height) {
             return Ok(());
         }
         if !self.ledger_stands_still() {

@@ -59,7 +59,7 @@ fn excess(snapshots: &Snapshots, log: &LogStore) -> Result<Option<u64>, DataErro
     Ok(Some(excess.max(1).min(covered)))
 }
 
-/// Purges the log up to an index that the newest snapshot covers.
+/// Purges the log up to an index that the newest snapshot covers, unless a repair will replay it.
 pub(crate) async fn purge(
     snapshots: &Snapshots,
     raft: &RaftHandle,
@@ -67,7 +67,7 @@ pub(crate) async fn purge(
 ) -> Result<(), Fatal<Types>> {
     let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= upto);
     let mut metrics = raft.metrics();
-    if covers(metrics.borrow_watched().purged) {
+    if snapshots.is_repairing() || covers(metrics.borrow_watched().purged) {
         return Ok(());
     }
     raft.trigger().snapshot().await?;

@@ -235,7 +235,7 @@ impl RaftStateMachine<Types> for StateMachine {
     }
 
     async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {
-        let has_one = self.installer.snapshots.newest().is_some();
+        let has_one = self.installer.snapshots.snapshot().is_some();
         (force || has_one).then(|| self.builder())
     }
 

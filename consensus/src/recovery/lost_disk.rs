@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::apply::Place;
+use cairn_ledger::epochs::{Epochs, NodeKeys};
 use cairn_ledger::{members, policy};
 use cairn_proto::v1;
 use cairn_storage::{Disk, LogError, LogStore, Slot};
@@ -23,26 +24,87 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use super::participation::{Failure, RollbackCheck, needed};
 pub use super::progress::{Absence, Recovery};
 use super::survey::Survey;
-use crate::cosign::{CosignError, GuardState};
+use crate::cosign::{CosignError, GuardState, others};
 use crate::types::log_id;
 
 /// The interval at which the progress is checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
+/// What a node's Raft database holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RaftContent {
+    /// No node has taken part with it, or its recovery is not finished.
+    Unused,
+    /// Votes and signatures, but its node has stopped for good, because a member showed a later cosignature.
+    Outdated,
+    /// Votes and signatures against which nothing speaks.
+    InUse,
+}
+
+/// Reads the Raft database of a stopped node.
+pub fn inspect(raft: Arc<dyn Disk>) -> Result<RaftContent, LogError> {
+    content(&LogStore::open(raft)?)
+}
+
+fn content(log: &LogStore) -> Result<RaftContent, LogError> {
+    let is_used = log.get_meta(Slot::Vote)?.is_some() || log.get_meta(Slot::SignGuard)?.is_some();
+    let guard = GuardState::read(log)?;
+    Ok(if !is_used || guard == GuardState::Recovering {
+        RaftContent::Unused
+    } else if guard.check().is_err() {
+        RaftContent::Outdated
+    } else {
+        RaftContent::InUse
+    })
+}
+
 /// Marks the Raft database of a stopped node, so that the node recovers when it starts. Returns false,
 /// and changes nothing, if a node has taken part with this database.
 pub fn begin(raft: Arc<dyn Disk>) -> Result<bool, LogError> {
     let log = LogStore::open(raft)?;
-    let is_used = log.get_meta(Slot::Vote)?.is_some() || log.get_meta(Slot::SignGuard)?.is_some();
-    if is_used {
-        return Ok(GuardState::read(&log)? == GuardState::Recovering);
+    if content(&log)? != RaftContent::Unused {
+        return Ok(false);
     }
     GuardState::Recovering.write(&log).map(|()| true)
 }
 
+/// Judges by the `answers` of the members to a node that has not begun its recovery, so that it gives up no data in
+/// vain. Returns whose answers are missing, if any are. The recovery checks all of this again.
+pub fn missing_answers(
+    epochs: &Epochs,
+    node: &NodeKeys,
+    answers: &BTreeMap<u64, v1::RollbackCheckResponse>,
+) -> Result<Option<Recovery>, Refusal> {
+    let others = Vec::from_iter(others(epochs, node.raft_id));
+    check_conditions(epochs, node, (answers.len(), others.len()))?;
+    // A member that was restarted may become ready only once this node answers it, so that is not required.
+    let absence = |id| match answers.get(&id) {
+        None => Some((id, Absence::Silent)),
+        Some(answer) => answer.recovering.then_some((id, Absence::Recovering)),
+    };
+    let absent = Vec::from_iter(others.into_iter().filter_map(absence));
+    Ok((!absent.is_empty()).then_some(Recovery::Asking(absent)))
+}
+
+/// Checks keys and policy, once enough of the others were `heard`. Before, the present members may be unknown.
+fn check_conditions(
+    epochs: &Epochs,
+    node: &NodeKeys,
+    (heard, others): (usize, usize),
+) -> Result<(), Refusal> {
+    if heard < needed(others) {
+        return Ok(());
+    }
+    if !node.is_in(epochs.newest()) {
+        return Err(Refusal::NotListed(node.raft_id));
+    }
+    check_policy(epochs.newest(), node.raft_id)
+}
+
 /// Why a member cannot return in this way.
 #[derive(Debug, thiserror::Error)]
-enum Refusal {
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum Refusal {
     #[error(
         "member {me} cannot return safely under the policy of epoch {epoch}, {threshold} of {members}: it has forgotten \
          what it signed, so one dishonest institution could get a second history certified. Have the members replace \
@@ -164,16 +226,11 @@ async fn ask_all(check: &RollbackCheck) -> Result<Survey<'_>, Failure> {
     let (mut survey, mut heard) = (Survey::new(check), BTreeMap::new());
     loop {
         let unanswered = survey.unanswered();
-        // Before that, this node may not know the present members.
-        if heard.len() >= needed(survey.others().len()) {
-            let epochs = check.cosigner.epochs().borrow().clone();
-            if !check.node_keys.is_in(epochs.newest()) {
-                return Err(Refusal::NotListed(check.checks.me).into());
-            }
-            check_policy(epochs.newest(), check.checks.me)?;
-            if unanswered.is_empty() {
-                return Ok(survey);
-            }
+        let epochs = check.cosigner.epochs().borrow().clone();
+        let counts = (heard.len(), survey.others().len());
+        check_conditions(&epochs, &check.node_keys, counts)?;
+        if unanswered.is_empty() {
+            return Ok(survey);
         }
         let absence = |id| (id, heard.get(&id).copied().unwrap_or(Absence::Silent));
         check.recovery.send_replace(Some(Recovery::Asking(

@@ -4,15 +4,19 @@
 //!   signed.
 //! - `lost_disk`: brings a member back that has forgotten its votes and signatures. `progress` has its steps.
 //! - `survey`, `participation`: for both, ask the other members, and then let the node take part.
+//! - `enquiry`: what a node can ask the members before it starts.
 //! - `certified_state`: the newest certified state of a running node, while later blocks wait.
 //! - `backup`: makes a backup of a running node, and restores one.
 //! - `stopped`: reads the newest certified state of a stopped node.
 //! - `fsck`: checks all data of a stopped node.
+//! - `log_repair`: saves the votes and the newest entries of a damaged Raft log.
 //! - `rebuild`, `replay`: compute an earlier state, and blocks, again.
 
 pub mod backup;
 pub(crate) mod certified_state;
+pub mod enquiry;
 pub mod fsck;
+pub(crate) mod log_repair;
 pub mod lost_disk;
 pub(crate) mod participation;
 mod progress;

@@ -15,7 +15,7 @@ use cairn_ledger::header;
 use cairn_ledger::map::MapCache;
 use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
-use openraft::EntryPayload;
+use openraft::{EntryPayload, LogIdOptionExt as _};
 use prost::Message as _;
 use tokio_util::sync::CancellationToken;
 
@@ -129,6 +129,51 @@ impl<'a> Replay<'a> {
         Ok((applied.header_hash, applied.header.height))
     }
 
+    /// Applies the Raft log from the end of the state on. After each entry, `is_done` gets its index, and the hash and
+    /// height of its block. Returns false if the log ends first.
+    fn log_until(
+        &self,
+        log: &LogStore,
+        mut is_done: impl FnMut(u64, Option<(Hash, u64)>) -> bool,
+    ) -> Result<bool, DataError> {
+        let (mut position, mut done) = (position_of(self.into)?, false);
+        each_entry(log, position.last_applied.next_index(), |entry| {
+            let next = position.last_applied.next_index();
+            if entry.log_id.index != next {
+                return Err(DataError::Unsuitable(format!(
+                    "the Raft log is purged beyond entry {next}"
+                )));
+            }
+            position.last_applied = Some(entry.log_id);
+            let block = match entry.payload {
+                EntryPayload::Blank => None,
+                EntryPayload::Membership(membership) => {
+                    position.membership = StoredMembership::new(Some(entry.log_id), membership);
+                    None
+                }
+                EntryPayload::Normal(payload) => {
+                    let proposal = Proposal::read(self.chain, &payload.0, &|_| false);
+                    Some(self.apply(&proposal, &position)?)
+                }
+            };
+            done = is_done(next, block);
+            Ok(!done)
+        })?;
+        Ok(done)
+    }
+
+    /// Applies the entries of the Raft log from the end of the state on, and before the index `end`.
+    pub(crate) fn log_before(&self, log: &LogStore, end: u64) -> Result<(), DataError> {
+        let next = position_of(self.into)?.last_applied.next_index();
+        if next >= end || self.log_until(log, |index, _| index + 1 == end)? {
+            return Ok(());
+        }
+        Err(DataError::Unsuitable(format!(
+            "the Raft log ends before entry {}",
+            end - 1
+        )))
+    }
+
     /// Applies the Raft log from the end of the state up to the block at `height`, whose header
     /// hash must be `expected`.
     pub(crate) fn log(
@@ -137,23 +182,10 @@ impl<'a> Replay<'a> {
         height: u64,
         expected: &Hash,
     ) -> Result<(), DataError> {
-        let mut position = position_of(self.into)?;
-        let first = position.last_applied.map_or(0, |last| last.index + 1);
         let mut reached = None;
-        each_entry(log, first, |entry| {
-            position.last_applied = Some(entry.log_id);
-            match entry.payload {
-                EntryPayload::Blank => {}
-                EntryPayload::Membership(membership) => {
-                    position.membership = StoredMembership::new(Some(entry.log_id), membership);
-                }
-                EntryPayload::Normal(payload) => {
-                    let proposal = Proposal::read(self.chain, &payload.0, &|_| false);
-                    let (hash, at) = self.apply(&proposal, &position)?;
-                    reached = (at == height).then_some(hash);
-                }
-            }
-            Ok(reached.is_none())
+        self.log_until(log, |_, block| {
+            reached = block.filter(|(_, at)| *at == height).map(|(hash, _)| hash);
+            reached.is_some()
         })?;
         match reached {
             Some(hash) if hash == *expected => Ok(()),

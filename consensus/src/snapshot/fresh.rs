@@ -118,7 +118,7 @@ impl Snapshots {
 
     /// Makes a snapshot of the current state, if its newest block is certified, and the newest
     /// snapshot is older or has erased bodies that the state's files no longer have.
-    pub(super) fn snapshot_idle_tip(&self) -> Result<(), DataError> {
+    pub(crate) fn snapshot_idle_tip(&self) -> Result<(), DataError> {
         let _state_lock = self.lock_state();
         let tip = apply::tip(&*self.store)?;
         let Some(header) = tip.map(|tip| tip.header) else {

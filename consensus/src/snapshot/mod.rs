@@ -60,9 +60,9 @@ impl StoredSnapshot {
 
 /// The position and certificate of a snapshot, which are stored beside it.
 #[derive(Serialize, Deserialize)]
-struct Note {
-    position: Position,
-    certificate: Vec<u8>,
+pub(crate) struct Note {
+    pub(crate) position: Position,
+    pub(crate) certificate: Vec<u8>,
 }
 
 /// openraft's snapshot data. It refers to a state on disk, and does not contain it.
@@ -137,6 +137,8 @@ pub(crate) struct Snapshots {
     /// Notified when a snapshot was made, whether or not it waits for its certificate.
     pub(crate) made: Notify,
     pub(crate) erasures: Erasures,
+    /// Held while the state is being repaired.
+    pub(crate) repair: Arc<tokio::sync::Mutex<()>>,
 }
 
 pub(crate) fn meta_of(position: &Position) -> SnapshotMeta {
@@ -144,6 +146,12 @@ pub(crate) fn meta_of(position: &Position) -> SnapshotMeta {
         last_log_id: position.last_applied,
         last_membership: position.membership.clone(),
     }
+}
+
+/// The positions of the snapshots whose notes can be read.
+pub(crate) fn stored_positions(versions: &dyn DatabaseVersions) -> impl Iterator<Item = Position> {
+    let notes = versions.snapshots().unwrap_or_default().into_iter();
+    notes.filter_map(|(_, note)| Some(from_bytes::<Note>(&note).ok()?.position))
 }
 
 impl Snapshots {
@@ -194,6 +202,7 @@ impl Snapshots {
             }),
             made: Notify::new(),
             erasures: Erasures::default(),
+            repair: Arc::default(),
         };
         snapshots.erasures.load(&snapshots.store)?;
         if purged.is_some() && snapshots.newest().is_none() {
@@ -257,6 +266,11 @@ impl Snapshots {
     }
 
     fn settle_pending(&self) -> Result<(), DataError> {
+        if locked(&self.inner).pending.is_none() {
+            return Ok(());
+        }
+        // Otherwise it could be removed with its state, and be listed all the same.
+        let _state_lock = self.lock_state();
         let Some((height, position, compacted)) = locked(&self.inner).pending.clone() else {
             return Ok(());
         };
@@ -336,6 +350,37 @@ impl Snapshots {
         inner.reset_counters();
         inner.installs += 1;
         Ok(())
+    }
+
+    /// Handles a repair, after which the state has other files.
+    pub(crate) fn repaired(&self) -> Result<(), DataError> {
+        self.erasures.load(&self.store)?;
+        locked(&self.inner).installs += 1;
+        self.discard_all()
+    }
+
+    /// Removes all snapshots, also those that are being sent, because they may share a damaged file. The next
+    /// checkpoint makes a new one. The caller has locked the state.
+    pub(crate) fn discard_all(&self) -> Result<(), DataError> {
+        let (pending, all) = {
+            let inner = &mut *locked(&self.inner);
+            // Raft expects a snapshot for the purged part of its log.
+            let newest = inner.snapshots.last().map(|newest| newest.meta.clone());
+            inner.awaited = newest.or(inner.awaited.take());
+            inner.wanted = true;
+            let all = inner.snapshots.drain(..).chain(inner.retired.drain(..));
+            (inner.pending.take(), Vec::from_iter(all))
+        };
+        all.iter().for_each(|snapshot| snapshot.unwanted.cancel());
+        let heights = all.iter().map(|snapshot| snapshot.height);
+        for height in heights.chain(pending.map(|(height, ..)| height)) {
+            self.versions.remove_snapshot(height)?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn is_repairing(&self) -> bool {
+        self.repair.try_lock().is_err()
     }
 
     pub(crate) fn newest(&self) -> Option<Arc<StoredSnapshot>> {

@@ -63,6 +63,7 @@ pub use self::limits::pools::{self, WorkerPools};
 use self::listener::{Acceptor, Listener};
 pub use self::read_threads::{BACKLOG, ReadSockets};
 use self::readiness::{follow_health, health_service};
+pub use self::services::admin::set_log_levels;
 use self::services::{admin, audit, code, inbox, ledger, lottery, replica, replica_admin};
 use crate::backend::Backend;
 use crate::config::Config;
@@ -71,6 +72,7 @@ use crate::inbox::Inbox;
 use crate::index::Index;
 use crate::monitoring::metrics::Metrics;
 use crate::peers::Peers;
+use crate::self_repair::SelfRepair;
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Newest;
 
@@ -96,6 +98,8 @@ pub struct ApiServer {
     pub config: Arc<Config>,
     /// Knows which files are damaged.
     pub scrubber: Scrubber,
+    /// What a member does about damage in its state.
+    pub repair: SelfRepair,
     /// Ends listeners and streams.
     pub stop: CancellationToken,
 }
@@ -246,6 +250,7 @@ impl ApiServer {
                     peers: member.peers.clone(),
                     config: self.config.clone(),
                     scrubber: self.scrubber.clone(),
+                    repair: self.repair.clone(),
                 };
                 routes = routes.add_service(AdminServiceServer::new(admin.clone()));
                 routes = routes.add_service(RecoveryServiceServer::new(admin.clone()));

@@ -19,7 +19,9 @@ use tonic_types::StatusExt as _;
 use tower::ServiceExt as _;
 
 use crate::api::errors::reason;
+use crate::cause::Cause;
 use crate::log;
+use crate::monitoring::faults;
 
 /// Forming the cluster takes a round trip to a majority, and a snapshot waits for its certificate; all else is
 /// answered at once.
@@ -28,6 +30,9 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 const STAGE_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// The pause between attempts to reach a node that is still starting.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
+
+/// Longer than a node waits for the last members once enough have answered.
+const GENESIS_CHECK_INTERVAL: Duration = Duration::from_secs(4);
 
 /// A client of the node's `AdminService`.
 pub struct AdminClient(AdminServiceClient<Channel>, Channel);
@@ -63,11 +68,31 @@ impl AdminClient {
 
     /// Forms the cluster. Returns false if it was formed before.
     pub async fn initialize(&mut self) -> anyhow::Result<bool> {
-        let request = v1::InitializeClusterRequest {};
-        match self.0.initialize_cluster(request).await {
+        let watcher = AdminClient(self.0.clone(), self.1.clone());
+        let answer = tokio::select! {
+            answer = self.0.initialize_cluster(v1::InitializeClusterRequest {}) => answer,
+            fault = watcher.blocked_by_other_genesis() => bail!("the cluster was not formed: {fault}"),
+        };
+        match answer {
             Ok(_) => Ok(true),
             Err(status) if status.code() == Code::FailedPrecondition => Ok(false),
             Err(status) => Err(rejected(&status)),
+        }
+    }
+
+    /// Returns the faults once it is clear that members with another genesis keep this node waiting.
+    async fn blocked_by_other_genesis(mut self) -> String {
+        loop {
+            tokio::time::sleep(GENESIS_CHECK_INTERVAL).await;
+            let status = self.status().await.unwrap_or_default();
+            let is_missed = |peer: &&v1::PeerStatus| status.unanswered.contains(&peer.raft_id);
+            let missed = status.peers.iter().filter(is_missed);
+            let found = missed.map(|peer| faults::of_peer(peer, &status).unwrap_or_default());
+            let found: Vec<v1::Fault> = found.collect();
+            // Any other member may still be starting, and its answer may be enough.
+            if !found.is_empty() && found.iter().all(|it| it.cause == Cause::OtherGenesis.key()) {
+                return faults::texts(&found).join("; ");
+            }
         }
     }
 

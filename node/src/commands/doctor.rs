@@ -1,29 +1,33 @@
 //! `cairn-node doctor`: finds problems of a node and its machine, and says how to solve them.
 //!
 //! It changes nothing, and works whether the node runs or not. Each line is one check, and those of the start come
-//! first. The state
-//! that a running node reports is in `status`. A finding that may be intended is shown as `check`,
-//! and is not a failure.
+//! first. A finding that may be intended is shown as `check`, and is not a failure. The last lines say what to do about
+//! the foremost cause only, because the others may follow from it.
 
-use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::net::{TcpStream, ToSocketAddrs as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
+use cairn_proto::v1::Fault;
 use serde_json::json;
 
 use super::admin_client::AdminClient;
+use super::diagnosis;
 use super::output::Output;
+use crate::cause::{self, Cause};
 use crate::config::{Config, Flags, FollowConfig, MemberConfig, Role};
 use crate::disk::data_folder::recorded_members;
 use crate::disk::{self, mount};
-use crate::monitoring::{faults, machine, replica_faults, standing};
+use crate::monitoring::deployment::Deployment;
+use crate::monitoring::remedy::Remedy;
+use crate::monitoring::{backups, failure, faults, machine, next_keys, replica_faults, standing};
 use crate::replica::codes_warning;
 use crate::replica::source::RemoteSource;
-use crate::server::{preflight, process};
+use crate::self_repair;
+use crate::server::preflight::{self, Depth};
+use crate::server::process;
 
 /// With less free space, the disk lasts weeks at best, and snapshots for other members may not fit.
 const MIN_FREE_BYTES: u64 = 10 << 30;
@@ -32,23 +36,42 @@ const MAX_SYNC_TIME: Duration = Duration::from_millis(20);
 /// The timeout for connecting to a member's port.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
+const OK: &str = "ok";
+const CHECK: &str = "check";
+const WRONG: &str = "WRONG";
+
 /// Runs all checks, and fails if one of them fails.
 pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
-    let checks = RefCell::new(Vec::new());
-    let ran = run_checks(flags, &|result, name, detail| {
-        output.line(format_args!("{result:<5}  {name:<12} {detail}"));
-        let result = result.to_lowercase();
-        checks
-            .borrow_mut()
-            .push(json!({"name": name, "result": result, "detail": detail}));
+    let config = Config::load(flags);
+    let deployment = Deployment::find(config.as_ref().ok());
+    let mut report = Report {
+        output,
+        checks: Vec::new(),
+    };
+    match &config {
+        Ok(config) => run_checks(config, &mut report)?,
+        Err(error) => {
+            let (cause, text) = diagnosis::of_settings(error, &deployment);
+            report.add(WRONG, "settings", text, Some(cause));
+        }
+    }
+    let remedy = |cause| Remedy::of(cause, &deployment, config.as_ref().ok());
+    let checks = report.checks.iter();
+    let next = checks.clone().filter_map(|it| it.cause).min().map(remedy);
+    for line in next.iter().flat_map(Remedy::lines) {
+        output.line(line);
+    }
+    let wrong = checks.clone().filter(|it| it.result == WRONG).count();
+    let checks = checks.map(|it| {
+        let result = it.result.to_lowercase();
+        let mut check = json!({"name": it.name, "result": result, "detail": it.detail});
+        Remedy::add_to(it.cause.map(remedy).as_ref(), &mut check);
+        check
     });
-    let checks = checks.into_inner();
-    let wrong = checks
-        .iter()
-        .filter(|check| check["result"] == "wrong")
-        .count();
-    output.json(&json!({"healthy": wrong == 0 && ran.is_ok(), "checks": checks}));
-    ran?;
+    let mut json = json!({"healthy": wrong == 0, "checks": Vec::from_iter(checks)});
+    Remedy::add_to(next.as_ref(), &mut json);
+    output.json(&json);
+    ensure!(config.is_ok(), "the remaining checks need valid settings");
     match wrong {
         0 => Ok(()),
         1 => bail!("one check failed"),
@@ -56,93 +79,161 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     }
 }
 
-/// Takes the result, the name and the details of a check.
-type Note<'a> = &'a dyn Fn(&str, &str, &str);
+/// The checks so far. Each is printed at once, because some take seconds.
+struct Report {
+    output: Output,
+    checks: Vec<Check>,
+}
 
-/// Returns a function that reports the result of a check.
-fn reporter(note: Note<'_>) -> impl Fn(&str, anyhow::Result<String>) {
-    move |what, found| match found {
-        Ok(found) => note("ok", what, &found),
-        Err(error) => note("WRONG", what, &format!("{error:#}")),
+struct Check {
+    result: &'static str,
+    name: &'static str,
+    detail: String,
+    cause: Option<Cause>,
+}
+
+impl Report {
+    fn add(
+        &mut self,
+        result: &'static str,
+        name: &'static str,
+        detail: String,
+        cause: Option<Cause>,
+    ) {
+        self.output
+            .line(format_args!("{result:<5}  {name:<12} {detail}"));
+        self.checks.push(Check {
+            result,
+            name,
+            detail,
+            cause,
+        });
+    }
+
+    /// Adds a check that fails for `cause`.
+    fn result(&mut self, name: &'static str, found: anyhow::Result<String>, cause: Cause) {
+        match found {
+            Ok(found) => self.add(OK, name, found, None),
+            Err(error) => self.add(WRONG, name, format!("{error:#}"), Some(cause)),
+        }
+    }
+
+    /// Adds a check that fails if there are faults.
+    fn faults(&mut self, name: &'static str, faults: &[Fault], otherwise: String) {
+        if faults.is_empty() {
+            self.add(OK, name, otherwise, None);
+        } else {
+            let cause = cause::foremost(faults).map(|(cause, _)| cause);
+            self.add(WRONG, name, faults::texts(faults).join("; "), cause);
+        }
+    }
+
+    /// Adds the check of a node that does not answer. One that was only stopped is in order.
+    fn silent_node(&mut self, config: &Config, remark: &str) {
+        match diagnosis::of_silent_node(config) {
+            (cause @ Cause::NotRunning, text) => self.add(OK, "node", text + remark, Some(cause)),
+            (cause, text) => self.add(WRONG, "node", text, Some(cause)),
+        }
     }
 }
 
-/// Calls `note` for each check.
-fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
-    let report = reporter(note);
-    let config = match Config::load(flags) {
-        Ok(config) => config,
-        Err(error) => {
-            report("settings", Err(error.into()));
-            bail!("the remaining checks need valid settings");
-        }
+fn run_checks(config: &Config, report: &mut Report) -> anyhow::Result<()> {
+    let typed = |error: anyhow::Error, otherwise| {
+        (
+            failure::of_error(&error, config).unwrap_or(otherwise),
+            error,
+        )
     };
-    for check in preflight::checks(&config) {
-        let result = match check.name {
-            preflight::DATA_FOLDER => check
-                .result
-                .and_then(|found| data_folder(&config.data).map(|()| found)),
-            _ => check.result,
-        };
-        report(check.name, result);
+    let mut results = Vec::new();
+    for check in preflight::checks(config, Depth::Full) {
+        let result = check.result.and_then(|found| match check.name {
+            preflight::DATA_FOLDER => data_folder(&config.data)
+                .map(|()| found)
+                .map_err(|error| typed(error, Cause::FolderUnusable)),
+            _ => Ok(found),
+        });
+        results.push((check.name, result));
     }
-    report("disk", disk_of(&config.data));
-    for certificate in machine::certificates(&config) {
+    let disk = disk_of(&config.data);
+    results.push((
+        "disk",
+        disk.map_err(|error| typed(error, Cause::FolderUnusable)),
+    ));
+    for (name, result) in results {
+        match result {
+            Ok(found) => report.add(OK, name, found, None),
+            Err((cause, error)) => report.result(name, Err(error), cause),
+        }
+    }
+    for certificate in machine::certificates(config) {
         let warning = certificate.as_ref().ok().and_then(|found| found.1.clone());
-        report("certificate", certificate.map(|(found, _)| found));
+        report.result(
+            "certificate",
+            certificate.map(|(found, _)| found),
+            Cause::Certificate,
+        );
         if let Some(warning) = warning {
-            note("check", "certificate", &warning);
+            report.add(CHECK, "certificate", warning, None);
         }
     }
-    for key in tls_keys(&config) {
-        if std::fs::metadata(key).is_ok_and(|found| found.permissions().mode() & 0o004 != 0) {
-            let at = key.display();
-            let warning = format!(
-                "the mode of {at} lets everybody read it: let only the node's user or group do so"
-            );
-            note("check", "TLS key", &warning);
-        }
+    for key in machine::readable_tls_keys(config) {
+        let at = key.display();
+        let warning = format!(
+            "the mode of {at} lets everybody read it: let only the node's user or group do so"
+        );
+        report.add(CHECK, "TLS key", warning, Some(Cause::TlsKeyReadable));
     }
+    let runtime = process::runtime()?;
     match &config.role {
-        Role::Member(member) => check_member(&config, member, note),
-        Role::Replica(follow) => process::runtime()?.block_on(check_replica(&config, follow, note)),
+        Role::Member(member) => {
+            runtime.block_on(check_member(config, member, report));
+            if let Some(warning) = self_repair::warning(&config.data) {
+                report.add(CHECK, "repair", warning, Some(Cause::Repaired));
+            }
+            if let Some((cause, warning)) = next_keys::warning(config) {
+                report.add(CHECK, "keys", warning, Some(cause));
+            }
+            check_backups(&config.data, report);
+        }
+        Role::Replica(follow) => runtime.block_on(check_replica(config, follow, report)),
     }
+    Ok(())
 }
 
-/// The files of the node's TLS keys. The start accepts them with any mode.
-fn tls_keys(config: &Config) -> BTreeSet<&Path> {
-    let listeners = config.restricted_listeners();
-    let own = listeners.filter_map(|(_, listener)| listener.tls.as_ref());
-    let identity = match &config.role {
-        Role::Member(_) => None,
-        Role::Replica(follow) => Some(&follow.identity),
-    };
-    let all = config.tls.iter().chain(own).chain(identity);
-    all.map(|files| files.key.as_path()).collect()
+/// No finding is a failure: the node works without backups, and its operator may rely on those of others.
+fn check_backups(data: &Path, report: &mut Report) {
+    let making = backups::making(data).and_then(|it| Some((Cause::from_key(&it.cause)?, it.text)));
+    match making.or_else(|| backups::verifying(data)) {
+        Some((cause, text)) => report.add(CHECK, "backups", text, Some(cause)),
+        None => report.add(
+            OK,
+            "backups",
+            "one was made and one was verified recently".to_owned(),
+            None,
+        ),
+    }
 }
 
 /// Asks a replica that runs, and tries each source as the replica would.
-async fn check_replica(
-    config: &Config,
-    follow: &FollowConfig,
-    note: Note<'_>,
-) -> anyhow::Result<()> {
-    let report = reporter(note);
+async fn check_replica(config: &Config, follow: &FollowConfig, report: &mut Report) {
     let running = async {
         let operator = AdminClient::connect(&config.admin, Duration::ZERO).await?;
         operator.replica_status().await
     };
     match running.await {
         Ok(status) => {
-            let faults = replica_faults::of_replica(&status);
+            let mut faults = replica_faults::of_replica(&status);
+            // Only the replica knows of these.
+            let is_damage = |fault: &&Fault| fault.cause == Cause::CopyDamaged.key();
+            faults.extend(status.faults.iter().filter(is_damage).cloned());
             let height = status.certified_height.unwrap_or(0);
-            let found = match faults.is_empty() {
-                true => Ok(format!("runs; it has the map of block {height}")),
-                false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
-            };
-            report("node", found);
+            report.faults(
+                "node",
+                &faults,
+                format!("runs; it has the map of block {height}"),
+            );
         }
-        Err(_) => report("node", Ok("does not run".to_owned())),
+        Err(_) => report.silent_node(config, ""),
     }
     let mut warning = None;
     // Unusable certificates were already reported by an earlier check.
@@ -155,77 +246,70 @@ async fn check_replica(
                 header.height
             )
         });
-        report("source", found.with_context(|| address.clone()));
+        report.result(
+            "source",
+            found.with_context(|| address.clone()),
+            Cause::SourceFails,
+        );
     }
     if let Some(warning) = warning {
-        note("check", "rules", &warning);
+        report.add(CHECK, "rules", warning, None);
     }
-    Ok(())
 }
 
 /// Asks a member that runs about its peers, or else tries their ports.
-fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyhow::Result<()> {
-    let report = reporter(note);
-    let running = process::runtime()?.block_on(async {
+async fn check_member(config: &Config, member: &MemberConfig, report: &mut Report) {
+    let running = async {
         let mut operator = AdminClient::connect(&config.admin, Duration::ZERO).await?;
         operator.status().await
-    });
-    match running {
-        Ok(answer) => {
-            let faults = faults::of_node(&answer);
-            let found = match faults.is_empty() {
-                true => Ok(format!("runs; {} blocks applied", answer.applied_height)),
-                false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
-            };
-            report("node", found);
-            // A removed node is not expected to reach its peers.
-            for peer in answer
-                .peers
-                .iter()
-                .filter(|_| !standing::has_ended(&answer))
-            {
-                let fault = faults::of_peer(peer, &answer);
-                let found = match (fault, peer.round_trip_ms) {
-                    (Some(fault), _) => Err(anyhow::anyhow!(fault.text)),
-                    (None, None) => Ok(format!(
-                        "{} ({}) is connected",
-                        peer.raft_id, peer.institution
-                    )),
-                    (None, Some(took)) => Ok(format!(
-                        "{} ({}) is connected; it answers after {took} ms",
-                        peer.raft_id, peer.institution
-                    )),
-                };
-                report("member", found);
-            }
-        }
-        Err(_) => {
-            report(
-                "node",
-                Ok("does not run; this command made the following checks itself".to_owned()),
+    };
+    let Ok(answer) = running.await else {
+        report.silent_node(config, "; this command made the following checks itself");
+        return check_ports_of_peers(config, member, report);
+    };
+    let runs = format!("runs; {} blocks applied", answer.applied_height);
+    report.faults("node", &faults::of_node(&answer), runs);
+    // A removed node is not expected to reach its peers.
+    if standing::has_ended(&answer) {
+        return;
+    }
+    for peer in &answer.peers {
+        let connected = format!("{} ({}) is connected", peer.raft_id, peer.institution);
+        let found = match peer.round_trip_ms {
+            None => connected,
+            Some(took) => format!("{connected}; it answers after {took} ms"),
+        };
+        report.faults("member", faults::of_peer(peer, &answer).as_slice(), found);
+    }
+}
+
+fn check_ports_of_peers(config: &Config, member: &MemberConfig, report: &mut Report) {
+    let members = recorded_members(&config.data);
+    for (raft_id, address) in &member.peers {
+        if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
+            let left = format!(
+                "{raft_id} was not a member when this node last ran: if it has left, remove its line in peers"
             );
-            let members = recorded_members(&config.data);
-            for (raft_id, address) in &member.peers {
-                if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
-                    let left = format!(
-                        "{raft_id} was not a member when this node last ran: if it has left, remove its line in peers"
-                    );
-                    report("member", Ok(left));
-                    continue;
-                }
-                let reached = round_trip(&address.to_string(), member.timing.longest_round_trip());
-                let name = format!("{raft_id} at {address}");
-                report(
-                    "member",
-                    match reached {
-                        Ok(took) => Ok(format!("{name} listens; it answers after {took:.0?}")),
-                        Err(error) => Err(error.context(name)),
-                    },
+            report.add(OK, "member", left, None);
+            continue;
+        }
+        let name = format!("{raft_id} at {address}");
+        let longest = member.timing.longest_round_trip();
+        match round_trip(&address.to_string()) {
+            Ok(took) if took > longest => {
+                let text = format!(
+                    "{name}: it answers after {took:.0?}, and the timing settings allow {longest:?}: use a faster \
+                     link, or raise election_min_ms and election_max_ms on all members"
                 );
+                report.add(WRONG, "member", text, Some(Cause::SlowLink));
+            }
+            reached => {
+                let found =
+                    reached.map(|took| format!("{name} listens; it answers after {took:.0?}"));
+                report.result("member", found.context(name), Cause::MembersAbsent);
             }
         }
     }
-    Ok(())
 }
 
 /// What is wrong with the data folder, although the node would start.
@@ -233,10 +317,10 @@ fn data_folder(data: &Path) -> anyhow::Result<()> {
     let at = data.display();
     // The data are an old copy, or from a start without the disk.
     if let Some(mount_point) = mount::missing(data) {
-        bail!(
+        return Err(Cause::DiskNotMounted.error(format!(
             "the disk of {} is not mounted, and {at} belongs on it: mount it, and do not replace this node",
             mount_point.display()
-        );
+        )));
     }
     // In a volume, the node keeps its parts private instead.
     if mount::is_unused(data) || cairn_platform::is_provided(data) {
@@ -244,7 +328,9 @@ fn data_folder(data: &Path) -> anyhow::Result<()> {
     }
     let mode = std::fs::metadata(data)?.permissions().mode() & 0o7777;
     if mode & 0o077 != 0 {
-        bail!("{at} has mode {mode:04o}, so others can read restricted data; run: chmod 700 {at}");
+        return Err(Cause::FolderReadable.error(format!(
+            "{at} has mode {mode:04o}, so others can read restricted data; run: chmod 700 {at}"
+        )));
     }
     Ok(())
 }
@@ -257,10 +343,10 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
     let free = disk::free(folder)?;
     let gib = free as f64 / f64::from(1 << 30);
     if free < MIN_FREE_BYTES {
-        bail!(
+        return Err(Cause::LowSpace.error(format!(
             "{gib:.1} GiB are left for {}: make room, or move the folder",
             data.display()
-        );
+        )));
     }
     // Entries wait for the Raft log, which may have a disk of its own.
     let raft = data.join("raft");
@@ -277,17 +363,17 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
     })?;
     let ms = sync.as_secs_f64() * 1e3;
     if sync > MAX_SYNC_TIME {
-        bail!(
+        return Err(Cause::SlowDisk.error(format!(
             "a small write takes {ms:.1} ms to reach the disk, and each entry waits for two: use an SSD"
-        );
+        )));
     }
     Ok(format!(
         "{gib:.0} GiB are left; a small write reaches it in {ms:.1} ms"
     ))
 }
 
-/// Measures the round trip to a member's port, which may be at most `longest`.
-fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
+/// Measures the round trip to a member's port.
+fn round_trip(address: &str) -> anyhow::Result<Duration> {
     let mut found = address.to_socket_addrs().with_context(|| {
         format!("the name in {address} is not found: fix it, or this machine's DNS")
     })?;
@@ -296,12 +382,5 @@ fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     TcpStream::connect_timeout(&at, CONNECT_TIMEOUT).context(
         "unreachable: its node is not running, the host or port is wrong, or a firewall blocks it",
     )?;
-    let took = began.elapsed();
-    if took > longest {
-        bail!(
-            "it answers after {took:.0?}, and the timing settings allow {longest:?}: use a faster link, or raise \
-             election_min_ms and election_max_ms on all members"
-        );
-    }
-    Ok(took)
+    Ok(began.elapsed())
 }

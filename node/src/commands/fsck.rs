@@ -1,23 +1,38 @@
-//! `cairn-node fsck`: reads all data of a stopped node and reports damage.
+//! `cairn-node fsck`: reads all data of a stopped node, reports damage, and says what repairs it. It changes no
+//! file of the databases.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
 use anyhow::bail;
 use cairn_consensus::fsck::{self, RaftReport};
-use cairn_storage::{
-    DatabaseVersions as _, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore, rocks,
-    wait_until_closed,
-};
+use cairn_consensus::{DataError, LogRepair, is_damage};
+use cairn_ledger::chain::Chain;
+use cairn_storage::rocks::{self, StoppedState};
+use cairn_storage::{DamagedLog, DiskError, Memory, Purpose, RocksDisk, StateStore};
 
+use crate::cause::Cause;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::DataFolder;
-use crate::disk::{CLOSE_TIMEOUT, mount};
-use crate::log;
+use crate::disk::mount;
+use crate::monitoring::last_fault;
+use crate::{log, self_repair};
 
-/// A damaged state can be repaired; a damaged Raft log cannot.
-const REPAIR_ADVICE: &str = "the state is damaged, but the Raft log and the sign guard are intact: restore \
-                    the state from another member's backup with cairn-node repair";
+/// What to do about the damaged state of a stopped node.
+pub fn state_advice(config: &Config) -> String {
+    let from_backup = "use cairn-node repair --from with a backup of any member";
+    match self_repair::refusal(config) {
+        None => format!(
+            "start the node, which then repairs its state by itself. If it cannot, {from_backup}"
+        ),
+        Some(reason) => format!("{from_backup}. The node does not repair it by itself ({reason})"),
+    }
+}
+
+/// What is left if no repair keeps the member.
+const LOST_ADVICE: &str = "keep the folder, never start a node from it, and use cairn-node recover, or have the members \
+                           replace this node (docs/emergencies.md, The disk is lost or damaged)";
 
 /// Reads the Raft log and the state, and fails at the first damage.
 pub fn run(config: &Config) -> anyhow::Result<()> {
@@ -33,8 +48,18 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
         }
         bail!("{data} contains no node data: name its folder with --data");
     }
-    let folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
-    let raft = read_raft_log(&folder)?;
+    let _folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
+    let ledger = config.data.join("ledger");
+    let raft = read_raft_log(&config.data)?.or_else(|damage| {
+        log::print(format_args!("damaged    {damage}"));
+        with_log_repair(config, &chain, &ledger, |plan| {
+            bail!(
+                "the Raft log is damaged, but only up to block {}, which is certified and intact. The member keeps its \
+                 votes and its sign guard: run cairn-node repair",
+                plan.height
+            )
+        })
+    })?;
     log::print(match &raft.records {
         None => "raft       no entries".to_owned(),
         Some(all) => format!(
@@ -43,22 +68,32 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
             all.end()
         ),
     });
-    let signed = raft.guard.map(|held| held.height);
-    log::print(match signed {
-        None => "signed     nothing yet".to_owned(),
-        Some(height) => format!("signed     up to block {height}"),
+    log::print(match raft.guard {
+        None => {
+            "signed     nothing yet: if this member has signed before, its data are lost".to_owned()
+        }
+        Some(held) => format!("signed     up to block {}", held.height),
     });
-    let ledger = RocksDatabaseVersions::open(
-        &folder.path().join("ledger"),
-        &Memory::within(config.memory.databases()),
+    raft.check_guard()?;
+    let check_state = || {
+        let disk =
+            StoppedState::new(&ledger, &Memory::within(config.memory.databases())).open(None)?;
+        check_tables()?;
+        let state = StateStore::open(disk, &chain.id)?;
+        anyhow::Ok((fsck::ledger(&chain, &raft, &state, &log::meter())?, state))
+    };
+    let advice = format!(
+        "the state is damaged, but the Raft log and the sign guard are intact: {}",
+        state_advice(config)
     );
-    let report = ledger.map_err(anyhow::Error::from).and_then(|ledger| {
-        check_files()?;
-        let state = StateStore::open(ledger.current()?, &chain.id)?;
-        Ok(fsck::ledger(&chain, &raft, &state, &log::meter())?)
-    });
-    wait_until_closed(CLOSE_TIMEOUT);
-    let found = report.map_err(|error| verdict(error, "the state", REPAIR_ADVICE))?;
+    let (found, state) = check_state().map_err(|error| {
+        if error.chain().any(is_damage) {
+            let text = format!("its state was found damaged: {error:#}");
+            last_fault::record(&config.data, Cause::StateDamaged, &text);
+        }
+        verdict(error, "the state", &advice)
+    })?;
+    raft.check_guard_covers(&chain, &state)?;
     log::print(format_args!(
         "ledger     {} blocks, {} entries and {} keys are intact; certified up to block {}",
         found.height + 1,
@@ -70,42 +105,84 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Reads and checks the node's whole Raft log.
-pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
-    let path = folder.path().join("raft");
-    let open = || Ok(RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?);
-    let read = open().and_then(|disk| {
-        check_files()?;
-        anyhow::Ok(fsck::raft(Arc::new(disk), &log::meter())?)
-    });
-    wait_until_closed(CLOSE_TIMEOUT);
-    read.map_err(|error| {
-        let advice = format!(
-            "the Raft log or the sign guard is damaged in {}: keep the folder, never start a node from it, \
-             and use cairn-node recover, or have the members replace this node (docs/emergencies.md, The disk is \
-             lost or damaged)",
-            path.display()
+/// Opens the Raft log in a data folder for reading.
+pub fn open_raft_log(data: &Path) -> Result<RocksDisk, DiskError> {
+    RocksDisk::inspect(&data.join("raft"), Purpose::RaftLog, &Memory::new())
+}
+
+/// Checks the whole Raft log, and returns its content or its damage. Fails if it could not be checked.
+pub fn read_raft_log(data: &Path) -> anyhow::Result<Result<RaftReport, DataError>> {
+    let read = || {
+        let disk = open_raft_log(data)?;
+        check_tables()?;
+        fsck::raft(Arc::new(disk), &log::meter())
+    };
+    match read() {
+        Err(error) if !is_damage(&error) => Err(unchecked(error.into(), "the Raft log")),
+        // Otherwise `doctor` would advise a start.
+        checked => Ok(checked.inspect_err(|damage| {
+            let text = format!("its Raft log was found damaged: {damage}");
+            last_fault::record(data, Cause::LogDamaged, &text);
+        })),
+    }
+}
+
+/// Passes a damaged Raft log to `then`, unless the member's votes or its sign guard are lost with it.
+pub fn with_slots<T>(
+    data: &Path,
+    then: impl FnOnce(&DamagedLog<'_>) -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    let advice = format!(
+        "the Raft log or the sign guard is damaged in {}, and cannot be repaired: {LOST_ADVICE}",
+        data.join("raft").display()
+    );
+    let failed = |error: DataError| verdict(error.into(), "the Raft log", &advice);
+    let disk = open_raft_log(data).map_err(|error| failed(error.into()))?;
+    then(&DamagedLog::open(&disk).map_err(|error| failed(error.into()))?)
+}
+
+/// Passes the repair of a damaged Raft log to `then`, if a snapshot or the state in the folder `ledger` allows one.
+pub fn with_log_repair<T>(
+    config: &Config,
+    chain: &Chain,
+    ledger: &Path,
+    then: impl FnOnce(&LogRepair<'_>) -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    let advice = if ledger == config.data.join("ledger") {
+        "no intact state of this node covers the damage. Try cairn-node repair --from with a new backup of another member"
+    } else {
+        "this backup does not cover the damage. Try a newer one, or cairn-node repair without --from"
+    };
+    let advice = format!("the Raft log is damaged, and {advice}. If that fails too, {LOST_ADVICE}");
+    with_slots(&config.data, |log| {
+        let states = StoppedState::new(ledger, &Memory::within(config.memory.databases()));
+        let plan = LogRepair::plan(
+            chain,
+            log,
+            &states.snapshots(),
+            |it| states.open(it),
+            &log::meter(),
         );
-        verdict(error, "the Raft log", &advice)
+        then(&plan.map_err(|error| verdict(error.into(), "the repair of the Raft log", &advice))?)
     })
 }
 
-/// Checks the files of the open database, of which reading all records skips some parts.
-fn check_files() -> anyhow::Result<()> {
-    for path in rocks::files_in_use() {
-        match rocks::check_file(&path, &mut |_| {}) {
-            // A compaction may have replaced it.
-            Err(error) if rocks::files_in_use().contains(&path) => return Err(error.into()),
-            _ => {}
-        }
-    }
-    Ok(())
+/// Checks the tables of the open database, of which reading all records skips some parts.
+fn check_tables() -> Result<(), DiskError> {
+    let tables = rocks::files_in_use();
+    tables
+        .iter()
+        .try_for_each(|path| rocks::check_file(path, &mut |_| {}))
 }
 
 /// Gives the advice for damage only if the failed check of `what` shows damage.
 pub fn verdict(error: anyhow::Error, what: &str, if_damaged: &str) -> anyhow::Error {
-    if error.chain().any(cairn_consensus::is_damage) {
+    if error.chain().any(is_damage) {
         return error.context(if_damaged.to_owned());
     }
+    unchecked(error, what)
+}
+
+fn unchecked(error: anyhow::Error, what: &str) -> anyhow::Error {
     error.context(format!("{what} could not be checked, and may be intact. Remove this cause, and run the command again"))
 }

@@ -5,6 +5,7 @@
 //!
 //! - `admin_client`: calls to the running node, over its socket.
 //! - `status`, `doctor`: report problems of the node and of its machine, in a format of `output`.
+//! - `diagnosis`: what both find out about a node that does not answer.
 //! - `replica_status`: what `status` prints on a replica.
 //! - `purge_erased`: finishes pending erasures at once.
 //! - `rehearse`: measures the node's capacity.
@@ -15,6 +16,7 @@
 
 mod admin_client;
 mod backup;
+mod diagnosis;
 mod doctor;
 mod fsck;
 mod maintenance;
@@ -29,13 +31,17 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, ensure};
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use self::admin_client::AdminClient;
 use self::output::Output;
-use crate::config::setup::{self, Setup};
+use crate::config::setup::{self, KeyRefusal, Setup};
 use crate::config::{Config, Flags, Role, VERSION};
+use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
+use crate::disk::last_runs::{self, Job};
+use crate::disk::mount;
+use crate::monitoring::next_keys;
 use crate::replica::source::RemoteSource;
 use crate::server::{preflight, process};
 use crate::{log, tls};
@@ -58,7 +64,7 @@ enum Command {
     /// Serve until SIGTERM or SIGINT
     #[command(after_help = EXAMPLE)]
     Run(Flags),
-    /// Run the checks of the start, and print what would be served; changes nothing, and opens no database
+    /// Run the checks of the start, and print what would be served; changes no data
     Check {
         #[command(flatten)]
         flags: Flags,
@@ -195,24 +201,28 @@ enum Command {
                       --config node.toml"
     )]
     Fsck(Flags),
-    /// Replace the damaged state of a stopped node with a backup from any member
+    /// Repair the damaged Raft log of a stopped node, or replace its state with a backup
     #[command(
-        after_help = "Keeps the node's identity. Needs an intact raft/ folder, which has its votes and its \
-                      signing record. The damaged state is kept in the data folder.\n\n  cairn-node repair --config node.toml \
-                      --from /mnt/backup"
+        after_help = "Keeps the member, with its votes and its sign guard, or refuses and changes nothing. The Raft \
+                      log can be repaired if its damage lies before a certified block that the node has.\n\nA node \
+                      repairs a damaged state by itself. Use --from only if no member can send it a state. The \
+                      damaged state is then kept in the data folder. While the node runs, --from only checks whether \
+                      the backup will do.\n\n  cairn-node repair --config node.toml\n  cairn-node repair --config \
+                      node.toml --from /mnt/backup"
     )]
     Repair {
         #[command(flatten)]
         flags: Flags,
         #[command(flatten)]
-        source: backup::Source,
+        args: backup::RepairArgs,
     },
     /// Bring this member back under its own number and keys, after its disk was lost
     #[command(
-        after_help = "For a stopped node with an empty data folder. It hears from all other members, copies the \
-                      ledger, and ends; then start the node. An interrupted recovery continues with the same \
+        after_help = "For a stopped node. It hears from all other members, copies the ledger, and ends; then start \
+                      the node. Data with a missing, damaged or outdated Raft log are first moved into old/ in the \
+                      data folder; intact data are refused. An interrupted recovery continues with the same \
                       command. The policy must allow it: 3 of 3 and 4 of 5 do, 2 of 3 and 3 of 4 do not.\n\n  \
-                      cairn-node recover --old-node-is-off --config node.toml"
+                      cairn-node recover --old-node-is-off --node two.example:7401 --config node.toml"
     )]
     Recover {
         #[command(flatten)]
@@ -283,7 +293,6 @@ Example, node.toml:
   grpc = \"0.0.0.0:7401\"            # for clients
   network_key = \"network.key\"      # made with: cairn member init
   cosign_key = \"cosign.key\"
-  # raft_id = 5  joining = true    # for a member that is not in the genesis
   # peers = [{ raft_id = 2, address = \"two.example:7601\" }]   # if a member has moved
   # log = \"debug\"  log_json = true  metrics = \"127.0.0.1:7701\"
   # offices = \"10.0.0.7:7451\"       # for offices and gates, whatever the public does
@@ -341,7 +350,10 @@ pub fn main() -> ExitCode {
             restart,
         } => restore(flags, &source, &restart),
         Command::Fsck(flags) => load_for_data(flags).and_then(|config| fsck::run(&config)),
-        Command::Repair { flags, source } => repair(flags, &source),
+        Command::Repair { flags, args } => match args.source() {
+            Some(source) => repair(flags, &source),
+            None => load_for_data(flags).and_then(|config| backup::repair_log(&config)),
+        },
         Command::Recover { flags, args } => {
             load_for_data(flags).and_then(|config| recover::run(config, &args))
         }
@@ -415,19 +427,28 @@ fn load_for_data(flags: Flags) -> anyhow::Result<Config> {
 }
 
 fn run(flags: Flags) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let mut config = Config::load(flags)?;
     log::start(&config)?;
+    // The start reports a folder that it cannot use.
+    if data_folder::check(&config.data, None).is_ok()
+        && let Some(setup) = config.find_number()?
+    {
+        let raft_id = setup.settings.raft_id;
+        setup.record(&DataFolder::open(&config.data, &setup.chain.id, raft_id)?)?;
+    }
     process::run(config)
 }
 
 fn check(flags: Flags, is_strict: bool) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let mut config = Config::load(flags)?;
+    config.find_number()?;
     let warnings = if is_strict {
         preflight::require(&config)?
     } else {
         preflight::require_settings(&config)?
     };
-    for warning in [warnings, config.warnings()].concat() {
+    let of_keys = Vec::from_iter(next_keys::warning(&config).map(|(_, text)| text));
+    for warning in [warnings, config.warnings(), of_keys].concat() {
         log::print_warning(&warning);
     }
     let (chain, role) = match &config.role {
@@ -518,7 +539,14 @@ fn rehearse(flags: Flags, range: &rehearse::Range) -> anyhow::Result<()> {
 
 fn run_backup(flags: Flags, destination: &backup::Destination) -> anyhow::Result<()> {
     let config = load_for_data(flags)?;
-    process::runtime()?.block_on(backup::backup(&config, destination))
+    // Backups are stored under the member's number.
+    ensure!(
+        config.member()?.raft_id != NO_NUMBER,
+        "there is nothing to back up, because this node has not run yet, or {}",
+        mount::advice(&config.data)
+    );
+    let made = process::runtime()?.block_on(backup::backup(&config, destination));
+    made.inspect_err(|error| last_runs::record_failure(&config.data, Job::Backup, error))
 }
 
 fn backups(
@@ -532,7 +560,16 @@ fn backups(
     } else {
         load_member(flags)?
     };
-    process::runtime()?.block_on(backup::show(&config, source, verify, restart))
+    let shown = process::runtime()?.block_on(backup::show(&config, source, verify, restart));
+    // A mistake in choosing an older backup says nothing about the newest one.
+    if let Err(error) = &shown
+        && verify
+        && restart.is_none()
+        && source.at.is_none()
+    {
+        last_runs::record_failure(&config.data, Job::Verification, error);
+    }
+    shown
 }
 
 fn repair(flags: Flags, source: &backup::Source) -> anyhow::Result<()> {
@@ -546,6 +583,11 @@ fn uncertified(flags: Flags, args: &backup::UncertifiedArgs) -> anyhow::Result<(
 }
 
 fn restore(flags: Flags, source: &backup::Source, restart: &backup::Restart) -> anyhow::Result<()> {
-    let config = load_for_data(flags)?;
+    let mut config = load_for_data(flags)?;
+    match config.find_number() {
+        // A backup may be restored before the change that adds the node. Its start then finds the number.
+        Err(error) if matches!(error.downcast_ref(), Some(KeyRefusal::NotListed { .. })) => {}
+        found => drop(found?),
+    }
     process::runtime()?.block_on(backup::restore(config, source, restart))
 }

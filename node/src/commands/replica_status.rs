@@ -17,7 +17,8 @@ pub(super) fn to_json(status: &v1::GetReplicaStatusResponse) -> Value {
         })
     });
     let faults = status.faults.iter();
-    let faults = faults.map(|fault| json!({"text": fault.text, "text_zh": fault.text_zh}));
+    let faults = faults
+        .map(|fault| json!({"text": fault.text, "text_zh": fault.text_zh, "cause": fault.cause}));
     json!({
         "ledger": status.ledger,
         "chain_id": hex::encode(&status.chain_id),

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use anyhow::bail;
+use anyhow::anyhow;
 use cairn_consensus::Cosigners;
 use cairn_proto::v1;
 use serde_json::{Value, json};
@@ -15,31 +15,79 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::admin_client::AdminClient;
 use super::output::{Output, ledger_line};
-use super::replica_status;
+use super::{diagnosis, replica_status};
+use crate::cause::{self, Cause};
 use crate::config::{Config, Flags, Role};
 use crate::disk;
+use crate::monitoring::deployment::Deployment;
 use crate::monitoring::faults::{self, lost_quorum};
+use crate::monitoring::remedy::Remedy;
 use crate::monitoring::standing;
+use crate::server::preflight::{self, Depth};
 use crate::server::process;
 
 /// Prints the node's status. Fails if somebody has to do something or, with `alive`, only if the node
 /// does not answer or its consensus hangs.
 pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
-    let asked = || {
-        let config = Config::load(flags)?;
-        process::runtime()?.block_on(ask(&config, alive))
+    let config = Config::load(flags);
+    let asked = match &config {
+        Ok(config) => process::runtime()?.block_on(ask(config, alive)),
+        Err(error) => Err(anyhow!("{error}")),
     };
-    let (lines, json, faults) = asked().inspect_err(|error| {
-        output.json(&json!({"healthy": false, "answers": false, "error": format!("{error:#}")}));
-    })?;
-    for line in lines {
-        output.line(line);
-    }
+    let remedy = |cause| {
+        let config = config.as_ref().ok();
+        Remedy::of(cause, &Deployment::find(config), config)
+    };
+    let (mut json, message, remedy) = match asked {
+        Ok((lines, json, faults)) => {
+            lines.into_iter().for_each(|line| output.line(line));
+            let message = (!alive && !faults.is_empty()).then(|| faults::texts(&faults).join("\n"));
+            (
+                json,
+                message,
+                cause::foremost(&faults).map(|(cause, _)| remedy(cause)),
+            )
+        }
+        Err(error) => {
+            let (cause, message) = match &config {
+                // A health check is repeated while the node starts, and nobody reads its advice.
+                _ if alive => (None, format!("{error:#}")),
+                Ok(config) => why_silent(config, &error),
+                Err(error) => {
+                    let (cause, text) = diagnosis::of_settings(error, &Deployment::find(None));
+                    (Some(cause), text)
+                }
+            };
+            let json = json!({"healthy": false, "answers": false, "error": message});
+            (json, Some(message), cause.map(remedy))
+        }
+    };
+    Remedy::add_to(remedy.as_ref(), &mut json);
     output.json(&json);
-    if alive || faults.is_empty() {
-        return Ok(());
+    match (message, remedy) {
+        (None, _) => Ok(()),
+        (Some(message), None) => Err(anyhow!(message)),
+        (Some(message), Some(remedy)) => Err(anyhow!(remedy.after(message))),
     }
-    bail!("{}", faults::texts(&faults).join("\n"))
+}
+
+/// Why the node has not answered, as `doctor` finds it.
+fn why_silent(config: &Config, error: &anyhow::Error) -> (Option<Cause>, String) {
+    let (cause, text) = diagnosis::of_silent_node(config);
+    let checks = preflight::checks(config, Depth::Unlocked).into_iter();
+    let refusal = checks
+        .filter_map(|check| check.result.err())
+        .min_by_key(|(cause, _)| *cause);
+    let (cause, text) = match refusal {
+        Some((first, error)) if first < cause => (first, format!("cannot start: {error:#}")),
+        _ => (cause, text),
+    };
+    let message = match cause {
+        // Root may ask for the status, so it is no fault that the files belong to the node's user.
+        Cause::NotRunning | Cause::Hangs | Cause::WrongUser => format!("{error:#}"),
+        _ => format!("no node answers at {}. It {text}", config.admin.display()),
+    };
+    (Some(cause), message)
 }
 
 /// The node's status for people and for programs, and what is wrong.
@@ -93,7 +141,7 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
         pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
         newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms,
         pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step, wrong_setting,
-        listed_raft_id, prepared, recovery, unanswered, can_resume, transfer, waiting_epoch
+        listed_raft_id, prepared, recovery, unanswered, can_resume, transfer, waiting_epoch, stop_cause
     };
     json["cosigners"] = status
         .cosigners
@@ -117,7 +165,7 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
     json["faults"] = status
         .faults
         .iter()
-        .map(|fault| fields!(fault, text, text_zh))
+        .map(|fault| fields!(fault, text, text_zh, cause))
         .collect();
     json["answers"] = true.into();
     json["healthy"] = status.faults.is_empty().into();
@@ -171,6 +219,10 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
         },
         format!("erasures   {}", erasures(status)),
     ];
+    if status.raft_state == standing::UNSTARTED {
+        lines.truncate(2);
+        return lines;
+    }
     lines.extend(
         status
             .cosigners

@@ -8,13 +8,17 @@
 //! - `role`: the settings of a member alone, and of a replica alone.
 //! - `hints`: explains errors of the TOML parser.
 //! - `keys`: loads the node's keys; `number` finds the member that has them.
+//! - `next_keys`: the keys that are installed for a rotation.
 //! - `memory`: the memory budget.
-//! - `setup`: checks genesis, keys and settings against each other.
+//! - `setup`: checks genesis, keys and settings against each other, and `key_refusal` says why they do not fit.
+//! - `unlisted`: looks further for keys that the data folder does not list.
 
 mod addresses;
 mod hints;
+mod key_refusal;
 pub mod keys;
 mod memory;
+pub mod next_keys;
 mod number;
 mod resolve;
 mod role;
@@ -25,6 +29,7 @@ pub mod testing;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests;
+mod unlisted;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -105,12 +110,13 @@ struct File {
     /// Default: required.
     data: Option<PathBuf>,
     /// This member's number: `cairn member show`.
-    /// Default: that of the data folder, or of the genesis' member with this cosigning key.
+    /// Default: that of the data folder, or of the member with this node's keys, for which a new node asks the members.
     raft_id: Option<u64>,
     /// Key file that identifies the node to other members.
     /// Default: required.
     network_key: Option<PathBuf>,
-    /// Key file that signs checkpoints.
+    /// Key file that signs checkpoints. For a rotation, the next keys have the same file names, in the folder `next`
+    /// beside the present ones.
     /// Default: required.
     cosign_key: Option<PathBuf>,
     /// Address for other members: `host:port` or `/ip4/…/tcp/…`. `[::]:port` accepts IPv4 and IPv6, here and in
@@ -125,10 +131,13 @@ struct File {
     /// commas. All members may use the same list. The node tries these and the certified addresses in turn.
     /// Default: none.
     peers: Vec<FilePeer>,
-    /// Start although the ledger does not list this node with its keys yet. It has no effect once the ledger does,
-    /// and can stay.
+    /// Start although the ledger does not list this node with its keys yet, and wait for the change that does. This
+    /// needs `raft_id`. It has no effect once the ledger lists the node, and can stay.
     /// Default: false.
     joining: Option<bool>,
+    /// Whether the node replaces a damaged state by another member's without a command.
+    /// Default: true.
+    auto_repair: Option<bool>,
     /// Threads for the public's reads and TLS handshakes, from 1 to 256. Writes, offices and auditors keep their own
     /// threads. The public listener takes 1,024 connections for each thread, and at least 2,048.
     /// Default: the number of cores.
@@ -531,6 +540,7 @@ impl Config {
                 peers: _,
                 raft_id,
                 joining,
+                auto_repair,
                 listen,
                 network_key,
                 cosign_key,
@@ -540,6 +550,7 @@ impl Config {
             all.extend::<[(_, &dyn std::fmt::Debug); _]>([
                 ("raft_id", raft_id),
                 ("joining", joining),
+                ("auto_repair", auto_repair),
                 ("listen", listen),
                 ("network_key", network_key),
                 ("cosign_key", cosign_key),

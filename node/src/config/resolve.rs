@@ -107,6 +107,7 @@ fn member(
     Ok(MemberConfig {
         raft_id,
         joining: flags.joining || file.joining.unwrap_or(false),
+        auto_repair: file.auto_repair.unwrap_or(true),
         listen: listen.ok_or_else(|| missing(path, "listen"))?,
         peers,
         network_key: required_path(path, "network_key", flags.network_key, network_key)?,

@@ -20,10 +20,12 @@ pub enum Role {
 /// A member's own settings.
 #[derive(Debug, Clone)]
 pub struct MemberConfig {
-    /// This node's number among the members.
+    /// This node's number among the members, or `NO_NUMBER` until `Config::find_number` has found it.
     pub raft_id: u64,
     /// The ledger need not list this node with its key yet.
     pub joining: bool,
+    /// Whether the node replaces a damaged state by another member's without a command.
+    pub auto_repair: bool,
     /// Where to listen for peers.
     pub listen: PeerAddress,
     /// Where the other members are.
@@ -64,6 +66,7 @@ impl FileFollow {
         let of_members = [
             ("raft_id", file.raft_id.is_some()),
             ("joining", file.joining.is_some()),
+            ("auto_repair", file.auto_repair.is_some()),
             ("listen", file.listen.is_some()),
             ("peers", !file.peers.is_empty()),
             ("network_key", file.network_key.is_some()),

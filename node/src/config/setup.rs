@@ -1,97 +1,204 @@
-//! Loads genesis, keys and settings, and checks them against each other.
+//! Loads genesis, keys and settings, chooses among the installed keys, and checks them against the members.
+//!
+//! The start, `check` and `doctor` all decide with [`Setup::load`]. It goes by the changes of members that the data
+//! folder has recorded, because a repaired state may be older than the keys. Only for keys that these do not list
+//! does it look further (`unlisted`).
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
-use anyhow::bail;
+use anyhow::Context as _;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::{Epochs, NodeKeys, Standing};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::{PeerId, identity};
 
-use super::{Config, MemberConfig, keys, number};
+pub use super::key_refusal::KeyRefusal;
+use super::next_keys::{self, InstalledKeys, Keys};
+use super::{Config, MemberConfig, number};
+use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
 use crate::disk::mount;
 use crate::peers::PeersConfig;
 
 /// Everything that a member starts from, checked.
 pub struct Setup {
     pub chain: Arc<Chain>,
+    /// The settings, with the number that was found, and with the files of the keys in use.
     pub settings: MemberConfig,
     /// Proves to peers who this node is.
     pub network_key: identity::Keypair,
     /// Cosigns checkpoints.
     pub cosign_key: SigningKey,
+    /// The certified members, as far as they are known before the start.
+    pub epochs: Epochs,
+    pub installed: InstalledKeys,
+    pub(super) data: PathBuf,
+    /// Whether the node starts with replaced keys, because others may need them to get the change's certificate.
+    is_delivering: bool,
 }
 
 impl Setup {
-    /// Reads genesis and keys and checks them against each other and the settings.
+    /// Reads genesis and keys, and checks them against the members. Refusals of the keys are a [`KeyRefusal`]. With
+    /// `joining`, keys that nobody lists are accepted, and the number may be unknown.
     pub fn load(config: &Config) -> anyhow::Result<Setup> {
-        let settings = config.member()?;
-        let setup = Setup {
-            settings: settings.clone(),
-            chain: Arc::new(chain(config)?),
-            network_key: keys::network(&settings.network_key)?,
-            cosign_key: keys::cosign(&settings.cosign_key)?,
-        };
-        setup.check_owner(&setup.chain.members)?;
-        // A node that has run before, or is joining, is checked against its ledger
-        // ([`cairn_consensus::Core`]), which may be newer than the genesis.
-        if settings.joining || mount::holds(&config.data, "ledger") {
+        let mut setup = Setup::read(config)?;
+        setup.check()?;
+        if setup.settings.joining {
             return Ok(setup);
         }
-        // A member that joined later, or rotated its keys, is told to set `joining` if its ledger is missing.
-        let checked = setup.check_genesis();
-        checked.map_err(|error| anyhow::anyhow!("{error:#}. {}", mount::advice(&config.data)))?;
+        if setup.standing() == Standing::NotListed {
+            setup.look_further()?;
+        } else if setup.epochs.before().is_none() && !mount::holds(&config.data, "ledger") {
+            setup.peers().check()?;
+        }
         Ok(setup)
     }
 
-    fn check_genesis(&self) -> anyhow::Result<()> {
-        let config = &self.settings;
-        self.peers().check()?;
-        let members = &self.chain.members.members;
-        let own = members.iter().find(|m| m.raft_id == config.raft_id);
-        let own = own.map(|member| &member.cosign_key[..]);
-        if own != Some(&self.cosign_key.verifying_key().as_bytes()[..]) {
-            bail!(
-                "{} is not the cosigning key that the genesis lists for member {} ({}); point \
-                 cosign_key at this member's key",
-                config.cosign_key.display(),
-                config.raft_id,
-                self.member(config.raft_id),
-            );
+    /// Reads the files, and chooses the keys to start with. Nothing is checked.
+    pub fn read(config: &Config) -> anyhow::Result<Setup> {
+        let (settings, chain) = (config.member()?, chain(config)?);
+        let installed = InstalledKeys::read(settings)?;
+        let mut setup = Setup {
+            settings: settings.clone(),
+            network_key: installed.present.network.1.clone(),
+            cosign_key: installed.present.cosign.1.clone(),
+            epochs: Epochs::of_genesis(&chain),
+            chain: Arc::new(chain),
+            installed,
+            data: config.data.clone(),
+            is_delivering: false,
+        };
+        setup.learn(&data_folder::recorded_epochs(&config.data));
+        let (raft_id, epochs) = (setup.settings.raft_id, &setup.epochs);
+        let has_switched = data_folder::key_switch(&config.data) == Some(epochs.newest().epoch);
+        let may_switch = setup.uses_next_keys() && setup.standing() == Standing::Member;
+        let before = epochs.before().filter(|_| may_switch && !has_switched);
+        if let Some(old) = before.and_then(|set| setup.installed.listed_in(set, raft_id)) {
+            setup.use_keys(old.clone());
+            setup.is_delivering = setup.standing() != Standing::Member;
         }
-        Ok(())
+        Ok(setup)
+    }
+
+    /// Adds those of the `changes` that are new and valid. Then takes the number that the members have for the
+    /// installed keys, if it is unknown, and the newest keys that they list.
+    pub fn learn(&mut self, changes: &[v1::EpochChange]) {
+        let _ = self.epochs.extend_all(changes);
+        let (epochs, installed) = (&self.epochs, &self.installed);
+        let sets = (0..=epochs.newest().epoch).rev();
+        let mut sets = sets.filter_map(|epoch| epochs.set(epoch));
+        if self.settings.raft_id == NO_NUMBER {
+            let found = sets.clone().find_map(|set| installed.number_in(set));
+            self.settings.raft_id = found.unwrap_or(NO_NUMBER);
+        }
+        let listed = sets.find_map(|set| installed.listed_in(set, self.settings.raft_id));
+        self.use_keys(listed.unwrap_or(&installed.present).clone());
+        self.is_delivering = false;
+    }
+
+    pub(super) fn use_keys(&mut self, Keys { network, cosign }: Keys) {
+        (self.settings.network_key, self.network_key) = network;
+        (self.settings.cosign_key, self.cosign_key) = cosign;
+    }
+
+    /// The files of the next keys that are in use, each with the file that the settings name instead.
+    pub fn next_files_in_use(&self) -> impl Iterator<Item = (&PathBuf, &PathBuf)> {
+        let (used, named) = (&self.settings, &self.installed.present);
+        let files = [
+            (&used.network_key, &named.network.0),
+            (&used.cosign_key, &named.cosign.0),
+        ];
+        files.into_iter().filter(|(next, old)| next != old)
+    }
+
+    fn uses_next_keys(&self) -> bool {
+        self.next_files_in_use().next().is_some()
+    }
+
+    /// Records the members and the choice of keys, from which the next start begins.
+    pub fn record(&self, folder: &DataFolder) -> anyhow::Result<()> {
+        let (data, epoch) = (folder.path(), self.epochs.newest().epoch);
+        let record = || {
+            if data_folder::recorded_epochs(data) != self.epochs.changes_after(0) {
+                data_folder::record_epochs(data, &self.epochs)?;
+            }
+            let has_switched = self.uses_next_keys() && self.standing() == Standing::Member;
+            if has_switched && data_folder::key_switch(data) != Some(epoch) {
+                data_folder::record_key_switch(data, epoch)?;
+            }
+            std::io::Result::Ok(())
+        };
+        record().with_context(|| format!("cannot write in {}", data.display()))
+    }
+
+    /// The number and the public keys in use.
+    pub fn node_keys(&self) -> NodeKeys {
+        NodeKeys {
+            raft_id: self.settings.raft_id,
+            cosign_key: self.cosign_key.verifying_key().to_bytes(),
+            peer_id: PeerId::from(self.network_key.public()).to_bytes().into(),
+        }
+    }
+
+    /// What the known members say about the keys in use.
+    pub fn standing(&self) -> Standing {
+        self.epochs.standing(&self.node_keys())
+    }
+
+    /// Fails if the keys are another member's, or if the known members have ended them.
+    pub fn check(&self) -> Result<(), KeyRefusal> {
+        self.check_owner(self.epochs.newest())?;
+        self.check_owner(&self.chain.members)?;
+        let has_vote = || {
+            let nodes = data_folder::recorded_members(&self.data);
+            nodes.is_some_and(|nodes| nodes.contains(&self.settings.raft_id))
+        };
+        match self.standing() {
+            Standing::KeysReplaced { .. } if self.is_delivering => Ok(()),
+            // The others may need its vote to take it out of Raft's configuration.
+            Standing::Removed { .. } if has_vote() => Ok(()),
+            standing => self.refusal(standing).map_or(Ok(()), Err),
+        }
+    }
+
+    /// Why a node with this `standing` cannot take part again.
+    pub fn refusal(&self, standing: Standing) -> Option<KeyRefusal> {
+        let raft_id = self.settings.raft_id;
+        match standing {
+            Standing::Member | Standing::NotListed => None,
+            Standing::Removed { height } => Some(KeyRefusal::Removed { raft_id, height }),
+            Standing::KeysReplaced { height } => Some(KeyRefusal::Replaced {
+                raft_id,
+                height,
+                next: next_keys::folder(&self.installed.present.cosign.0),
+                problem: self.installed.problem.clone(),
+            }),
+        }
     }
 
     /// Fails if a key belongs to another of the `members`, for example because files were swapped. This
     /// also applies to a joining node: two nodes with one key would keep disconnecting each other.
-    pub fn check_owner(&self, members: &v1::MemberSet) -> anyhow::Result<()> {
-        let (config, members) = (&self.settings, &members.members);
-        let own = members.iter().find(|m| m.raft_id == config.raft_id);
-        let peer_id = PeerId::from(self.network_key.public()).to_bytes();
-        let cosign_key = self.cosign_key.verifying_key();
+    pub fn check_owner(&self, members: &v1::MemberSet) -> Result<(), KeyRefusal> {
+        let (config, members, node) = (&self.settings, &members.members, self.node_keys());
+        let is_listed = members.iter().any(|m| m.raft_id == node.raft_id);
         // A network key may be reused under another `raft_id` once its member has left.
         let of_network = members
             .iter()
-            .find(|m| own.is_some() && m.peer_id == peer_id);
-        let of_cosign = members
-            .iter()
-            .find(|m| m.cosign_key[..] == cosign_key.as_bytes()[..]);
+            .find(|m| is_listed && m.peer_id == node.peer_id);
+        let of_cosign = members.iter().find(|m| m.cosign_key[..] == node.cosign_key);
         let keys = [
             ("network", &config.network_key, of_network),
             ("cosign", &config.cosign_key, of_cosign),
         ];
         for (purpose, path, owner) in keys {
-            if let Some(owner) = owner.filter(|owner| owner.raft_id != config.raft_id) {
-                bail!(
-                    "{} is the {purpose} key of member {}, {}; this node is configured as member {}, {}: \
-                     point {purpose}_key at this member's own key, or set raft_id to {}",
-                    path.display(),
-                    owner.raft_id,
-                    owner.institution,
-                    config.raft_id,
-                    own.map_or("which is not in the genesis", |own| &own.institution[..]),
-                    owner.raft_id,
-                );
+            if let Some(owner) = owner.filter(|owner| owner.raft_id != node.raft_id) {
+                return Err(KeyRefusal::OfOtherMember {
+                    path: path.clone(),
+                    purpose,
+                    owner: (owner.raft_id, owner.institution.clone()),
+                    own: (node.raft_id, self.member(node.raft_id).to_owned()),
+                });
             }
         }
         Ok(())
@@ -102,7 +209,7 @@ impl Setup {
         let config = &self.settings;
         PeersConfig {
             chain_id: self.chain.id,
-            members: self.chain.members.clone(),
+            members: self.epochs.newest().clone(),
             raft_id: config.raft_id,
             keypair: self.network_key.clone(),
             listen: config.listen.clone(),
@@ -112,10 +219,11 @@ impl Setup {
 
     /// A member's institution.
     pub fn member(&self, raft_id: u64) -> &str {
-        let mut members = self.chain.members.members.iter();
+        let sets = (0..=self.epochs.newest().epoch).filter_map(|epoch| self.epochs.set(epoch));
+        let mut members = sets.flat_map(|set| &set.members);
         members
-            .find(|member| member.raft_id == raft_id)
-            .map_or("not a member in the genesis", |member| &member.institution)
+            .rfind(|member| member.raft_id == raft_id)
+            .map_or("not a member yet", |member| &member.institution)
     }
 }
 

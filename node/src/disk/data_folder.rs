@@ -21,6 +21,9 @@ use super::owners;
 /// The mode of a data folder.
 const OWNER_ONLY: u32 = 0o700;
 
+/// The `raft_id` of a node that does not know its number yet. No member has it.
+pub const NO_NUMBER: u64 = 0;
+
 /// Why a data folder was not used.
 #[derive(Debug, thiserror::Error)]
 pub enum DataError {
@@ -56,9 +59,29 @@ pub struct DataFolder {
 }
 
 impl DataFolder {
-    /// Locks `path` for member `raft_id` of the chain, and creates it if needed.
+    /// Locks `path` for member `raft_id` of the chain, and creates it if needed. With [`NO_NUMBER`], the folder must
+    /// have no owner, and gets none.
     pub fn open(path: &Path, chain_id: &Hash, raft_id: u64) -> Result<DataFolder, DataError> {
-        Self::open_as(path, identity(chain_id, Some(raft_id)))
+        let mut folder = Self::lock(path)?;
+        folder.assign(chain_id, raft_id)?;
+        Ok(folder)
+    }
+
+    /// Gives the folder to this member, unless it has another owner.
+    pub fn assign(&mut self, chain_id: &Hash, raft_id: u64) -> Result<(), DataError> {
+        let wanted = identity(chain_id, Some(raft_id));
+        if raft_id == NO_NUMBER {
+            return read_identity(&self.path, Some(&wanted)).map(drop);
+        }
+        self.claim(&wanted)
+    }
+
+    fn claim(&self, wanted: &str) -> Result<(), DataError> {
+        if read_identity(&self.path, Some(wanted))?.is_none() {
+            let identity = self.path.join("identity");
+            write_durably(&self.path, &identity, wanted).map_err(failed(&identity))?;
+        }
+        Ok(())
     }
 
     /// Like [`Self::open`], for a command that works only on the data of a stopped node.
@@ -76,10 +99,12 @@ impl DataFolder {
 
     /// Locks `path` for a replica of the chain, and creates it if needed.
     pub fn open_for_replica(path: &Path, chain_id: &Hash) -> Result<DataFolder, DataError> {
-        Self::open_as(path, identity(chain_id, None))
+        let folder = Self::lock(path)?;
+        folder.claim(&identity(chain_id, None))?;
+        Ok(folder)
     }
 
-    fn open_as(path: &Path, wanted: String) -> Result<DataFolder, DataError> {
+    fn lock(path: &Path) -> Result<DataFolder, DataError> {
         owners::check(path)
             .and_then(|()| make_private(path))
             .and_then(|()| close_parts(path))
@@ -107,9 +132,6 @@ impl DataFolder {
                 "the data folder now has the format of this version; earlier versions cannot use it"
             );
         }
-        if read_identity(path, Some(&wanted))?.is_none() {
-            write_durably(path, &identity, &wanted).map_err(failed(&identity))?;
-        }
         Ok(DataFolder {
             path: path.to_owned(),
             _lock: lock,
@@ -129,6 +151,7 @@ fn failed(at: &Path) -> impl FnOnce(io::Error) -> DataError + use<> {
 /// The content of the file `identity` of this member or, without one, of a replica.
 pub fn identity(chain_id: &Hash, raft_id: Option<u64>) -> String {
     match raft_id {
+        Some(NO_NUMBER) => format!("a new member of chain {chain_id}"),
         Some(raft_id) => format!("member {raft_id} of chain {chain_id}"),
         None => format!("a replica of chain {chain_id}"),
     }
@@ -254,6 +277,20 @@ pub fn record_epochs(data: &Path, epochs: &Epochs) -> io::Result<()> {
 /// The changes of members when the node last ran.
 pub fn recorded_epochs(data: &Path) -> Vec<v1::EpochChange> {
     decode_epochs(&own_file::read(data.join(EPOCHS)).unwrap_or_default())
+}
+
+/// The file with the epoch for whose keys the node has last given up its old ones.
+const KEY_SWITCH: &str = "key-switch";
+
+/// Records that the other members no longer need the keys that this node had before `epoch`.
+pub fn record_key_switch(data: &Path, epoch: u64) -> io::Result<()> {
+    write_durably(data, &data.join(KEY_SWITCH), &epoch.to_string())
+}
+
+/// The epoch that [`record_key_switch`] has recorded.
+pub fn key_switch(data: &Path) -> Option<u64> {
+    let line = own_file::read_to_string(data.join(KEY_SWITCH)).ok()?;
+    line.trim_end().parse().ok()
 }
 
 /// Creates the folder with access for its owner only, because it holds restricted bodies and this

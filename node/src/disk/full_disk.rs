@@ -17,9 +17,15 @@ const MIN_FREE_BYTES: u64 = 256 << 20;
 /// The interval at which the free space is polled.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Whether a full disk is the reason why a node stopped or did not start.
+/// Whether a full disk is the reason why a node stopped or did not start. Only the text shows that, because
+/// openraft and `StateError` keep nothing else of a disk's error.
 pub fn is_cause(reason: &str) -> bool {
     reason.contains(DISK_FULL)
+}
+
+/// Whether the data folder is known to have too little space for a node to resume.
+pub fn lacks_space(data: &Path) -> bool {
+    disk::free(data).is_ok_and(|free| free < MIN_FREE_BYTES)
 }
 
 /// Waits until there is space for the data folder.

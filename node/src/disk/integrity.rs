@@ -9,9 +9,10 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::bail;
 use cairn_ledger::apply;
 use cairn_ledger::state::StateRead;
+
+use crate::cause::Cause;
 
 /// The number of blocks in the sample. A shorter ledger is checked completely.
 const SAMPLE_SIZE: u64 = 512;
@@ -24,11 +25,9 @@ pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
     let newest = tip.header.height;
     for height in sample(newest) {
         if apply::header_at(state, height)?.is_none() {
-            bail!(
-                "the ledger's state is damaged: block {height} of {newest} is missing. Delete everything but \
-                 kept/ in the folder ledger/ of the data folder and start again: the state is rebuilt from \
-                 its newest snapshot and raft/"
-            );
+            return Err(Cause::StateDamaged.error(format!(
+                "the ledger's state is damaged: block {height} of {newest} is missing"
+            )));
         }
     }
     Ok(())

@@ -21,6 +21,27 @@ const VERIFICATION: &str = "verification";
 /// The file with the hashes of stored files that were found damaged.
 const DAMAGED: &str = "damaged-in-backup";
 
+/// What is done regularly, and may fail.
+#[derive(Debug, Clone, Copy)]
+pub enum Job {
+    Backup,
+    Verification,
+}
+
+impl Job {
+    fn file(self) -> &'static str {
+        match self {
+            Job::Backup => BACKUP,
+            Job::Verification => VERIFICATION,
+        }
+    }
+
+    /// The file with the time of the last success before a failure, and the error.
+    fn failure_file(self) -> String {
+        format!("{}-failure", self.file())
+    }
+}
+
 /// A finished backup or verification.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Run {
@@ -44,7 +65,7 @@ pub fn backup(data: &Path) -> Option<Run> {
 }
 
 pub fn record_backup(data: &Path, at_ms: u64, height: u64) -> anyhow::Result<()> {
-    write(data, BACKUP, &format!("{at_ms} {height}"))
+    record_success(data, Job::Backup, at_ms, height)
 }
 
 pub fn verification(data: &Path) -> Option<Run> {
@@ -52,7 +73,31 @@ pub fn verification(data: &Path) -> Option<Run> {
 }
 
 pub fn record_verification(data: &Path, at_ms: u64, height: u64) -> anyhow::Result<()> {
-    write(data, VERIFICATION, &format!("{at_ms} {height}"))
+    record_success(data, Job::Verification, at_ms, height)
+}
+
+fn record_success(data: &Path, job: Job, at_ms: u64, height: u64) -> anyhow::Result<()> {
+    write(data, job.file(), &format!("{at_ms} {height}"))
+}
+
+/// Records why a job has failed. The command reports that itself, also if this fails.
+pub fn record_failure(data: &Path, job: Job, error: &anyhow::Error) {
+    // An unused folder may be the mount point of a missing disk.
+    if !super::mount::is_unused(data) {
+        let text = format!("{}\n{error:#}", last_success_ms(data, job));
+        let _ = write(data, &job.failure_file(), &text);
+    }
+}
+
+/// Why a job has failed, unless it has succeeded since.
+pub fn failure(data: &Path, job: Job) -> Option<String> {
+    let text = own_file::read_to_string(data.join(job.failure_file())).ok()?;
+    let (success_before, error) = text.trim_end().split_once('\n')?;
+    (success_before.parse() == Ok(last_success_ms(data, job))).then(|| error.to_owned())
+}
+
+fn last_success_ms(data: &Path, job: Job) -> u64 {
+    run(data, job.file()).unwrap_or_default().at_ms
 }
 
 /// The stored files that were ever found damaged. The next backup reads them before it uses them again.

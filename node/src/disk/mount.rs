@@ -13,6 +13,9 @@ use cairn_storage::database_versions::BACKUP_FOLDER;
 /// The system's list of disks and where they are mounted.
 const FSTAB: &str = "/etc/fstab";
 
+/// The parts of a data folder that may have a disk of their own.
+const DATABASES: [&str; 3] = ["raft", "ledger", "map"];
+
 /// Mount options of entries to ignore: disks that may be absent, and bind mounts, which are on the
 /// same device as their parent whether mounted or not.
 const IGNORED_OPTIONS: [&str; 3] = ["noauto", "bind", "rbind"];
@@ -20,6 +23,11 @@ const IGNORED_OPTIONS: [&str; 3] = ["noauto", "bind", "rbind"];
 /// The mount point at or above `data` that is listed in fstab but not mounted, if there is one.
 pub fn missing(data: &Path) -> Option<PathBuf> {
     missing_in(data, &own_file::read_to_string(FSTAB).unwrap_or_default())
+}
+
+/// The same for `data` or one of its databases.
+pub fn first_missing(data: &Path) -> Option<PathBuf> {
+    DATABASES.iter().find_map(|it| missing(&data.join(it)))
 }
 
 fn missing_in(data: &Path, fstab: &str) -> Option<PathBuf> {
@@ -83,9 +91,7 @@ pub fn advice(data: &Path) -> String {
 pub fn check(data: &Path) -> anyhow::Result<()> {
     let is_own_disk =
         |mount_point: &PathBuf| is_unused(data) || missing(data).as_ref() != Some(mount_point);
-    let empty = ["raft", "ledger", "map"]
-        .into_iter()
-        .filter(|it| !holds(data, it));
+    let empty = DATABASES.into_iter().filter(|it| !holds(data, it));
     if let Some(mount_point) = empty
         .filter_map(|it| missing(&data.join(it)))
         .find(is_own_disk)

@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use cairn_consensus::{Clock as _, SystemClock};
-use cairn_storage::{DiskError, RocksDatabaseVersions, rocks};
+use cairn_consensus::{Clock as _, SystemClock, is_damage};
+use cairn_storage::{RocksDatabaseVersions, rocks};
 
 /// A city's year of 360 GB takes half a day.
 const BYTES_A_SECOND: f64 = (8 << 20) as f64;
@@ -95,7 +95,7 @@ impl Scrubber {
                 Ok(()) => drop(self.locked().damaged.remove(&path)),
                 // It was replaced meanwhile.
                 Err(_) if !files(data).contains(&path) => {}
-                Err(error @ DiskError::Corrupt { .. }) => {
+                Err(error) if is_damage(&error) => {
                     if self.locked().damaged.insert(path) {
                         tracing::error!(%error, "a file is damaged: see docs/emergencies.md, A file is damaged");
                     }

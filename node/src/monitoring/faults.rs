@@ -5,7 +5,8 @@ use cairn_proto::v1::{self, Fault};
 use indicatif::HumanBytes;
 
 use super::standing;
-use crate::disk::full_disk;
+use crate::cause::Cause;
+use crate::peers::is_other_ledger;
 
 /// A certificate takes one round trip, so a block that waits longer lacks cosigners.
 const MAX_UNCERTIFIED_MS: u64 = 10_000;
@@ -25,7 +26,7 @@ const MIN_FREE_BYTES: u64 = 2 << 30;
 /// All faults of a node, of its links, and of its disk with the given free space.
 pub fn all(status: &v1::GetNodeStatusResponse, free: Option<u64>) -> Vec<Fault> {
     let mut faults = of_node(status);
-    if !full_disk::is_cause(&status.stopped) {
+    if stop_cause(status) != Some(Cause::DiskFull) {
         faults.extend(free.and_then(low_space));
     }
     let links = status.peers.iter();
@@ -42,7 +43,7 @@ pub fn texts(faults: &[Fault]) -> Vec<&str> {
 pub(super) fn low_space(free: u64) -> Option<Fault> {
     let left = HumanBytes(free);
     (free < MIN_FREE_BYTES).then(|| {
-        fault(
+        Cause::LowSpace.fault(
             format!("数据文件夹所在的磁盘只剩 {left}。请腾出空间，否则磁盘满后，这个节点会停止参与。"),
             format!(
                 "only {left} are free on the disk of the data folder: free some space, or this node stops taking part \
@@ -69,7 +70,12 @@ fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
         (false, trouble, _) => ("连不上", trouble),
     };
     let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
-    Some(fault(
+    let cause = if is_other_ledger(reason) {
+        Cause::OtherGenesis
+    } else {
+        Cause::MembersAbsent
+    };
+    Some(cause.fault(
         format!("成员 {id}（{institution}，{address}）{zh}。请联系它的运维人员。"),
         format!("member {id} ({institution}, {address}): {reason}"),
     ))
@@ -82,7 +88,7 @@ fn slow_link(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Optio
         .round_trip_ms
         .filter(|took| longest > 0 && *took > longest)?;
     let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
-    Some(fault(
+    Some(Cause::SlowLink.fault(
         format!(
             "成员 {id}（{institution}，{address}）{took} 毫秒后才回应，而设置只允许 {longest} 毫秒，领导者可能不断更换。\
              请换用更快的线路，或在所有成员的节点上调高 election_min_ms 和 election_max_ms。"
@@ -116,16 +122,22 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         return faults;
     }
     faults.extend_from_slice(&status.data_faults);
-    let mut add = |zh: String, en: String| faults.push(fault(zh, en));
-    if full_disk::is_cause(&status.stopped) {
+    if status.raft_state == standing::UNSTARTED {
+        // It knows nothing else.
+        return faults;
+    }
+    let mut add = |cause: Cause, zh: String, en: String| faults.push(cause.fault(zh, en));
+    if stop_cause(status) == Some(Cause::DiskFull) {
         add(
+Cause::DiskFull,
             "磁盘已满，这个节点已停止参与。请腾出空间，它会自动恢复。".to_owned(),
             "this node has stopped taking part, because its disk is full: free some space, and it resumes automatically"
                 .to_owned(),
         );
-    } else if !status.stopped.is_empty() {
+    } else if let Some(cause) = stop_cause(status) {
         let reason = &status.stopped;
         add(
+            cause,
             format!("这个节点已停止参与。原因见它的日志：{reason}"),
             format!("this node has stopped taking part: {reason}; see its log"),
         );
@@ -133,6 +145,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if status.equivocations > 0 {
         let proofs = status.equivocations;
         add(
+            Cause::TwoHistories,
             format!(
                 "有成员在同一高度签了两个不同的区块（{proofs} 份证据）。请用 cairn audit evidence 导出证据，\
                  各机构先商量，不要重启节点。"
@@ -148,6 +161,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             continue;
         };
         add(
+            Cause::TwoHistories,
             format!(
                 "这个节点和{name}（{id}）的第 {height} 个区块不同，这还不能说明哪一方有错。\
                  请不要删除任何数据，各机构先商量，不要重启节点。"
@@ -162,6 +176,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if status.waiting_epoch > 0 && status.uncertified_ms > MAX_CHANGE_MS {
         let epoch = status.waiting_epoch;
         add(
+            Cause::MembersAbsent,
             format!(
                 "第 {epoch} 次成员变更已经记录，正等待现有成员机构认证，不能撤回。请用现有密钥恢复缺席的节点。"
             ),
@@ -174,6 +189,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if status.erasure_running_ms > MAX_ERASURE_MS {
         let (minutes, step) = (status.erasure_running_ms / 60_000, &status.erasure_step);
         add(
+            Cause::ErasureSlow,
             format!(
                 "已清除的内容还在这个节点的磁盘上，删除已进行 {minutes} 分钟。请联系运维人员。"
             ),
@@ -185,6 +201,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if !status.log_fork.is_empty() {
         let fork = &status.log_fork;
         add(
+            Cause::TwoHistories,
             format!("领导者给各成员发了不同的日志：{fork}"),
             format!("a leader forked the log: {fork}"),
         );
@@ -193,6 +210,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         let (from, next) = (status.next_rules_height, status.next_rules_version);
         let known = status.newest_known_rules;
         add(
+            Cause::UpgradeNeeded,
             format!(
                 "从第 {from} 个区块起，账本使用第 {next} 版规则，而这个节点只支持到第 {known} 版。请在此之前安装新版本，\
                  否则它会停下。"
@@ -208,6 +226,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if let Some(lost) = lost_quorum(status).filter(|_| status.standing != standing::JOINING) {
         let (answering, needed) = (status.answering_members, status.needed_members);
         add(
+            Cause::MembersAbsent,
             format!(
                 "只有 {answering} 家成员回应，至少要 {needed} 家，所以现在不能记入新内容，但可以查询。请启动没有回应的节点。"
             ),
@@ -219,8 +238,8 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         && !status.can_resume
         && status.recovery.is_empty()
     {
-        let Fault { text, text_zh } = no_leader(status);
-        add(text_zh, text);
+        let (cause, zh, en) = no_leader(status);
+        add(cause, zh.to_owned(), en.to_owned());
     } else if let Some(lost) = status.cosigners.map(Cosigners).filter(Cosigners::is_lost) {
         let v1::Cosigners {
             answering,
@@ -229,6 +248,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             needed_roles,
         } = lost.0;
         add(
+            Cause::MembersAbsent,
             format!(
                 "能签名的只有 {answering} 家成员、{answering_roles} 种角色，而认证需要 {needed} 家、{needed_roles} 种，\
                  所以新内容得不到认证，但可以查询。请让没有参与的节点恢复运行。"
@@ -236,12 +256,13 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             format!("{lost}: bring back the members that take no part; reads still work"),
         );
     }
-    if let Some(Fault { text, text_zh }) = start_check(status).filter(|_| takes_part) {
-        add(text_zh, text);
+    if let Some((cause, zh, en)) = start_check(status).filter(|_| takes_part) {
+        add(cause, zh.to_owned(), en);
     }
     let missing = status.missing_blocks;
     if missing > 0 && !takes_part {
         add(
+            Cause::CatchingUp,
             format!("这个节点缺少 {missing} 个区块。恢复参与之前，它给出的都是旧数据。"),
             format!(
                 "this node lacks {missing} blocks that other members have: its answers are stale until it takes part again"
@@ -249,6 +270,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         );
     } else if missing > 0 {
         add(
+            Cause::CatchingUp,
             format!("这个节点缺少 {missing} 个区块，正在补齐。在此之前，它给出的是旧数据。"),
             format!(
                 "this node lacks {missing} blocks that other members have, and is fetching them: its answers are stale until then"
@@ -256,6 +278,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         );
     } else if takes_part && status.comparing {
         add(
+Cause::CatchingUp,
             "这个节点刚刚启动，还不知道是否缺少区块。请过几秒再看。".to_owned(),
             "this node has just started, and does not know yet whether it lacks blocks: ask again in a few seconds"
                 .to_owned(),
@@ -264,6 +287,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if status.uncertified_ms > MAX_UNCERTIFIED_MS {
         let waited = status.uncertified_ms / 1000;
         add(
+            Cause::MembersAbsent,
             format!(
                 "有一个区块等了 {waited} 秒还没有得到认证，因为有成员没有签名。请各成员的运维人员检查节点。"
             ),
@@ -282,6 +306,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             ("慢", "behind")
         };
         add(
+            Cause::Clock,
             format!("这台机器的时钟比其他成员{zh} {seconds:.1} 秒。请校准，并用 NTP 保持准确。"),
             format!(
                 "this machine's clock is {seconds:.1} s {en} the other members': set it, and keep it synchronised with NTP"
@@ -298,10 +323,11 @@ pub fn members(ids: &[u64]) -> String {
 }
 
 /// What the node still has to learn from the others about its own votes and signatures.
-fn start_check(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+fn start_check(status: &v1::GetNodeStatusResponse) -> Option<(Cause, &'static str, String)> {
     let (recovery, silent) = (&status.recovery, members(&status.unanswered));
-    let (zh, en) = if !recovery.is_empty() {
+    Some(if !recovery.is_empty() {
         (
+            Cause::Recovering,
             "这个节点丢失了磁盘，正在恢复，暂时不投票、不签名。其他成员的节点必须全部运行。",
             format!(
                 "this node is recovering from a lost disk, and does not vote or cosign yet: {recovery}"
@@ -309,6 +335,7 @@ fn start_check(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
         )
     } else if status.can_resume {
         (
+            Cause::CanResume,
             "这个节点在等其他成员确认它的数据不是旧副本。如果确定不是，请运行 cairn-node resume --disk-not-restored。",
             format!(
                 "this node does not vote or cosign, because its rollback check waits for {silent}: if its data were \
@@ -317,6 +344,7 @@ fn start_check(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
         )
     } else if !silent.is_empty() && status.standing == standing::MEMBER {
         (
+            Cause::MembersAbsent,
             "其他成员还没有确认这个节点的数据不是旧副本。请启动没有运行的节点。",
             format!(
                 "this node's rollback check still waits for {silent}: start the members that are down"
@@ -324,32 +352,31 @@ fn start_check(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
         )
     } else {
         return None;
-    };
-    Some(fault(zh.to_owned(), en))
+    })
 }
 
-fn fault(zh: String, en: String) -> Fault {
-    Fault {
-        text: en,
-        text_zh: zh,
-    }
+/// Why the node has stopped taking part, if it has. A node of another version may not say it.
+fn stop_cause(status: &v1::GetNodeStatusResponse) -> Option<Cause> {
+    let cause = Cause::from_key(&status.stop_cause).unwrap_or(Cause::Failed);
+    (!status.stopped.is_empty()).then_some(cause)
 }
 
 /// The advice if there is no leader. It suggests `init` only if the ledger has no blocks.
-fn no_leader(status: &v1::GetNodeStatusResponse) -> Fault {
-    let (zh, en) = match status.applied_height {
+fn no_leader(status: &v1::GetNodeStatusResponse) -> (Cause, &'static str, &'static str) {
+    match status.applied_height {
         0 => (
+            Cause::NotFormed,
             "没有领导者，所以不能记入新内容。请启动其他成员的节点；如果集群从未建立，请运行 cairn-node init。",
             "no leader is known, so nothing is recorded: start the other members; form the cluster if that was \
              never done (cairn-node init)",
         ),
         _ => (
+            Cause::MembersAbsent,
             "没有领导者，所以不能记入新内容。只要有足够多的成员在运行，几秒内就会选出。请启动没有运行的节点。",
             "no leader is known, so nothing is recorded: the members elect one within seconds, if enough of \
              them run; start those that are down",
         ),
-    };
-    fault(zh.to_owned(), en.to_owned())
+    }
 }
 
 #[cfg(test)]
@@ -373,6 +400,7 @@ mod tests {
             clock_ahead_ms: Some(-3_000),
             uncertified_ms: 40_000,
             stopped: "the disk is full".to_owned(),
+            stop_cause: Cause::DiskFull.key(),
             equivocations: 1,
             log_fork: "member 3 forked".to_owned(),
             missing_blocks: 4_000,

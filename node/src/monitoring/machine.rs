@@ -1,5 +1,7 @@
 //! All faults of a running node, including those of its machine: disk, backup and certificates.
 
+use std::collections::BTreeSet;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -7,55 +9,36 @@ use anyhow::{Context as _, anyhow, bail};
 use cairn_platform::own_file;
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
-use super::{faults, memory, watchdog};
-use crate::config::{Config, TlsFiles};
+use super::{backups, failure, faults, memory, watchdog};
+use crate::cause::Cause;
+use crate::config::{Config, Role, TlsFiles};
+use crate::disk;
 use crate::disk::scrubber::Scrubber;
-use crate::disk::{self, last_runs};
 use crate::tls::{ClientCertificates, Tls};
 
 /// A certificate that expires within this time should be renewed.
 const RENEW_BEFORE: Duration = Duration::from_secs(21 * 86_400);
-/// The age at which a backup is reported as old. Backups are expected daily.
-const OLD_BACKUP_DAYS: u64 = 2;
 /// The log names all damaged files.
 const MAX_NAMED_FILES: usize = 10;
 
 /// What is wrong with the node that gave this answer, for its operator.
 pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
     let mut faults = faults::all(answer, disk::free(&config.data).ok());
-    let now = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .unwrap_or_default();
-    let last = last_runs::backup(&config.data).map(|it| Duration::from_millis(it.at_ms));
-    let age = last.map(|last| now.saturating_sub(last));
-    match age.map(|age| age.as_secs() / 86_400) {
-        None => faults.push(Fault {
-            text: "this node has made no backup yet: set one up, see cairn-node backup --help"
-                .to_owned(),
-            text_zh: "这个节点还没有做过备份。请设置备份，见 cairn-node backup --help。".to_owned(),
-        }),
-        Some(days) if days >= OLD_BACKUP_DAYS => faults.push(Fault {
-            text: format!(
-                "the last backup is {days} days old: look at the log of cairn-node backup"
-            ),
-            text_zh: format!("上次备份是 {days} 天前。请查看 cairn-node backup 的日志。"),
-        }),
-        Some(_) => {}
-    }
+    faults.extend(backups::making(&config.data));
     faults.extend(certificate_faults(config));
     faults
 }
 
-/// What this process has found out about its data and its threads.
+/// What this process has found out about its data and its threads. `self_repair` reports damage of the state.
 pub fn data_faults(config: &Config, scrubber: &Scrubber) -> Vec<Fault> {
-    let damaged = scrubber.findings().damaged.into_iter().map(|path| {
-        let path = path.display();
-        Fault {
-            text: format!("the file {path} is damaged: see docs/emergencies.md, A file is damaged"),
-            text_zh: format!(
-                "文件 {path} 已损坏。处理方法见 docs/emergencies.md 的 A file is damaged 一节。"
-            ),
-        }
+    let damaged = scrubber.findings().damaged.into_iter().filter_map(|path| {
+        let at = path.display();
+        let cause = failure::of_damaged_file(&path, &config.data);
+        let fault = cause.fault(
+            format!("文件 {at} 已损坏。请运维人员运行 cairn-node doctor。"),
+            format!("the file {at} is damaged"),
+        );
+        (cause != Cause::StateDamaged).then_some(fault)
     });
     damaged
         .take(MAX_NAMED_FILES)
@@ -78,6 +61,7 @@ pub(super) fn resident_memory() -> Option<u64> {
 pub(super) fn certificate_faults(config: &Config) -> impl Iterator<Item = Fault> {
     let errors = certificates(config).into_iter().filter_map(Result::err);
     errors.map(|error| Fault {
+        cause: Cause::Certificate.key(),
         text: format!("the certificate: {error:#}"),
         text_zh: format!("TLS 证书有问题，或快到期。请更换：{error:#}"),
     })
@@ -107,6 +91,23 @@ pub fn certificates(config: &Config) -> Vec<Found> {
         found.extend(own.map(|own| own.with_context(|| format!("{key}.tls"))));
     }
     found
+}
+
+/// The files of the node's TLS keys that everybody can read. The start accepts them with any mode.
+pub fn readable_tls_keys(config: &Config) -> BTreeSet<&Path> {
+    let listeners = config.restricted_listeners();
+    let own = listeners.filter_map(|(_, listener)| listener.tls.as_ref());
+    let identity = match &config.role {
+        Role::Member(_) => None,
+        Role::Replica(follow) => Some(&follow.identity),
+    };
+    let all = config.tls.iter().chain(own).chain(identity);
+    all.map(|files| files.key.as_path())
+        .filter(|key| {
+            key.metadata()
+                .is_ok_and(|it| it.permissions().mode() & 0o004 != 0)
+        })
+        .collect()
 }
 
 fn certificate(files: TlsFiles) -> Found {

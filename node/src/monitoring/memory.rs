@@ -58,6 +58,7 @@ fn fault_with(mib: u64, keys: u64) -> Option<Fault> {
         HumanCount(keys / 10_000 * 10_000),
     );
     (mib < needed).then(|| Fault {
+        cause: crate::cause::Cause::Memory.key(),
         text: format!(
             "memory_mib = {mib} is too small for about {keys} health codes and other keys, so writes and proofs \
              are slower: set it to at least {advised}, and restart the node"

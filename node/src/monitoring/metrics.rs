@@ -32,6 +32,7 @@ use crate::disk::usage::{self, Usage};
 use crate::disk::{self, last_runs};
 use crate::log;
 use crate::replica::Replica;
+use crate::self_repair::History;
 use crate::tls::Tls;
 
 /// The maximum number of concurrent scrapes. Usually one or two collectors ask every few seconds.
@@ -145,6 +146,8 @@ pub struct Metrics {
     last_verification: Gauge,
     last_scrub: Gauge,
     damaged_files: Gauge,
+    repairs: Counter,
+    last_repair: Gauge,
     dropped_lines: Counter,
     pending_erasures: Gauge,
     erasure_running: Seconds,
@@ -223,6 +226,11 @@ impl Metrics {
             "damaged_files",
             "Files in the data folder that do not match their checksums",
             &self.damaged_files,
+        );
+        gauge(
+            "last_repair_timestamp_seconds",
+            "When the node last repaired its state by itself; 0: never",
+            &self.last_repair,
         );
         gauge(
             "last_scrub_timestamp_seconds",
@@ -402,6 +410,8 @@ impl Metrics {
         registry.register("log_reversions", help, self.log_reversions.clone());
         let help = "Times that a leader left out an entry that this node checked and forwarded";
         registry.register("leader_omissions", help, self.leader_omissions.clone());
+        let help = "Times that the node has repaired the state in this data folder by itself";
+        registry.register("state_repairs", help, self.repairs.clone());
         let help = "Syncs of the Raft log";
         registry.register("raft_sync_duration_seconds", help, self.syncs.0.clone());
     }
@@ -485,7 +495,10 @@ impl Metrics {
         self.set_size("inbox", usage.inbox);
         self.set_size("index", usage.index);
         let (activity, status) = (core.state_activity(), core.status());
+        let repairs = History::read(data);
+        set(&self.last_repair, repairs.last_ms / 1000);
         for (counter, count) in [
+            (&self.repairs, repairs.count),
             (&self.log_reversions, status.log_reversions),
             (&self.leader_omissions, status.leader_omissions),
             (&self.state_reads, activity.reads),

@@ -3,9 +3,10 @@
 use cairn_proto::v1::{Fault, GetReplicaStatusResponse};
 
 use super::{faults, machine};
+use crate::cause::Cause;
 use crate::config::Config;
-use crate::disk;
 use crate::disk::scrubber::Scrubber;
+use crate::disk::{self, full_disk};
 
 /// All that is wrong with the replica that has this status, and with its machine.
 pub fn all(config: &Config, scrubber: &Scrubber, status: &GetReplicaStatusResponse) -> Vec<Fault> {
@@ -20,16 +21,23 @@ pub fn all(config: &Config, scrubber: &Scrubber, status: &GetReplicaStatusRespon
 /// one serves.
 pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
     let mut faults = Vec::new();
-    let mut add = |text_zh: String, text: String| faults.push(Fault { text, text_zh });
+    let mut add = |cause: Cause, zh: String, en: String| faults.push(cause.fault(zh, en));
     let (stopped, not_ready) = (&status.stopped, &status.not_ready);
     if !stopped.is_empty() {
+        let cause = if full_disk::is_cause(stopped) {
+            Cause::DiskFull
+        } else {
+            Cause::ReplicaStopped
+        };
         add(
+            cause,
             format!("这个只读副本已停止同步：{stopped}"),
             format!("this replica has stopped following: {stopped}"),
         );
     } else if !not_ready.is_empty() && status.copied_pairs.is_some() {
         let percent = status.copied_percent;
         add(
+            Cause::CatchingUp,
             format!("这个只读副本正在复制数据，已完成 {percent}%。请稍候。"),
             format!("this replica is copying the map, and is {percent} % done: wait for it"),
         );
@@ -40,6 +48,7 @@ pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
             .map(|source| format!("; {}: {}", source.address, source.trouble))
             .collect();
         add(
+            Cause::SourceFails,
             format!("这个只读副本没有最新的数据。请检查它的数据源{troubles}"),
             format!("{not_ready}{troubles}"),
         );
@@ -47,6 +56,7 @@ pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
     for source in status.sources.iter().filter(|s| s.invalid_steps > 0) {
         let (address, count) = (&source.address, source.invalid_steps);
         add(
+            Cause::SourceFails,
             format!(
                 "数据源 {address} 发来的数据有 {count} 次未通过验证，均未被采用。请通知它的运维人员。"
             ),

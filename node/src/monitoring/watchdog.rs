@@ -39,6 +39,7 @@ impl Stall {
     /// For the operator.
     pub fn fault(self) -> Fault {
         Fault {
+            cause: crate::cause::Cause::Hangs.key(),
             text: format!(
                 "{}; check the disk of the data folder, and restart the node if this lasts",
                 self.reason()

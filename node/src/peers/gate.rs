@@ -28,24 +28,6 @@ pub enum GateError {
     /// The member's peer id does not parse.
     #[error("member {raft_id} ({institution}) has no valid peer id: create the genesis again")]
     BadPeerId { raft_id: u64, institution: String },
-    /// This node is not in the member set.
-    #[error(
-        "raft_id {0} is not in the genesis; set raft_id to this node's own, or joining = true if it is a new member"
-    )]
-    NotAMember(u64),
-    /// The network key belongs to another member or to none.
-    #[error(
-        "the network key gives peer id {found}, but the genesis says {expected} for member {raft_id}; \
-         point network_key at this member's key"
-    )]
-    WrongKey {
-        /// This node's configured `raft_id`.
-        raft_id: u64,
-        /// The peer id in the genesis.
-        expected: String,
-        /// The peer id of the key.
-        found: String,
-    },
 }
 
 /// Members by peer id and by Raft id.
@@ -77,21 +59,6 @@ impl Gate {
             peer_ids,
             me,
             identity,
-        })
-    }
-
-    /// Checks that the members list this node with its network key, as the genesis must at a node's
-    /// first start.
-    pub fn check_own(&self) -> Result<(), GateError> {
-        let expected = self.peer_ids.get(&self.me);
-        let expected = *expected.ok_or(GateError::NotAMember(self.me))?;
-        if expected == self.identity {
-            return Ok(());
-        }
-        Err(GateError::WrongKey {
-            raft_id: self.me,
-            expected: expected.to_string(),
-            found: self.identity.to_string(),
         })
     }
 

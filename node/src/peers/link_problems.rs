@@ -65,6 +65,12 @@ pub enum LinkProblem {
     Ended,
 }
 
+/// Whether a link's problem, as the status has it, is [`LinkProblem::OtherLedger`]. Such a peer has a connection, but
+/// exchanges nothing.
+pub fn is_other_ledger(problem: &str) -> bool {
+    problem == LinkProblem::OtherLedger.to_string()
+}
+
 /// One kind of problem, since its first occurrence.
 #[derive(Debug)]
 struct Episode {

@@ -5,10 +5,11 @@
 //! append never delays a vote. [`Peers`] implements consensus' [`Network`], and incoming requests
 //! go to its [`Inbound`]. `handshakes` limits connections that are not identified yet, and
 //! `link_problems` logs why a member is unreachable. `notice` tells former members of their removal.
-//! `exchange` carries the requests with which nodes copy the inbox.
+//! `exchange` carries the requests with which nodes copy the inbox. `enquiry` asks the members before a start.
 
 pub mod address;
 mod dialer;
+pub mod enquiry;
 mod exchange;
 mod gate;
 mod handshakes;
@@ -38,6 +39,7 @@ use address::PeerAddress;
 use gate::Gate;
 use lane::{LaneTask, keep_open};
 use link::Link;
+pub use link_problems::is_other_ledger;
 use streams::{LANES, LaneQueue, protocol, rules, serve};
 use transport::Transport;
 #[cfg(test)]
@@ -47,7 +49,7 @@ pub use transport::is_connection_task;
 /// Why the peer transport did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum PeersError {
-    /// The genesis, the key and `raft_id` do not fit together.
+    /// The members cannot be used.
     #[error(transparent)]
     Gate(#[from] gate::GateError),
     /// The transport did not start.
@@ -78,12 +80,11 @@ pub struct PeersConfig {
 }
 
 impl PeersConfig {
-    /// Whether members, key and addresses fit together, for a node that the members list and that
+    /// Whether members and addresses fit together, for a node that the members list and that
     /// starts for the first time; needs no network.
     pub fn check(&self) -> Result<(), PeersError> {
         let identity = PeerId::from(self.keypair.public());
         let gate = Gate::new(&self.members, self.raft_id, identity)?;
-        gate.check_own()?;
         let highest = self.members.members.last().map_or(0, |m| m.raft_id);
         let known = |raft_id: &u64| gate.others().any(|(id, _)| id == *raft_id);
         // Higher ids belong to members that joined later, or will join.
@@ -301,9 +302,9 @@ impl Peers {
         }
     }
 
-    /// From now on, the changes of members in a notice to this node go to `accept`. They are not
+    /// From now on, the sender of a notice to this node and its changes of members go to `accept`. They are not
     /// verified.
-    pub fn receive_notices(&self, accept: impl Fn(&[v1::EpochChange]) + Send + 'static) {
+    pub fn receive_notices(&self, accept: impl Fn(u64, &[v1::EpochChange]) + Send + 'static) {
         let protocol = notice::protocol(&self.chain_prefix);
         let Ok(mut incoming) = self.control.clone().accept(protocol) else {
             return;
@@ -311,10 +312,10 @@ impl Peers {
         let allow_list = self.allow_list.clone();
         self.keep(tokio::spawn(async move {
             while let Some((peer, stream)) = incoming.next().await {
-                if let Some((_, link)) = member_link(&allow_list, &peer)
+                if let Some((member, link)) = member_link(&allow_list, &peer)
                     && let Some(changes) = notice::receive(stream, &link).await
                 {
-                    accept(&changes);
+                    accept(member, &changes);
                 }
             }
         }));
@@ -367,6 +368,12 @@ impl Peers {
             address: peer.link.address(),
             problem: peer.link.last_problem(),
         })
+    }
+
+    /// A member's address, and what is wrong with the link to it.
+    pub fn problem(&self, raft_id: u64) -> Option<String> {
+        let LinkStatus { address, problem } = self.link_status(raft_id)?;
+        (!problem.is_empty()).then(|| format!("{address}: {problem}"))
     }
 
     /// The address of the peer listener.

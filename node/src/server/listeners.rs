@@ -30,6 +30,7 @@ use crate::disk::scrubber::Scrubber;
 use crate::disk::{CLOSE_TIMEOUT, backup_lock};
 use crate::monitoring::memory;
 use crate::monitoring::metrics::{self, Metrics};
+use crate::self_repair::SelfRepair;
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Publisher;
 
@@ -55,14 +56,13 @@ type OfMember = (MemberParts, Publisher, watch::Sender<Vec<Witness>>);
 pub(super) struct Serving {
     pub grpc_at: SocketAddr,
     pub metrics: Arc<Metrics>,
-    pub errors: ListenerErrors,
+    /// Receives the first error of a listener.
+    pub errors: mpsc::Receiver<anyhow::Error>,
+    pub repair: SelfRepair,
     stop: CancellationToken,
     threads: Vec<JoinHandle<()>>,
     pools: [Runtime; 2],
 }
-
-/// Receives the first error of a listener.
-pub(super) type ListenerErrors = mpsc::Receiver<anyhow::Error>;
 
 impl Listeners {
     pub(super) fn bind(config: &Config) -> anyhow::Result<Listeners> {
@@ -132,9 +132,11 @@ impl Listeners {
         };
         let (writes, exports) = (pools::thread("writes")?, pools::thread("exports")?);
         let (stop, metrics) = (CancellationToken::new(), Arc::<Metrics>::default());
+        let repair = SelfRepair::default();
         let services = Arc::new(ApiServer {
             config: Arc::new(config.clone()),
             scrubber: Scrubber::default(),
+            repair: repair.clone(),
             backend,
             member,
             site: Arc::new(site(config, &chain)?),
@@ -185,6 +187,15 @@ impl Listeners {
                 tokio::spawn(member.inbox.clone().run());
                 tokio::spawn(member.index.clone().follow(services.backend.clone()));
             }
+            if let Some(core) = services.backend.core() {
+                let (scrubber, config) = (services.scrubber.clone(), services.config.clone());
+                tokio::spawn(
+                    services
+                        .repair
+                        .clone()
+                        .follow(core.clone(), scrubber, config),
+                );
+            }
             if let Some(publisher) = publisher {
                 tokio::spawn(publisher.run());
             }
@@ -194,9 +205,9 @@ impl Listeners {
             for (_, tls) in certificates {
                 tokio::spawn(tls.follow());
             }
-            let socket = self.admin.listener.try_clone()?;
-            let socket = tokio::net::UnixListener::from_std(socket)?;
-            let served = services.serve(socket, operator, None).await;
+            let served = services
+                .serve(self.admin.accepting()?, operator, None)
+                .await;
             drop(self.admin);
             served
         })?);
@@ -204,6 +215,7 @@ impl Listeners {
             grpc_at,
             metrics,
             errors,
+            repair,
             stop,
             threads,
             pools: [writes, exports],
@@ -245,7 +257,7 @@ pub(super) fn join(name: &str, thread: JoinHandle<()>) -> anyhow::Result<()> {
 }
 
 /// The operator's socket. Its file is removed when this is dropped.
-struct Socket {
+pub(super) struct Socket {
     listener: UnixListener,
     path: PathBuf,
     /// Device and inode, which distinguish it from a socket that another process created at the same path.
@@ -259,6 +271,13 @@ fn socket_at(path: &Path) -> Option<(u64, u64)> {
     is_socket.then(|| (found.dev(), found.ino()))
 }
 
+impl Socket {
+    /// The listener for the present runtime.
+    pub(super) fn accepting(&self) -> io::Result<tokio::net::UnixListener> {
+        tokio::net::UnixListener::from_std(self.listener.try_clone()?)
+    }
+}
+
 impl Drop for Socket {
     fn drop(&mut self) {
         if socket_at(&self.path) == Some(self.file) {
@@ -270,7 +289,7 @@ impl Drop for Socket {
 
 /// Opens the operator's socket. Whoever may write to it is the operator; a port on loopback would
 /// be open to every account of the machine. A socket left by an earlier process is replaced.
-fn bind_socket(path: &Path) -> anyhow::Result<Socket> {
+pub(super) fn bind_socket(path: &Path) -> anyhow::Result<Socket> {
     let bound = match UnixListener::bind(path) {
         Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
             let connected = UnixStream::connect(path).map_err(|error| error.kind());

@@ -1,14 +1,14 @@
 //! The thread on which Raft and the connections to the other members run.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::JoinHandle;
 
-use anyhow::{Context as _, anyhow};
+use anyhow::{Context as _, anyhow, ensure};
 use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::Standing;
+use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::members;
 use cairn_storage::{
     DatabaseVersions, Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
@@ -20,7 +20,7 @@ use tokio::sync::oneshot;
 use super::panics;
 use crate::config::Config;
 use crate::config::setup::Setup;
-use crate::disk::data_folder::{self, DataFolder};
+use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
 use crate::disk::integrity;
 use crate::monitoring::watchdog;
 use crate::peers::{Peers, PeersConfig};
@@ -40,24 +40,30 @@ impl Disks {
     /// Opens both, with `bytes` for their caches and memtables.
     pub(super) fn open(folder: &DataFolder, bytes: usize) -> anyhow::Result<Disks> {
         let memory = Memory::within(bytes);
-        let path = folder.path().join("raft");
-        let raft = RocksDisk::open(&path, Purpose::RaftLog, &memory)
-            .with_context(|| format!("cannot open {}", path.display()))?;
+        let raft = open_raft_log(folder.path(), &memory)?;
         let path = folder.path().join("ledger");
         let ledger = RocksDatabaseVersions::open(&path, &memory)
             .with_context(|| format!("cannot open {}", path.display()))?;
         Ok(Disks {
-            raft: Arc::new(raft),
+            raft,
             ledger: Arc::new(ledger),
         })
     }
+}
+
+pub(super) fn open_raft_log(data: &Path, memory: &Memory) -> anyhow::Result<Arc<dyn Disk>> {
+    let path = data.join("raft");
+    let raft = RocksDisk::open(&path, Purpose::RaftLog, memory)
+        .with_context(|| format!("cannot open {}", path.display()))?;
+    Ok(Arc::new(raft))
 }
 
 /// What a member starts from.
 pub(super) struct Member {
     pub(super) peers: PeersConfig,
     pub(super) raft_id: u64,
-    pub(super) joining: bool,
+    /// The certified members that were known before the start.
+    pub(super) epochs: Epochs,
     pub(super) chain: Arc<Chain>,
     pub(super) cosign_key: SigningKey,
     pub(super) disks: Disks,
@@ -122,10 +128,15 @@ impl Member {
         setup: Setup,
         config: &Config,
     ) -> anyhow::Result<Member> {
+        ensure!(
+            setup.settings.raft_id != NO_NUMBER,
+            "this node has not found its number: start it again"
+        );
+        setup.record(folder)?;
         let disks = Disks::open(folder, config.memory.databases())?;
         let state = StateStore::open(disks.ledger.current()?, &setup.chain.id)?;
         integrity::check(&state)?;
-        // Members that came after the genesis have keys, too.
+        // The members of a change that waits for its certificate have keys, too.
         if let Some(newest) = members::newest(&state)? {
             setup.check_owner(&newest)?;
         }
@@ -133,7 +144,7 @@ impl Member {
         Ok(Member {
             peers: setup.peers(),
             raft_id: setup.settings.raft_id,
-            joining: setup.settings.joining,
+            epochs: setup.epochs,
             chain: setup.chain,
             cosign_key: setup.cosign_key,
             disks,
@@ -162,17 +173,15 @@ impl Member {
             io: Io::Threads,
             seed: None,
         };
-        let core = if self.joining {
-            Core::join(config).await?
-        } else {
-            Core::start(config).await?
-        };
+        // `Setup` has judged the keys, and may know later members than the state.
+        let core = Core::join(config).await?;
+        core.learn_members(self.epochs.changes_after(0));
         panics::stop(core.stop_signal().clone());
         watchdog::start(core.clone())?;
         tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
         tokio::spawn(log_standing(core.clone()));
         let notified = core.clone();
-        peers.receive_notices(move |changes| notified.accept_notice(changes));
+        peers.receive_notices(move |member, changes| notified.accept_notice_from(member, changes));
         peers.serve(Arc::new(core.clone()));
         Ok((peers, core))
     }
@@ -227,7 +236,7 @@ async fn log_standing(core: Core) {
                 }
                 Standing::KeysReplaced { height } => tracing::warn!(
                     height,
-                    "the members replaced this node's keys; restart it with the new ones"
+                    "the members replaced this node's keys; it switches to the new ones if they are installed"
                 ),
             }
         }

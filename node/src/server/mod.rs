@@ -2,13 +2,16 @@
 //!
 //! - `process`: start, threads, signals and shutdown.
 //! - `restart`: waits for what the start lacks, and starts again.
+//! - `unstarted`: repairs a state on which the node cannot start.
+//! - `key_switch`: when the node starts again with its next keys.
 //! - `preflight`: the checks of the start.
 //! - `member`: the thread of Raft and the peers. `replica`: instead, the thread that follows a source.
 //! - `listeners`: the sockets for clients, and the threads that serve them.
 //! - `panics`: logs a panic, and stops a member whose consensus it hit.
 //! - `reload`: applies changed settings without a restart.
-//! - `systemd`: notifies systemd that the node is ready.
+//! - `systemd`: notifies systemd that the node is ready; `reporter` keeps its status there current.
 
+mod key_switch;
 mod listeners;
 mod member;
 mod panics;
@@ -16,5 +19,7 @@ pub mod preflight;
 pub mod process;
 mod reload;
 mod replica;
+mod reporter;
 mod restart;
 mod systemd;
+mod unstarted;

@@ -8,7 +8,7 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::sync::Arc;
 
-use anyhow::{Context as _, anyhow, bail, ensure};
+use anyhow::{Context as _, anyhow, ensure};
 use cairn_ledger::hash::Hash;
 use cairn_storage::{LogStore, Memory, Purpose, RocksDisk};
 use rustix::fs::{Access, access};
@@ -17,11 +17,15 @@ use rustix::process::{Resource, getrlimit};
 use socket2::{Domain, Socket, Type};
 
 use crate::api::Site;
+use crate::cause::Cause;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, Role};
 use crate::disk::data_folder::{self, DataError, DataFolder};
-use crate::disk::{self, mount};
+use crate::disk::{self, mount, owners};
 use crate::log;
+use crate::monitoring::deployment::Deployment;
+use crate::monitoring::remedy::Remedy;
+use crate::monitoring::{failure, last_fault};
 use crate::replica::source::RemoteSource;
 use crate::tls::{ClientCertificates, Tls};
 
@@ -44,8 +48,8 @@ const REPLICA_PARTS: [&str; 2] = ["lock", "map"];
 
 /// Something that may come late at boot: a disk, an address or a name. A starting node waits for it.
 #[derive(Debug, thiserror::Error)]
-#[error("{0}. Until then, a node that is started waits")]
-pub(super) struct Late(String);
+#[error("{1}. Until then, a node that is started waits")]
+pub(super) struct Late(Cause, String);
 
 /// The name of the check of the data folder.
 pub const DATA_FOLDER: &str = "data folder";
@@ -55,33 +59,47 @@ pub struct Check {
     /// As `doctor` prints it.
     pub name: &'static str,
     /// What was found, or what is wrong.
-    pub result: anyhow::Result<String>,
+    pub result: Result<String, (Cause, anyhow::Error)>,
     /// Whether the node cannot start if it fails.
     is_required: bool,
 }
 
+/// How far the checks go.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Depth {
+    Full,
+    /// The data folder is never locked, which could make a node fail that is just starting.
+    Unlocked,
+}
+
 /// Runs all checks. The addresses come after the others, so that no node waits only to fail then.
-pub fn checks(config: &Config) -> Vec<Check> {
+pub fn checks(config: &Config, depth: Depth) -> Vec<Check> {
     let (chain_id, ledger) = match ledger(config) {
         Ok((chain_id, found)) => (Some(chain_id), Ok(found)),
         Err(error) => (None, Err(error)),
     };
+    // Each check has a cause for the errors whose type shows none.
     let check = |is_required| {
-        move |(name, result)| Check {
+        move |(name, result, otherwise): (_, anyhow::Result<String>, Cause)| Check {
             name,
-            result,
+            result: result.map_err(|error| {
+                let late = error.downcast_ref::<Late>().map(|late| late.0);
+                let cause = late.or_else(|| failure::of_error(&error, config));
+                (cause.unwrap_or(otherwise), error)
+            }),
             is_required,
         }
     };
+    let folder = folder(config, chain_id.as_ref(), depth);
     let required = [
-        (DATA_FOLDER, folder(config, chain_id.as_ref())),
-        ("ledger", ledger),
-        ("settings", files(config)),
-        ("ports", sockets(config)),
+        (DATA_FOLDER, folder, Cause::FolderUnusable),
+        ("ledger", ledger, Cause::WrongKeys),
+        ("settings", files(config), Cause::Settings),
+        ("ports", sockets(config), Cause::PortUnusable),
     ];
     let advised = [
-        ("open files", open_files()),
-        ("memory", config.memory.check()),
+        ("open files", open_files(), Cause::OpenFiles),
+        ("memory", config.memory.check(), Cause::Memory),
     ];
     let required = required.into_iter().map(check(true));
     required
@@ -89,9 +107,21 @@ pub fn checks(config: &Config) -> Vec<Check> {
         .collect()
 }
 
-/// Fails if the node cannot start, and otherwise returns the warnings.
+/// Fails if the node cannot start, and otherwise returns the warnings. The error is [`Late`], or shows its cause.
+pub(super) fn before_start(config: &Config) -> anyhow::Result<Vec<String>> {
+    warnings(checks(config, Depth::Full)).map_err(|(cause, error)| {
+        if error.is::<Late>() {
+            error
+        } else {
+            cause.error(error)
+        }
+    })
+}
+
+/// Like [`before_start`], with the next commands in the error.
 pub fn require(config: &Config) -> anyhow::Result<Vec<String>> {
-    warnings(checks(config))
+    let checked = warnings(checks(config, Depth::Full));
+    checked.map_err(|(cause, error)| with_remedy(&error, cause, config))
 }
 
 /// Like [`require`], but only warns of what is normal early at boot, or on another machine than the node's:
@@ -99,22 +129,33 @@ pub fn require(config: &Config) -> anyhow::Result<Vec<String>> {
 pub fn require_settings(config: &Config) -> anyhow::Result<Vec<String>> {
     let found = config.data.symlink_metadata();
     let is_absent = found.is_err_and(|error| error.kind() == ErrorKind::NotFound);
-    let mut checks = checks(config);
+    let mut checks = checks(config, Depth::Full);
     for check in &mut checks {
-        let is_late = check.result.as_ref().is_err_and(|error| error.is::<Late>());
+        let is_late = matches!(&check.result, Err((_, error)) if error.is::<Late>());
         if is_late || (is_absent && check.name == DATA_FOLDER) {
             check.is_required = false;
         }
     }
-    warnings(checks)
+    let mut warnings =
+        warnings(checks).map_err(|(cause, error)| with_remedy(&error, cause, config))?;
+    // It does not keep the node from starting, and only a start shows whether it has passed.
+    let remembered = last_fault::current(&config.data);
+    warnings.extend(remembered.map(|(_, text)| format!("{text}; run cairn-node doctor")));
+    Ok(warnings)
 }
 
-fn warnings(checks: Vec<Check>) -> anyhow::Result<Vec<String>> {
+/// The error, followed by what to do next.
+pub(super) fn with_remedy(error: &anyhow::Error, cause: Cause, config: &Config) -> anyhow::Error {
+    let remedy = Remedy::of(cause, &Deployment::find(Some(config)), Some(config));
+    anyhow!(remedy.after(error))
+}
+
+fn warnings(checks: Vec<Check>) -> Result<Vec<String>, (Cause, anyhow::Error)> {
     let mut warnings = Vec::new();
     for check in checks {
         match check.result {
-            Err(error) if check.is_required => return Err(error),
-            Err(error) => warnings.push(format!("{}: {error:#}", check.name)),
+            Err(failure) if check.is_required => return Err(failure),
+            Err((_, error)) => warnings.push(format!("{}: {error:#}", check.name)),
             Ok(_) => {}
         }
     }
@@ -122,13 +163,13 @@ fn warnings(checks: Vec<Check>) -> anyhow::Result<Vec<String>> {
 }
 
 fn ledger(config: &Config) -> anyhow::Result<(Hash, String)> {
-    let chain = match &config.role {
-        Role::Member(_) => Setup::load(config)?.chain,
+    let chain = setup::chain(config).map_err(|error| Cause::Genesis.error(error))?;
+    match &config.role {
+        Role::Member(_) => drop(Setup::load(config)?),
         Role::Replica(follow) => {
-            RemoteSource::all(follow)?;
-            setup::chain(config)?.into()
+            RemoteSource::all(follow).map_err(|error| Cause::TlsFiles.error(error))?;
         }
-    };
+    }
     let (name, id) = (&chain.genesis.name, chain.id);
     Ok((
         id,
@@ -136,17 +177,28 @@ fn ledger(config: &Config) -> anyhow::Result<(Hash, String)> {
     ))
 }
 
-fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
+fn folder(config: &Config, chain_id: Option<&Hash>, depth: Depth) -> anyhow::Result<String> {
     let (data, raft_id) = (&config.data, config.member().ok().map(|it| it.raft_id));
-    mount::check(data).map_err(|error| Late(error.to_string()))?;
+    mount::check(data).map_err(|error| Late(Cause::DiskNotMounted, error.to_string()))?;
     let wanted = chain_id.map(|chain_id| data_folder::identity(chain_id, raft_id));
-    let owner = data_folder::check(data, wanted.as_deref())?;
+    let owner = data_folder::check(data, wanted.as_deref()).map_err(|error| {
+        if owners::check_files(data).is_err() {
+            Cause::ForeignFiles.error(error)
+        } else if owners::check(data).is_err_and(|it| it.kind() == ErrorKind::PermissionDenied) {
+            Cause::WrongUser.error(error)
+        } else {
+            error.into()
+        }
+    })?;
     match &config.role {
         Role::Member(_) => parts(data, &MEMBER_PARTS)?,
         Role::Replica(_) => parts(data, &REPLICA_PARTS)?,
     }
-    if let Some((chain_id, raft_id)) = chain_id.zip(raft_id) {
-        databases(data, chain_id, raft_id)?;
+    if let Some(raft_id) = raft_id.filter(|_| data_folder::recorded_members(data).is_some()) {
+        raft_log(data)?;
+        if let Some(chain_id) = chain_id.filter(|_| depth == Depth::Full) {
+            state(data, chain_id, raft_id)?;
+        }
     }
     Ok(match owner {
         Some(owner) => format!("{}, owned by {owner}", data.display()),
@@ -160,26 +212,30 @@ fn folder(config: &Config, chain_id: Option<&Hash>) -> anyhow::Result<String> {
     })
 }
 
-/// Fails if a member that has run cannot start with the one database that is left.
-fn databases(data: &Path, chain_id: &Hash, raft_id: u64) -> anyhow::Result<()> {
-    let has_log = mount::holds(data, "raft");
-    if has_log == mount::holds(data, "ledger") || data_folder::recorded_members(data).is_none() {
+/// Fails if a member that has run lacks its Raft log.
+fn raft_log(data: &Path) -> anyhow::Result<()> {
+    if mount::holds(data, "raft") {
         return Ok(());
     }
-    let path = data.join("raft");
-    ensure!(
-        has_log,
+    Err(Cause::DataLost.error(format!(
         "this node has run, but its Raft log is missing in {}, so it could vote or sign twice. Mount its disk, or \
-         put it back, but never an older copy. If it is lost for good, see cairn-node recover --help",
-        path.display()
-    );
+         put it back, but never an older copy",
+        data.join("raft").display()
+    )))
+}
+
+/// Fails if a member that has run lacks its state, and cannot compute it again.
+fn state(data: &Path, chain_id: &Hash, raft_id: u64) -> anyhow::Result<()> {
+    if mount::holds(data, "ledger") {
+        return Ok(());
+    }
     let _folder = match DataFolder::open(data, chain_id, raft_id) {
         // The other process may be restoring the state.
         Err(DataError::InUse { .. }) => return Ok(()),
         opened => opened?,
     };
     // From a complete log, the node computes its state again.
-    let disk = RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?;
+    let disk = RocksDisk::open(&data.join("raft"), Purpose::RaftLog, &Memory::new())?;
     let log = LogStore::open(Arc::new(disk))?;
     Ok(cairn_consensus::check_log_has(&log, 0)?)
 }
@@ -202,10 +258,10 @@ fn parts(data: &Path, names: &[&str]) -> anyhow::Result<()> {
             && found == Err(Errno::NOENT)
             && let Ok(target) = path.read_link()
         {
-            bail!(
+            return Err(Cause::DiskNotMounted.error(format!(
                 "{at} is a link to {}, which is missing. Perhaps its disk is not mounted: mount it, or correct the link",
                 target.display()
-            );
+            )));
         }
     }
     Ok(())
@@ -214,13 +270,18 @@ fn parts(data: &Path, names: &[&str]) -> anyhow::Result<()> {
 /// The other settings, and the files that they name.
 fn files(config: &Config) -> anyhow::Result<String> {
     log::check(config)?;
+    tls_files(config).map_err(|error| Cause::TlsFiles.error(error))?;
+    site(config, &Hash::ZERO)?;
+    Ok("the files that they name can be used".to_owned())
+}
+
+fn tls_files(config: &Config) -> anyhow::Result<()> {
     config.tls.clone().map(Tls::load).transpose()?;
     for (key, listener) in config.restricted_listeners() {
         ClientCertificates::load(key, &listener.certificates)?;
         listener.tls.clone().map(Tls::load).transpose()?;
     }
-    site(config, &Hash::ZERO)?;
-    Ok("the files that they name can be used".to_owned())
+    Ok(())
 }
 
 /// Loads the page for browsers. It is optional.
@@ -237,9 +298,12 @@ fn sockets(config: &Config) -> anyhow::Result<String> {
         let name = member.listen.to_string();
         let found = name.to_socket_addrs().ok().and_then(|mut all| all.next());
         let late = || {
-            Late(format!(
-                "listen: the name in {name} is not found: correct it, or this machine's DNS"
-            ))
+            Late(
+                Cause::AddressMissing,
+                format!(
+                    "listen: the name in {name} is not found: correct it, or this machine's DNS"
+                ),
+            )
         };
         ports.retain(|(key, _)| *key != "listen");
         ports.push(("listen", found.ok_or_else(late)?));
@@ -269,13 +333,16 @@ fn try_port(address: SocketAddr) -> io::Result<()> {
 pub(super) fn cannot_listen(key: &str, address: SocketAddr, error: &io::Error) -> anyhow::Error {
     let what = format!("{key}: cannot listen on {address}: {error}");
     match error.kind() {
-        ErrorKind::AddrNotAvailable => Late(format!(
-            "{what}; this machine does not have that address: add it, or change the setting"
-        ))
+        ErrorKind::AddrNotAvailable => Late(
+            Cause::AddressMissing,
+            format!(
+                "{what}; this machine does not have that address: add it, or change the setting"
+            ),
+        )
         .into(),
-        ErrorKind::AddrInUse => {
-            anyhow!("{what}; another process has this port: stop it or change the setting")
-        }
+        ErrorKind::AddrInUse => Cause::PortUnusable.error(format!(
+            "{what}; another process has this port: stop it or change the setting"
+        )),
         ErrorKind::PermissionDenied => {
             anyhow!("{what}; ports below 1024 need privileges: choose a higher one")
         }

@@ -7,7 +7,6 @@
 //! stopped because its disk was full restarts itself once there is space (`restart`).
 
 use std::io;
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,14 +18,16 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{oneshot, watch};
 
-use super::listeners::{ListenerErrors, Listeners, join};
+use super::listeners::{Listeners, Serving, join};
 pub use super::member::runtime;
 use super::member::{Member, RaftThread};
 use super::preflight::{self, Late};
 use super::replica::FollowerThread;
-use super::{panics, restart, systemd};
+use super::reporter::Reporter;
+use super::{panics, restart, systemd, unstarted};
 use crate::api::MemberParts;
 use crate::backend::Backend;
+use crate::cause::Cause;
 use crate::config::setup::{self, Setup};
 use crate::config::{Config, FollowConfig, Role};
 use crate::disk::data_folder::{DataError, DataFolder};
@@ -34,7 +35,9 @@ use crate::disk::{CLOSE_TIMEOUT, backup_lock, full_disk};
 use crate::inbox::Inbox;
 use crate::index::Index;
 use crate::log;
+use crate::monitoring::{failure, last_fault};
 use crate::peers::Peers;
+use crate::self_repair;
 use crate::transparency::publisher::Publisher;
 
 /// How long the handover of leadership may take. After that, the others elect a leader.
@@ -45,8 +48,8 @@ const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 enum Exit {
     /// A signal.
     Signal,
-    /// The disk was full, and there is space again.
-    SpaceFreed,
+    /// It can take part again after a start: its disk has space, its state is repaired, or its next keys are due.
+    Restart,
 }
 
 /// Runs the node until a signal.
@@ -60,21 +63,44 @@ pub fn run(config: Config) -> anyhow::Result<()> {
     );
     set_limits();
     ignore_sighup()?;
-    match run_once(&config) {
-        Ok(Exit::Signal) => Ok(()),
-        Ok(Exit::SpaceFreed) => match restart::now()? {},
-        Err(error) if error.is::<Late>() => {
-            restart::after(&error, restart::arrival(&config, &error))
-        }
-        Err(error) if full_disk::is_cause(&format!("{error:#}")) => {
-            restart::after(&error, full_disk::wait_for_space(&config.data))
-        }
-        Err(error) => Err(error),
+    let checked = preflight::before_start(&config);
+    let is_checked = checked.is_ok();
+    let mut error = match checked.and_then(|warnings| run_once(&config, &warnings)) {
+        Ok(Exit::Signal) => return Ok(()),
+        Ok(Exit::Restart) => match restart::now()? {},
+        Err(error) => error,
+    };
+    if error.is::<Late>() {
+        return restart::after(&error, restart::arrival(&config, &error));
     }
+    let cause_of = |error: &_| failure::of_error(error, &config).unwrap_or(Cause::Failed);
+    if cause_of(&error) == Cause::StateDamaged {
+        error = match self_repair::refusal(&config) {
+            Some(refusal) => error.context(self_repair::not_repaired(&refusal)),
+            None => match unstarted::repair(&config, &error) {
+                Ok(()) => return Ok(()),
+                Err(error) => error,
+            },
+        };
+    }
+    let cause = cause_of(&error);
+    if cause == Cause::DiskFull {
+        return restart::after(&error, async {
+            full_disk::wait_for_space(&config.data).await;
+            Ok(())
+        });
+    }
+    let text = format!("the node failed: {error:#}");
+    // The other commands repeat the checks, but `status` leaves out the one that opens the Raft log.
+    if is_checked || [Cause::StateMissing, Cause::LogDamaged].contains(&cause) {
+        last_fault::record(&config.data, cause, &text);
+    }
+    systemd::status(&format!("{text}; run cairn-node doctor"));
+    Err(preflight::with_remedy(&error, cause, &config))
 }
 
-fn run_once(config: &Config) -> anyhow::Result<Exit> {
-    for warning in preflight::require(config)? {
+fn run_once(config: &Config, warnings: &[String]) -> anyhow::Result<Exit> {
+    for warning in warnings {
         tracing::warn!("{warning}");
     }
     let (ended, folder) = match &config.role {
@@ -122,15 +148,27 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
     let publisher = Publisher::new(raft.core.clone(), chain.clone(), named, &config.data);
     let peers = raft.peers.clone();
     let inbox = Inbox::open(&config.data, raft.core.clone(), chain.clone(), peers);
-    let parts = MemberParts {
-        inbox: inbox.context("cannot open inbox/ in the data folder")?,
-        index: index.into(),
-        peers: raft.peers,
-        checkpoint: publisher.newest(),
-    };
     let backend = Backend::Member(raft.core.clone());
-    let own = Some((parts, publisher, witnesses));
-    let mut serving = listeners.serve(backend.clone(), own, None, chain.clone(), config)?;
+    let inbox = inbox.context("cannot open inbox/ in the data folder");
+    let serving = inbox.and_then(|inbox| {
+        let parts = MemberParts {
+            inbox,
+            index: index.into(),
+            peers: raft.peers,
+            checkpoint: publisher.newest(),
+        };
+        let own = Some((parts, publisher, witnesses));
+        listeners.serve(backend.clone(), own, None, chain.clone(), config)
+    });
+    let mut serving = match serving {
+        Ok(serving) => serving,
+        Err(error) => {
+            // It writes in the data folder, which would make the record of this fault obsolete.
+            drop(raft.stop);
+            join("Raft", raft.thread)?;
+            return Err(error);
+        }
+    };
     let metrics = serving.metrics.clone();
     raft.core.on_fsync(move |took| metrics.synced(took));
 
@@ -140,11 +178,11 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
             "serving grpc={grpc_at} peers={peers_at} admin={admin_at} chain={}",
             chain.id
         );
-        systemd::ready(&format!("serves clients at {grpc_at}"));
+        format!("serves clients at {grpc_at}")
     };
     let waiting = runtime()?;
     let thread = ("Raft", raft.ended);
-    let ended = wait_for_exit(backend, &mut serving.errors, thread, &config.data, announce);
+    let ended = wait_for_exit(backend, &mut serving, thread, config, announce);
     let ended = waiting.block_on(ended);
     // This runs while calls are still accepted; new entries are forwarded to the next leader.
     waiting.block_on(raft.core.transfer_leadership(LEADERSHIP_TRANSFER_TIMEOUT));
@@ -188,10 +226,10 @@ fn run_replica(chain: Arc<Chain>, follow: &FollowConfig, config: &Config) -> any
             "serving grpc={grpc_at} admin={admin_at} chain={} as a replica",
             chain.id
         );
-        systemd::ready(&format!("serves clients at {grpc_at} as a replica"));
+        format!("serves clients at {grpc_at} as a replica")
     };
     let thread = ("follower", follower.ended);
-    let ended = wait_for_exit(backend, &mut serving.errors, thread, &config.data, announce);
+    let ended = wait_for_exit(backend, &mut serving, thread, config, announce);
     let ended = runtime()?.block_on(ended);
     serving.stop()?;
     let _ = follower.stop.send(());
@@ -224,19 +262,22 @@ fn ignore_sighup() -> io::Result<()> {
     runtime()?.block_on(async { signal(SignalKind::hangup()).map(drop) })
 }
 
-/// Calls `announce`, which reports that the node is ready, and waits for a reason to stop. `Err`: the node failed.
+/// Calls `announce`, which logs that the node is ready and returns its line for systemd, and waits for a reason to
+/// stop. `Err`: the node failed.
 async fn wait_for_exit(
     backend: Backend,
-    grpc: &mut ListenerErrors,
+    Serving { errors, repair, .. }: &mut Serving,
     (thread, ended): (&str, oneshot::Receiver<()>),
-    data: &Path,
-    announce: impl FnOnce(),
+    config: &Config,
+    announce: impl FnOnce() -> String,
 ) -> anyhow::Result<Exit> {
     let mut term = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;
     // Only now, because a SIGTERM before its handler is installed would kill the process.
-    announce();
+    let serving = announce();
+    systemd::ready(&serving);
+    let reporter = Reporter::start(config, serving, backend.stopped())?;
     tokio::spawn(async move {
         while hangup.recv().await.is_some() {
             tracing::info!("SIGHUP ignored: settings are reloaded every few seconds");
@@ -261,13 +302,15 @@ async fn wait_for_exit(
         if backend.stopped().wait_for(is_full).await.is_err() {
             std::future::pending::<()>().await;
         }
-        full_disk::wait_for_space(data).await;
+        full_disk::wait_for_space(&config.data).await;
     };
     let exit = tokio::select! {
         _ = term.recv() => Ok(Exit::Signal),
         _ = interrupt.recv() => Ok(Exit::Signal),
-        () = freed => Ok(Exit::SpaceFreed),
-        error = grpc.recv() => Err(error.unwrap_or_else(|| anyhow!("the gRPC threads ended"))),
+        () = freed => Ok(Exit::Restart),
+        () = repair.needs_restart() => Ok(Exit::Restart),
+        () = super::key_switch::due(&backend, config) => Ok(Exit::Restart),
+        error = errors.recv() => Err(error.unwrap_or_else(|| anyhow!("the gRPC threads ended"))),
         _ = ended => Err(anyhow!("the {thread} thread ended")),
     };
     // From now on, a signal ends the process at once. The databases are crash-safe.
@@ -286,5 +329,6 @@ async fn wait_for_exit(
             std::process::exit(130);
         });
     });
+    reporter.finish();
     exit
 }

@@ -1,4 +1,5 @@
-//! Starts the node again once what it lacked is there: space on its disk, the disk itself, or an address.
+//! Starts the node again once what it lacked is there: space on its disk, the disk itself, an address, or an intact
+//! state.
 //!
 //! The program re-executes itself. The process id stays the same, so a supervisor notices nothing.
 
@@ -22,16 +23,16 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Restarts a node that did not start for this `reason`, once `passed` returns. Returns if it is told to stop.
 pub(super) fn after(
     reason: &anyhow::Error,
-    passed: impl Future<Output = ()>,
+    passed: impl Future<Output = anyhow::Result<()>>,
 ) -> anyhow::Result<()> {
     let has_passed = runtime()?.block_on(async {
         let mut term = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
         tracing::error!("{reason:#}");
         // Otherwise the rest of the boot would wait, too.
-        systemd::ready(&format!("not serving: {reason:#}").replace('\n', " "));
+        systemd::ready(&format!("not serving: {reason:#}"));
         anyhow::Ok(tokio::select! {
-            () = passed => true,
+            passed = passed => passed.map(|()| true)?,
             _ = term.recv() => false,
             _ = interrupt.recv() => false,
         })
@@ -43,17 +44,17 @@ pub(super) fn after(
 }
 
 /// Waits until the start no longer lacks what was `late`, also because the settings were corrected.
-pub(super) async fn arrival(config: &Config, late: &anyhow::Error) {
+pub(super) async fn arrival(config: &Config, late: &anyhow::Error) -> anyhow::Result<()> {
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         // A file that is being edited ends nothing.
         let Ok(config) = config.reload() else {
             continue;
         };
-        match preflight::require(&config) {
+        match preflight::before_start(&config) {
             // For anything else that is late, the next start waits, and says so.
             Err(error) if error.to_string() == late.to_string() => {}
-            _ => return,
+            _ => return Ok(()),
         }
     }
 }

@@ -11,10 +11,23 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 
 /// Names the socket on which systemd listens.
 const SOCKET: &str = "NOTIFY_SOCKET";
+const MAX_STATUS_BYTES: usize = 2_000;
 
 /// Reports that the node is ready. `state` is shown by `systemctl status`.
 pub fn ready(state: &str) {
-    if let Err(error) = notify(&format!("READY=1\nSTATUS={state}")) {
+    send("READY=1\n", state);
+}
+
+/// Replaces what `systemctl status` shows.
+pub fn status(state: &str) {
+    send("", state);
+}
+
+fn send(assignments: &str, state: &str) {
+    // systemd drops a message of more than 4 KiB, and a line break would begin another assignment.
+    let state = cairn_ledger::visible::escape(&state.replace('\n', " ")).to_string();
+    let state = &state[..state.floor_char_boundary(MAX_STATUS_BYTES)];
+    if let Err(error) = notify(&format!("{assignments}STATUS={state}")) {
         tracing::warn!(%error, "cannot notify systemd");
     }
 }

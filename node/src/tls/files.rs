@@ -6,7 +6,12 @@
 use std::path::Path;
 
 use cairn_net::certificates::Unusable;
-use tokio_rustls::rustls::pki_types::CertificateDer;
+use cairn_net::tls_fault::flaw;
+use tokio_rustls::rustls::client::verify_server_cert_signed_by_trust_anchor;
+use tokio_rustls::rustls::crypto::WebPkiSupportedAlgorithms;
+use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
+use tokio_rustls::rustls::server::ParsedCertificate;
+use tokio_rustls::rustls::{CertificateError, Error, RootCertStore};
 use x509_parser::prelude::{FromDer as _, X509Certificate, X509Name};
 
 /// What a file holds.
@@ -209,6 +214,53 @@ pub fn check_chain(
     }
 }
 
+/// Fails if clients refuse this certificate, whatever authorities they trust. It is verified as they do it, with the
+/// end of its chain as the root.
+pub fn check_acceptable(
+    chain: &[CertificateDer<'_>],
+    algorithms: WebPkiSupportedAlgorithms,
+) -> Result<(), String> {
+    let (Some((own, issuers)), Some(last)) = (chain.split_first(), chain.last()) else {
+        return Ok(());
+    };
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates([last.clone()]);
+    let verified = ParsedCertificate::try_from(own).and_then(|own| {
+        verify_server_cert_signed_by_trust_anchor(
+            &own,
+            &roots,
+            issuers,
+            UnixTime::now(),
+            algorithms.all,
+        )
+    });
+    let has_names = || {
+        let read = X509Certificate::from_der(own);
+        read.is_ok_and(|(_, own)| matches!(own.subject_alternative_name(), Ok(Some(_))))
+    };
+    let why = match verified {
+        // Clients may have its issuer, which may even have the same name.
+        Ok(())
+        | Err(Error::InvalidCertificate(
+            CertificateError::UnknownIssuer
+            | CertificateError::BadSignature
+            | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. },
+        )) => {
+            if has_names() {
+                return Ok(());
+            }
+            "it names no host in subjectAltName, and the common name does not count".to_owned()
+        }
+        Err(Error::InvalidCertificate(why)) => {
+            flaw(&why).map_or_else(|| why.to_string(), str::to_owned)
+        }
+        Err(error) => error.to_string(),
+    };
+    Err(format!(
+        "clients refuse this certificate, so replace it: {why}"
+    ))
+}
+
 fn is(one: &X509Name<'_>, other: &X509Name<'_>) -> bool {
     one.as_raw() == other.as_raw()
 }
@@ -273,6 +325,40 @@ pub(super) mod tests {
         let glued = node.0.pem().trim_end().to_owned() + &middle.0.pem();
         let glued = check_chain(glued.as_bytes(), &[node.0.der().clone()], &[]).unwrap_err();
         assert!(glued.contains("1 of 2"), "{glued}");
+    }
+
+    #[test]
+    fn a_certificate_that_every_client_refuses_is_named() {
+        let root = issue("root", None);
+        let check = |change: fn(&mut CertificateParams)| {
+            let key = KeyPair::generate().unwrap();
+            let mut params = CertificateParams::new(["localhost".to_owned()]).unwrap();
+            change(&mut params);
+            let issued = params.clone().signed_by(&key, &root.0, &root.1).unwrap();
+            let own = params.self_signed(&key).unwrap();
+            let algorithms = crate::tls::provider().signature_verification_algorithms;
+            [vec![&own], vec![&issued], vec![&issued, &root.0]].map(|chain| {
+                let chain = Vec::from_iter(chain.iter().map(|it| it.der().clone()));
+                check_acceptable(&chain, algorithms)
+                    .err()
+                    .unwrap_or_default()
+            })
+        };
+        assert_eq!(check(|_| {}), ["", "", ""]);
+        let refused = |expected, change| {
+            let found = check(change);
+            assert!(found.iter().all(|it| it.contains(expected)), "{found:?}");
+        };
+        refused("CA:FALSE", |it| {
+            it.is_ca = IsCa::Ca(BasicConstraints::Unconstrained)
+        });
+        refused("subjectAltName", |it| it.subject_alt_names.clear());
+        refused("expired", |it| {
+            it.not_after = rcgen::date_time_ymd(2020, 1, 1)
+        });
+        refused("server auth", |it| {
+            it.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ClientAuth]
+        });
     }
 
     #[test]

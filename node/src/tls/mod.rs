@@ -257,7 +257,10 @@ impl Tls {
         let chain = certificates::read(certificate).unwrap_or_default();
         let roots = rustls_native_certs::load_native_certs().certs;
         let at = self.files.certificate.display();
-        files::check_chain(certificate, &chain, &roots).map_err(|error| format!("{at}: {error}"))
+        let algorithms = provider().signature_verification_algorithms;
+        files::check_chain(certificate, &chain, &roots)
+            .and_then(|warning| files::check_acceptable(&chain, algorithms).map(|()| warning))
+            .map_err(|error| format!("{at}: {error}"))
     }
 
     /// An acceptor with this certificate that accepts only these clients.
@@ -355,7 +358,8 @@ mod tests {
             fs::write(&files.certificate, pem.concat()).unwrap();
             let tls = Tls::load(files.clone()).unwrap();
             assert_eq!(tls.current.0.read().unwrap().cert, expected);
-            assert_eq!(tls.check_chain(), Ok(None));
+            // The order is accepted, and only the last check finds that the test's certificate is an authority's.
+            assert!(tls.check_chain().unwrap_err().contains("CA:TRUE"));
             let listed = [("auditor".to_owned(), files.certificate.clone())];
             let auditors = ClientCertificates::load("auditors", &listed.into()).unwrap();
             assert!(auditors.name_of(node.0.der()).is_some());

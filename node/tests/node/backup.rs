@@ -157,7 +157,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     // The restored data are served before any member connects to the new node.
     let five = cluster.newcomer();
     let text = succeeds(&cluster, "restore", 5, place, &[]).await;
-    assert!(text.contains("cairn-node run --joining"), "{text}");
+    assert!(text.contains("added it: cairn-node run"), "{text}");
     let (_, text) = cluster.run("fsck", 5, &[]).await;
     assert!(text.contains("If it was just restored"), "{text}");
     cluster.start(5).await;

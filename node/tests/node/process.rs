@@ -186,7 +186,9 @@ async fn exchanged_key_files_are_named_with_their_owner_also_where_a_node_has_ru
                      member 1, Institution 1"
                 );
                 assert!(text.contains(&named), "{text}");
-                assert!(!text.contains("joining"), "{text}");
+                // The commands below the message repeat the given flags.
+                let advice = text.lines().filter(|line| !line.contains("--config"));
+                assert!(!String::from_iter(advice).contains("joining"), "{text}");
             }
         }
     };

@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::cluster::Cluster;
+use crate::damaged_log::BadSector;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
@@ -12,6 +13,9 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     let entries = (1_000..1_400).map(|n| cluster.evidence(n)).collect();
     cluster.stream(1, entries).await;
     cluster.caught_up(2, first.height).await;
+    cluster.stop(2).await;
+    // A start writes the state to a table.
+    cluster.start(2).await;
     cluster.stop(2).await;
     let text = cluster.run_ok("fsck", 2, &[]).await;
     assert!(text.contains("are intact; certified up to"), "{text}");
@@ -24,6 +28,17 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     let largest = tables
         .max_by_key(|path| fs::metadata(path).unwrap().len())
         .unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let place = folder.path().to_str().unwrap();
+    let disk = BadSector::new(cluster.folder(2));
+    disk.damage(&largest);
+    disk.assert_says(&["fsck"], 1, "the state is damaged");
+    disk.assert_says(
+        &["backup", "--to", place],
+        1,
+        "the disk cannot read this file",
+    );
+
     let mut bytes = fs::read(&largest).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] ^= 0x10;
@@ -34,8 +49,6 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
         "{text}"
     );
 
-    let folder = tempfile::tempdir().unwrap();
-    let place = folder.path().to_str().unwrap();
     cluster.run_ok("backup", 3, &["--to", place]).await;
     let text = cluster.run_ok("repair", 2, &["--from", place]).await;
     assert!(

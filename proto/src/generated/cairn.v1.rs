@@ -2038,6 +2038,9 @@ pub struct Fault {
     /// In Chinese.
     #[prost(string, tag = "2")]
     pub text_zh: ::prost::alloc::string::String,
+    /// The kind of fault, such as "disk-full". Later releases may add kinds. Empty: the node is older than this field.
+    #[prost(string, tag = "3")]
+    pub cause: ::prost::alloc::string::String,
 }
 /// The answer of GetNodeStatus.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2193,6 +2196,9 @@ pub struct GetNodeStatusResponse {
     /// The epoch of a change of members that is recorded, and waits for its certificate. 0: there is none.
     #[prost(uint64, tag = "49")]
     pub waiting_epoch: u64,
+    /// The kind of fault for which the node has stopped taking part, as in Fault.cause. Empty: it takes part.
+    #[prost(string, tag = "50")]
+    pub stop_cause: ::prost::alloc::string::String,
 }
 /// The members that can cosign, and what a certificate needs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

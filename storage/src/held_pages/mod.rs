@@ -26,10 +26,11 @@ use self::journal::Journal;
 use self::reader::Reader;
 use self::tree::{PAGE_BYTES, Tree};
 use crate::disk::{Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
+use crate::watched::Watched;
 
 /// A disk whose upper pages are held in memory.
 pub struct HeldPages<D: Disk> {
-    disk: Arc<D>,
+    disk: Arc<Watched<D>>,
     /// The limit for all held pages, including the old ones that snapshots keep.
     max_bytes: usize,
     /// Locked during a write that changes pages. Reads of other keys do not wait for it.
@@ -51,7 +52,7 @@ impl<D: Disk> std::fmt::Debug for HeldPages<D> {
 impl<D: Disk> HeldPages<D> {
     /// Computes the pages that are marked on `disk`, and holds about `max_bytes` at most from now on.
     pub fn open(disk: D, max_bytes: usize) -> Result<Self, DiskError> {
-        let disk = Arc::new(disk);
+        let disk = Arc::new(Watched::new(Arc::new(disk)));
         let (journal, subtrees) = Journal::read(&*disk)?;
         let tree = recover::recover(disk.clone(), &subtrees)?;
         Ok(Self {
@@ -63,7 +64,7 @@ impl<D: Disk> HeldPages<D> {
 
     /// The disk below, which has marks instead of the held pages.
     pub(crate) fn below(&self) -> &D {
-        &self.disk
+        &self.disk.disk
     }
 
     fn pages(&self) -> MutexGuard<'_, Held> {
@@ -221,6 +222,10 @@ impl<D: Disk> Disk for HeldPages<D> {
 
     fn activity(&self) -> Activity {
         self.disk.activity()
+    }
+
+    fn damage(&self) -> Option<DiskError> {
+        self.disk.damage()
     }
 
     fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {

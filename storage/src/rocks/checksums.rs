@@ -11,42 +11,41 @@ use std::io::{self, ErrorKind};
 use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
+use std::thread::sleep;
+use std::time::Duration;
 
 use bytes::Buf as _;
 use prost::encoding::decode_varint;
-use rustix::fs::{Mode, OFlags};
 use twox_hash::XxHash3_64;
 
 use crate::disk::DiskError;
 use crate::rocks::files::io_error;
 use crate::rocks::records::{self, Checksums, End};
+use crate::rocks::unreadable::{SECTOR, open_direct};
 
 const FOOTER: u64 = 53;
 const TRAILER: u64 = 5;
 const UNCOMPRESSED: u8 = 0;
 const LZ4: u8 = 4;
-/// Reads past the page cache have to be aligned to this.
-const SECTOR: usize = 4 << 10;
 const READ_BYTES: u64 = 256 << 10;
 /// No index is larger.
 const MAX_INDEX_BYTES: usize = 256 << 20;
+/// RocksDB may be appending to a manifest. It gets 3 s for that, although a record only has to reach the page cache.
+const WRITE_POLLS: u32 = 12;
+const WRITE_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Checks a table or a manifest; other files pass. `pace` is told of the bytes that were read, and may wait.
+/// Checks a table or a manifest against its checksums, and that any other file can be read. A manifest must belong
+/// to a snapshot or to a database that is open for writing. `pace` is told of the bytes that were read, and may wait.
 /// Only [`DiskError::Corrupt`] means that the file is damaged.
 pub fn check_file(path: &Path, pace: &mut dyn FnMut(u64)) -> Result<(), DiskError> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let checked = if name.ends_with(".sst") {
         Table::open(path, pace).and_then(Table::check)
     } else if name.starts_with("MANIFEST-") {
-        fs::read(path).and_then(|bytes| {
-            pace(bytes.len() as u64);
-            match records::read(&bytes, Checksums::Verify, |_| {}) {
-                End::OfFile => Ok(()),
-                End::Damage => Err(damaged("a record does not match its checksum")),
-            }
-        })
+        check_manifest(path, pace)
     } else {
-        Ok(())
+        let read = File::open(path).and_then(|mut file| io::copy(&mut file, &mut io::sink()));
+        read.map(pace)
     };
     checked.map_err(|error| match error.kind() {
         ErrorKind::InvalidData | ErrorKind::NotFound => DiskError::Corrupt {
@@ -55,6 +54,22 @@ pub fn check_file(path: &Path, pace: &mut dyn FnMut(u64)) -> Result<(), DiskErro
         },
         _ => io_error("checking a file", path)(error),
     })
+}
+
+fn check_manifest(path: &Path, pace: &mut dyn FnMut(u64)) -> io::Result<()> {
+    let mut incomplete = None;
+    for _ in 0..WRITE_POLLS {
+        let bytes = fs::read(path)?;
+        pace(bytes.len() as u64);
+        match records::read(&bytes, Checksums::Verify, |_| {}) {
+            End::Damage => return Err(damaged("a record does not match its checksum")),
+            End::Incomplete(at) if *incomplete.get_or_insert(at) == at => {
+                sleep(WRITE_POLL_INTERVAL)
+            }
+            End::Incomplete(_) | End::OfFile => return Ok(()),
+        }
+    }
+    Err(damaged("its last record stays incomplete"))
 }
 
 fn damaged(detail: impl Into<String>) -> io::Error {
@@ -81,13 +96,7 @@ struct Table<'a> {
 
 impl<'a> Table<'a> {
     fn open(path: &Path, pace: &'a mut dyn FnMut(u64)) -> io::Result<Self> {
-        // The page cache would hide damage on the disk, and lose what the node needs.
-        #[cfg(target_os = "linux")]
-        let flags = OFlags::CLOEXEC | OFlags::DIRECT;
-        #[cfg(not(target_os = "linux"))]
-        let flags = OFlags::CLOEXEC;
-        let direct = rustix::fs::open(path, flags, Mode::empty());
-        let file = direct.map(File::from).or_else(|_| File::open(path))?;
+        let file = open_direct(path)?;
         let len = file.metadata()?.len();
         Ok(Table {
             file,

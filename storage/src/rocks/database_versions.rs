@@ -50,7 +50,8 @@ struct Open {
     /// The highest version number so far. Numbers are not used again, because a dropped
     /// version may still be in use.
     last: u64,
-    current: (u64, Arc<Database>),
+    /// An error only after [`RocksDatabaseVersions::open_damaged`].
+    current: Result<(u64, Arc<Database>), DiskError>,
     begun: Option<(u64, Begun)>,
     /// Versions that are removed when nobody uses them any more.
     dropped: Vec<(u64, Weak<OpenDb>)>,
@@ -80,16 +81,51 @@ impl RocksDatabaseVersions {
         let current = open_version(folder, number, memory)?;
         sweep(folder, number)?;
         sweep_kept(&folder.join(KEPT))?;
-        Ok(Self {
+        Ok(Self::with(
+            folder,
+            memory,
+            number,
+            Ok((number, Arc::new(current))),
+        ))
+    }
+
+    /// Like [`Self::open`], but if damage keeps the current version from opening, another one can still be begun and
+    /// adopted. The next [`Self::open`] then removes the damaged one.
+    pub fn open_damaged(folder: &Path, memory: &Memory) -> Result<Self, DiskError> {
+        match Self::open(folder, memory) {
+            Err(error @ DiskError::Corrupt { .. }) => {
+                // Otherwise each interrupted attempt would leave a state behind.
+                if let Ok(Some(number)) = read_pointer(folder) {
+                    sweep(folder, number)?;
+                }
+                let last = versions(folder)?.into_iter().max().unwrap_or(0);
+                Ok(Self::with(folder, memory, last, Err(error)))
+            }
+            opened => opened,
+        }
+    }
+
+    fn with(
+        folder: &Path,
+        memory: &Memory,
+        last: u64,
+        current: Result<(u64, Arc<Database>), DiskError>,
+    ) -> Self {
+        Self {
             folder: folder.to_path_buf(),
             memory: memory.clone(),
             open: Mutex::new(Open {
-                last: number,
-                current: (number, Arc::new(current)),
+                last,
+                current,
                 begun: None,
                 dropped: Vec::new(),
             }),
-        })
+        }
+    }
+
+    /// Whether this file belongs to a snapshot in the state's `folder`.
+    pub fn is_of_snapshot(folder: &Path, file: &Path) -> bool {
+        file.starts_with(folder.join(KEPT))
     }
 
     /// Creates `folder` for a state that arrives as files, and returns the folder to put them in.
@@ -189,7 +225,7 @@ impl RocksDatabaseVersions {
 
 impl DatabaseVersions for RocksDatabaseVersions {
     fn current(&self) -> Result<Arc<dyn Disk>, DiskError> {
-        Ok(Arc::clone(&self.opened().current.1) as Arc<dyn Disk>)
+        Ok(self.opened().current.clone()?.1)
     }
 
     fn begin(&self) -> Result<Arc<dyn Disk>, DiskError> {
@@ -212,8 +248,10 @@ impl DatabaseVersions for RocksDatabaseVersions {
         // The folder's own entry has to be durable before the pointer names it.
         sync_folder(&self.folder)?;
         write_pointer(&self.folder, number)?;
-        let (before, old) = std::mem::replace(&mut open.current, (number, Arc::clone(&disk)));
-        open.dropped.push((before, old.below().users()));
+        if let Ok((before, old)) = std::mem::replace(&mut open.current, Ok((number, disk.clone())))
+        {
+            open.dropped.push((before, old.below().users()));
+        }
         self.memory.shrink_for(&memory);
         Ok(disk)
     }
@@ -253,8 +291,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         self.remove_snapshot(height)?;
         let kept = self.folder.join(KEPT);
         make_folder(&kept)?;
-        let current = Arc::clone(&self.opened().current.1);
-        current.checkpoint(&self.snapshot_folder(height))?;
+        self.current()?.checkpoint(&self.snapshot_folder(height))?;
         sync_folder(&kept)
     }
 

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use cairn_platform::volume;
 
 use crate::disk::DiskError;
+use crate::rocks::unreadable;
 
 /// Suffix of a small file before its rename.
 const NEW: &str = ".new";
@@ -18,10 +19,10 @@ pub(crate) fn io_error(doing: &'static str, path: &Path) -> impl Fn(io::Error) -
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => DiskError::Full {
             detail: error.to_string(),
         },
-        _ => DiskError::Io {
+        _ => unreadable::after(&error, path).unwrap_or_else(|| DiskError::Io {
             doing,
             detail: format!("{}: {error}", path.display()),
-        },
+        }),
     }
 }
 
@@ -30,6 +31,9 @@ pub(crate) fn disk_error(doing: &'static str, path: &Path, error: &rocksdb::Erro
     let detail = error.as_ref().to_owned();
     if detail.contains("No space left on device") || detail.contains("Disk quota exceeded") {
         return DiskError::Full { detail };
+    }
+    if let Some(damage) = unreadable::named_in(&detail) {
+        return damage;
     }
     match error.kind() {
         // RocksDB calls a table corrupt that it could not open, whatever the reason.

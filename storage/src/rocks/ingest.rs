@@ -11,8 +11,8 @@ use crate::rocks::files::{disk_error, make_folder, remove_folder};
 
 /// Smaller batches are not worth the flush and the syncs. This is an order for about 200,000 codes.
 pub(super) const MIN_BYTES: usize = 48 << 20;
-/// The folder in the database's own in which the table is written.
-const FOLDER: &str = "ingest";
+/// The folder in the database's own for unfinished work, such as this table. Opening the database removes it.
+pub(super) const FOLDER: &str = "ingest";
 
 /// Whether a batch only sets keys.
 pub(super) fn is_possible(batch: &Batch<'_>) -> bool {

@@ -23,6 +23,7 @@
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
 //! `small_tables` (merging them), `priority` (of compactions), `checksums` (of whole files),
+//! `unreadable` (bad sectors), `read_only` (opening without a change), `replace` (the files of a Raft log),
 //! `files` (durable small files), `open` (closing before the process exits).
 
 #![expect(
@@ -41,9 +42,12 @@ mod manifest;
 mod memory;
 mod open;
 mod priority;
+mod read_only;
 mod records;
+mod replace;
 mod small_tables;
 mod tail_marker;
+mod unreadable;
 mod wal_gaps;
 
 use std::path::{Path, PathBuf};
@@ -62,8 +66,10 @@ pub use self::database_versions::{RocksDatabaseVersions, remove_leftover};
 use self::files::{disk_error, make_folder};
 use self::latch::Latch;
 pub use self::memory::Memory;
-use self::open::OpenDb;
+use self::open::{Access, OpenDb};
 pub use self::open::{files_in_use, wait_until_closed};
+pub use self::read_only::StoppedState;
+pub use self::replace::replace_raft_log;
 use self::tail_marker::TailMarker;
 use crate::disk::{self, Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
@@ -200,6 +206,8 @@ pub struct RocksDisk {
     path: PathBuf,
     /// Only the Raft log has a tail marker.
     marker: Option<Mutex<TailMarker>>,
+    /// Its value, if the database is read-only.
+    found_marker: Option<Bytes>,
     latch: Latch,
 }
 
@@ -226,7 +234,6 @@ impl RocksDisk {
             Purpose::RaftLog => Some(Mutex::new(TailMarker::open(path, latch.clone())?)),
             Purpose::Ledger => None,
         };
-        manifest::check(path)?;
         wal_gaps::mark_gaps(path)?;
         let options = options(purpose, memory)
             .map_err(|error| disk_error("setting the options of the database", path, &error))?;
@@ -244,31 +251,12 @@ impl RocksDisk {
         })?;
         ingest::clean(path)?;
         Ok(Self {
-            db: OpenDb::new(db),
+            db: OpenDb::new(db, Access::ReadWrite),
             options,
             path: path.to_path_buf(),
             marker,
+            found_marker: None,
             latch,
-        })
-    }
-
-    /// Opens a snapshot of the state, and changes none of its files.
-    pub fn open_read_only(path: &Path, memory: &Memory) -> Result<Self, DiskError> {
-        manifest::check(path)?;
-        for (_, log) in wal_gaps::logs(path).unwrap_or_default() {
-            records::refuse_recycled(&log)?;
-        }
-        let failed = |error| disk_error("opening the database", path, &error);
-        let options = options(Purpose::Ledger, memory).map_err(failed)?;
-        let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
-        let db =
-            DB::open_cf_descriptors_read_only(&options, path, [family], false).map_err(failed)?;
-        Ok(Self {
-            db: OpenDb::new(db),
-            options,
-            path: path.to_path_buf(),
-            marker: None,
-            latch: Latch::new(path.to_path_buf()),
         })
     }
 
@@ -316,6 +304,11 @@ impl DiskRead for RocksDisk {
 
 impl Disk for RocksDisk {
     fn write(&self, batch: &Batch<'_>, durability: Durability) -> Result<(), DiskError> {
+        if self.db.access == Access::ReadOnly {
+            return Err(DiskError::Unsupported {
+                what: "write access",
+            });
+        }
         let bytes = batch.ops().iter().map(encoded_len).sum();
         // A tail marker needs the write-ahead log.
         if bytes >= ingest::MIN_BYTES && self.marker.is_none() && ingest::is_possible(batch) {
@@ -352,6 +345,9 @@ impl Disk for RocksDisk {
     }
 
     fn sync(&self) -> Result<(), DiskError> {
+        if self.db.access == Access::ReadOnly {
+            return read_only::sync_logs(&self.path);
+        }
         self.latch.guard(|| {
             self.db
                 .flush_wal(true)
@@ -413,7 +409,9 @@ impl Disk for RocksDisk {
     }
 
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {
-        Ok(self.marker().and_then(|marker| marker.get()))
+        Ok(self
+            .marker()
+            .map_or_else(|| self.found_marker.clone(), |marker| marker.get()))
     }
 
     fn set_tail_marker(&self, marker: &[u8], durability: Durability) -> Result<(), DiskError> {

@@ -10,6 +10,7 @@ use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError, Weak};
 use std::time::Duration;
 
 use rocksdb::DB;
+use rocksdb::properties::BACKGROUND_ERRORS;
 
 use crate::rocks::files::remove_folder;
 
@@ -22,15 +23,24 @@ pub(crate) struct OpenDb {
     // Dropped in this order.
     db: DB,
     folder: OnceLock<TemporaryFolder>,
+    pub(super) access: Access,
     _counted: Counted,
 }
 
+/// How a database was opened.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Access {
+    ReadWrite,
+    ReadOnly,
+}
+
 impl OpenDb {
-    pub(crate) fn new(db: DB) -> Arc<Self> {
+    pub(crate) fn new(db: DB, access: Access) -> Arc<Self> {
         *OPEN.lock().unwrap_or_else(PoisonError::into_inner) += 1;
         let opened = Arc::new(Self {
             db,
             folder: OnceLock::new(),
+            access,
             _counted: Counted,
         });
         let mut all = DATABASES.lock().unwrap_or_else(PoisonError::into_inner);
@@ -92,7 +102,11 @@ pub fn files_in_use() -> Vec<PathBuf> {
             .unwrap_or_default()
             .into_iter()
             .map(|table| table.name);
-        let names = tables.chain(super::manifest::name(db.path()).ok().flatten());
+        // A manifest may end with an incomplete record after a failed write, and after a crash until it is replaced.
+        let is_complete = db.access == Access::ReadWrite
+            && db.property_int_value(BACKGROUND_ERRORS) == Ok(Some(0));
+        let manifest = super::manifest::name(db.path()).ok().flatten();
+        let names = tables.chain(manifest.filter(|_| is_complete));
         files.extend(names.map(|name| db.path().join(name.trim_start_matches('/'))));
     }
     files

@@ -28,27 +28,32 @@ pub(crate) enum Checksums {
 /// How reading ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum End {
-    /// At the end of the file, or at an incomplete last record.
     OfFile,
+    /// The file ends within the record that follows so many bytes, as it does during a write, or after a power loss.
+    Incomplete(usize),
     Damage,
 }
 
 /// Passes the complete records of a file to `visit`, in their order, up to the first damage.
 pub(crate) fn read(file: &[u8], checksums: Checksums, mut visit: impl FnMut(&[u8])) -> End {
-    let mut joined = Vec::new();
+    let (mut joined, mut complete) = (Vec::new(), 0);
     for (number, block) in file.chunks(BLOCK).enumerate() {
+        let offset = |left: &[u8]| number * BLOCK + block.len() - left.len();
         let mut left = block;
-        while let Some((header, rest)) = left.split_first_chunk::<HEADER>() {
-            let [a, b, c, d, low, high, kind] = *header;
-            let len = usize::from(u16::from_le_bytes([low, high]));
-            let fragment = rest.split_at_checked(len);
-            let Some((data, rest)) = fragment.filter(|_| (len, kind) != (0, 0)) else {
-                let behind = &file[number * BLOCK + block.len() - left.len()..];
-                let is_end = block.len() < BLOCK || behind.iter().all(|byte| *byte == 0);
-                return if is_end { End::OfFile } else { End::Damage };
+        while left.len() >= HEADER {
+            let Some((kind, data, rest)) = fragment(left) else {
+                let is_end = if block.len() < BLOCK {
+                    checksums == Checksums::Ignore || !has_wrong_length(left)
+                } else {
+                    file[offset(left)..].iter().all(|byte| *byte == 0)
+                };
+                return if is_end {
+                    End::Incomplete(complete)
+                } else {
+                    End::Damage
+                };
             };
-            let stored = u32::from_le_bytes([a, b, c, d]);
-            if checksums == Checksums::Verify && stored != checksum(kind, data) {
+            if checksums == Checksums::Verify && !matches_checksum(left, data) {
                 return End::Damage;
             }
             match kind {
@@ -62,9 +67,47 @@ pub(crate) fn read(file: &[u8], checksums: Checksums, mut visit: impl FnMut(&[u8
                 _ => return End::Damage,
             }
             left = rest;
+            if matches!(kind, WHOLE | LAST) {
+                complete = offset(left);
+            }
         }
     }
-    End::OfFile
+    if complete == file.len() {
+        End::OfFile
+    } else {
+        End::Incomplete(complete)
+    }
+}
+
+/// The type and the data of the fragment with which `bytes` begin, and what follows it.
+fn fragment(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
+    let (&[.., low, high, kind], rest) = bytes.split_first_chunk::<HEADER>()?;
+    let len = usize::from(u16::from_le_bytes([low, high]));
+    let (data, rest) = rest.split_at_checked(len)?;
+    ((len, kind) != (0, 0)).then_some((kind, data, rest))
+}
+
+/// Whether `data` match the header with which `bytes` begin.
+fn matches_checksum(bytes: &[u8], data: &[u8]) -> bool {
+    bytes
+        .first_chunk::<HEADER>()
+        .is_some_and(|&[a, b, c, d, _, _, kind]| {
+            u32::from_le_bytes([a, b, c, d]) == checksum(kind, data)
+        })
+}
+
+/// Whether the fragment at the beginning of `end`, which claims to be longer than the file, was written completely:
+/// it matches its checksum, or another one follows. RocksDB would take it for an interrupted write.
+fn has_wrong_length(end: &[u8]) -> bool {
+    let is_intact = |bytes: &[u8]| {
+        fragment(bytes).is_some_and(|(kind, data, _)| {
+            (WHOLE..=LAST).contains(&kind) && matches_checksum(bytes, data)
+        })
+    };
+    // A power loss can leave zeros before a later record.
+    end[..HEADER] != [0; HEADER]
+        && (matches_checksum(end, &end[HEADER..])
+            || (HEADER..end.len()).any(|at| is_intact(&end[at..])))
 }
 
 /// The offset, length and type of each fragment, without a look at checksums.

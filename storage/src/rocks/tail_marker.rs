@@ -56,6 +56,7 @@ const LABEL_AT: u64 = 2 * SLOT_STRIDE;
 const LABEL_BYTES: usize = 16;
 /// The file's name, in the folder of the database.
 const FILE_NAME: &str = "TAIL-MARKER";
+const OPENING: &str = "opening the tail marker";
 const SYNCING: &str = "syncing the tail marker";
 
 type Label = [u8; LABEL_BYTES];
@@ -79,11 +80,7 @@ impl TailMarker {
     /// failed sync closes `latch`.
     pub(crate) fn open(folder: &Path, latch: Latch) -> Result<Self, DiskError> {
         let path = folder.join(FILE_NAME);
-        let failed = io_error("opening the tail marker", &path);
-        let corrupt = |detail: &str| DiskError::Corrupt {
-            place: path.display().to_string(),
-            detail: detail.into(),
-        };
+        let failed = io_error(OPENING, &path);
         let file = OpenOptions::new()
             .read(true)
             .write(true)
@@ -91,33 +88,19 @@ impl TailMarker {
             .truncate(false)
             .open(&path)
             .map_err(&failed)?;
-        let mut newest: Option<(u64, Bytes)> = None;
-        let mut written = false;
-        for slot in 0..2 {
-            let bytes = read_at(&file, slot * SLOT_STRIDE, SLOT_BYTES).map_err(&failed)?;
-            written |= bytes.iter().any(|byte| *byte != 0);
-            newest = newer(newest, decode(&bytes));
-        }
-        if newest.is_none() && written {
-            return Err(corrupt("neither slot of the tail marker is intact"));
-        }
-        let label = read_at(&file, LABEL_AT, seal::CHECKSUM_BYTES + LABEL_BYTES);
-        let label = Bytes::from(label.map_err(&failed)?);
-        let label = if label.iter().all(|byte| *byte == 0) {
-            // The folder is new, or of a version that kept no copies in the log.
+        let Stored { newest, label } = Stored::read(&file, &path)?;
+        let label = if let Some(label) = label {
+            label
+        } else {
             let label = new_label()?;
             let sealed = seal::seal(FILE_NAME.as_bytes(), &label);
             file.write_all_at(&sealed, LABEL_AT).map_err(&failed)?;
             file.sync_all().map_err(&failed)?;
             sync_folder(folder)?;
             label
-        } else {
-            let label = seal::unseal(FILE_NAME.as_bytes(), &label);
-            let label = label.and_then(|label| Label::try_from(&label[..]).ok());
-            label.ok_or_else(|| corrupt("the label of the copies in the log is damaged"))?
         };
         let count = newest.as_ref().map_or(0, |(count, _)| *count);
-        let in_log = newest_in_logs(folder, &label).map_err(&failed)?;
+        let in_log = newest_in_logs(folder, &label)?;
         let mut marker = Self {
             path: path.clone(),
             file: Arc::new(file),
@@ -135,6 +118,18 @@ impl TailMarker {
             marker.embed(&encode(count, &newest)?);
         }
         Ok(marker)
+    }
+
+    /// The marker that [`Self::open`] would find. Changes no file.
+    pub(crate) fn peek(folder: &Path) -> Result<Option<Bytes>, DiskError> {
+        let path = folder.join(FILE_NAME);
+        let file = match File::open(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            opened => opened.map_err(io_error(OPENING, &path))?,
+        };
+        let Stored { newest, label } = Stored::read(&file, &path)?;
+        let in_log = label.map_or(Ok(None), |label| newest_in_logs(folder, &label))?;
+        Ok(newer(newest, in_log).map(|(_, marker)| marker))
     }
 
     pub(crate) fn get(&self) -> Option<Bytes> {
@@ -207,6 +202,41 @@ impl Drop for TailMarker {
     }
 }
 
+/// The content of the file.
+struct Stored {
+    /// The newest intact slot: its count, and its marker.
+    newest: Option<(u64, Bytes)>,
+    /// None if the folder is new, or of a version that kept no copies in the log.
+    label: Option<Label>,
+}
+
+impl Stored {
+    fn read(file: &File, path: &Path) -> Result<Stored, DiskError> {
+        let failed = io_error(OPENING, path);
+        let corrupt = |detail: &str| DiskError::Corrupt {
+            place: path.display().to_string(),
+            detail: detail.into(),
+        };
+        let (mut newest, mut written) = (None, false);
+        for slot in 0..2 {
+            let bytes = read_at(file, slot * SLOT_STRIDE, SLOT_BYTES).map_err(&failed)?;
+            written |= bytes.iter().any(|byte| *byte != 0);
+            newest = newer(newest, decode(&bytes));
+        }
+        if newest.is_none() && written {
+            return Err(corrupt("neither slot of the tail marker is intact"));
+        }
+        let sealed = read_at(file, LABEL_AT, seal::CHECKSUM_BYTES + LABEL_BYTES);
+        let sealed = Bytes::from(sealed.map_err(&failed)?);
+        let label = seal::unseal(FILE_NAME.as_bytes(), &sealed);
+        let label = label.and_then(|label| Label::try_from(&label[..]).ok());
+        if label.is_none() && sealed.iter().any(|byte| *byte != 0) {
+            return Err(corrupt("the label of the copies in the log is damaged"));
+        }
+        Ok(Stored { newest, label })
+    }
+}
+
 /// Reads `len` bytes, with zeros after the end of the file.
 fn read_at(file: &File, at: u64, len: usize) -> io::Result<Vec<u8>> {
     let there = file.metadata()?.len().saturating_sub(at);
@@ -235,7 +265,7 @@ fn newer(known: Option<(u64, Bytes)>, found: Option<(u64, Bytes)>) -> Option<(u6
 
 /// The newest marker in the files of the write-ahead log, whether the write with it is whole or
 /// damaged. RocksDB stores these bytes unchanged.
-fn newest_in_logs(folder: &Path, label: &Label) -> io::Result<Option<(u64, Bytes)>> {
+fn newest_in_logs(folder: &Path, label: &Label) -> Result<Option<(u64, Bytes)>, DiskError> {
     const COPY: usize = LABEL_BYTES + SLOT_BYTES;
     let finder = memmem::Finder::new(label);
     let mut newest = None;
@@ -244,8 +274,8 @@ fn newest_in_logs(folder: &Path, label: &Label) -> io::Result<Option<(u64, Bytes
             newest = newer(newest.take(), decode(&bytes[at + LABEL_BYTES..]));
         }
     };
-    for (_, path) in wal_gaps::logs(folder)? {
-        let bytes = fs::read(&path)?;
+    for (_, path) in wal_gaps::logs(folder).map_err(io_error(OPENING, folder))? {
+        let bytes = fs::read(&path).map_err(io_error(OPENING, &path))?;
         search(&bytes);
         // A record that spans two blocks is interrupted by a fragment header.
         for end in (BLOCK..bytes.len()).step_by(BLOCK) {

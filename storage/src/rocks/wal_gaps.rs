@@ -25,34 +25,43 @@ use crate::rocks::files::io_error;
 use crate::rocks::manifest;
 use crate::rocks::records::{self, Checksums, HEADER};
 
+const DOING: &str = "looking for gaps in the write-ahead log";
+
 /// Marks gaps in the logs of the database in `folder`. Call it before RocksDB opens them.
 pub(crate) fn mark_gaps(folder: &Path) -> Result<(), DiskError> {
-    let failed = io_error("looking for gaps in the write-ahead log", folder);
-    let mut written = Vec::new();
-    for (number, path) in logs(folder).map_err(&failed)? {
-        let bytes = fs::read(&path).map_err(&failed)?;
-        for at in records::recycled(&bytes).chain(first_gap(&bytes)) {
-            mark(&path, at).map_err(&failed)?;
-        }
+    for (log, at) in find_gaps(folder)? {
+        mark(&log, at).map_err(io_error(DOING, &log))?;
+    }
+    Ok(())
+}
+
+/// The files and offsets of the gaps. Fails if the manifest is damaged.
+pub(super) fn find_gaps(folder: &Path) -> Result<Vec<(PathBuf, usize)>, DiskError> {
+    let flushed = manifest::flushed(folder)?;
+    let (mut gaps, mut written) = (Vec::new(), Vec::new());
+    for (number, path) in logs(folder).map_err(io_error(DOING, folder))? {
+        let bytes = fs::read(&path).map_err(io_error(DOING, &path))?;
+        let in_file = records::recycled(&bytes).chain(first_gap(&bytes));
+        gaps.extend(in_file.map(|at| (path.clone(), at)));
         written.extend(sequences(&bytes).map(|sequences| (number, path, sequences)));
     }
-    let Some(flushed) = manifest::flushed(folder).map_err(&failed)? else {
-        return Ok(());
+    let Some(flushed) = flushed else {
+        return Ok(gaps);
     };
     written.retain(|(number, ..)| *number >= flushed.first_log);
     let mut next = flushed.last_sequence.saturating_add(1);
     for (_, path, sequences) in written {
         if sequences.start > next {
-            mark(&path, 0).map_err(&failed)?;
+            gaps.push((path, 0));
         } else {
             next = next.max(sequences.end);
         }
     }
-    Ok(())
+    Ok(gaps)
 }
 
 /// Makes the header at this offset invalid.
-fn mark(log: &Path, at: usize) -> io::Result<()> {
+pub(super) fn mark(log: &Path, at: usize) -> io::Result<()> {
     tracing::info!(
         file = %log.display(),
         at,

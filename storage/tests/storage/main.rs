@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod damaged_files;
+mod damaged_log;
 mod database_versions;
 mod disk;
 mod erased;

@@ -15,6 +15,7 @@ use anyhow::{Context as _, ensure};
 use super::examine::{Expected, Outcome, examine};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::{Layout, copy_folder};
+use crate::harness::plan::append_config;
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::{self, Oracle};
@@ -50,6 +51,8 @@ pub async fn run(
 ) -> anyhow::Result<()> {
     let victim = cluster.plan.nodes.first().context("no nodes")?.raft_id;
     let expected = record(cluster, client, rng, victim).await?;
+    // The node runs alone, so it would wait for a member that can send it a state.
+    append_config(layout, victim, "auto_repair = false")?;
     let subject = Victim::new(layout, client, victim)?;
     let mut outcome = subject.trial(cluster, &expected).await?;
     // A trial waits only a moment for a certified view, and the machine may be busy.

@@ -6,7 +6,7 @@
 //! Namespaces and mounts are removed at the end, or by the next run.
 //!
 //! - Kinds of runs: `kills` with `failover`, `rolling`, `cuts`, `unfit_leader`, `clocks`, `damage`,
-//!   `full_disk`, `torn`, `grow`, `admin` and `long`.
+//!   `full_disk`, `torn`, `grow`, `self_repair`, `admin` and `long`.
 //! - What injects faults: `net`, `proxy`, `disk` and `slow_sync`.
 //! - What judges and reports: `examine`, `monitor` and `times`.
 
@@ -25,6 +25,7 @@ mod monitor;
 mod net;
 mod proxy;
 mod rolling;
+mod self_repair;
 mod slow_sync;
 mod times;
 mod torn;
@@ -73,10 +74,11 @@ Examples:
   testnet/chaos --full-disk           a follower's disk fills up, then the leader's; root
   testnet/chaos --torn 20             power cuts that tear the unsynced end of Raft's log
   testnet/chaos --rolling 5           each node in turn is stopped and started, 5 times
+  testnet/chaos --self-repair 1000000 --nodes 3    a follower and the leader repair a damaged table under writes
   testnet/chaos --grow 1000000        restarts and an empty node's catch-up, with figures";
 
 /// What a run does instead of killing: one of them.
-const MODES: [&str; 10] = [
+const MODES: [&str; 11] = [
     "admin",
     "long",
     "damage",
@@ -87,6 +89,7 @@ const MODES: [&str; 10] = [
     "torn",
     "rolling",
     "grow",
+    "self_repair",
 ];
 
 /// What chaos takes.
@@ -108,7 +111,7 @@ pub struct Options {
     /// Take so many steps of operators' procedures instead, on ledgers of three to five members, by the seed
     #[arg(long, value_name = "STEPS", num_args = 0..=1, default_missing_value = "100", conflicts_with = "nodes")]
     admin: Option<u32>,
-    /// With --admin: the seconds within which the ledger has to certify after a step
+    /// With --admin or --self-repair: the seconds within which the ledger has to certify
     #[arg(long, default_value_t = 10, value_name = "SECONDS")]
     within: u64,
     /// Run for so many minutes instead, with lotteries, erasures, backups, kills and changes of members; 0: one round
@@ -141,6 +144,9 @@ pub struct Options {
     /// Measure restarts and a catch-up while the ledger grows to so many entries instead
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     grow: Option<u64>,
+    /// Record so many entries, and then damage a table of a follower and of the leader instead
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    self_repair: Option<u64>,
     /// With --grow: nodes keep a copy of their state after so many MiB of proposals, not their default
     #[arg(long, value_name = "MIB", requires = "grow")]
     copies: Option<u64>,
@@ -298,6 +304,13 @@ async fn run_faults(
     } else if let Some(rounds) = options.torn {
         let cuts = torn::run(cluster, layout, &client, (&oracle, &rng), rounds);
         under_load(&client, &oracle, &rng, options.writers, cuts).await?;
+    } else if let Some(entries) = options.self_repair {
+        let bounds = (
+            entries,
+            options.writers,
+            Duration::from_secs(options.within),
+        );
+        self_repair::run(cluster, &client, (&oracle, &rng), bounds).await?;
     } else if let Some(rounds) = options.rolling {
         let bounds = (rounds, options.writers);
         rolling::run(cluster, &client, (&oracle, &rng), bounds).await?;

@@ -68,6 +68,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "unfit-leader": command(f"{chaos} --unfit-leader {size(5, 20)}", NAMESPACES),
         "full-disk": command(f"{chaos} --full-disk", MOUNTS),
         "grow": command(f"{chaos} --grow {size(100_000, 1_000_000)}" + ("" if is_full() else " --copies 4")),
+        "self-repair": command(f"{chaos} --self-repair {size(100_000, 1_000_000)} --nodes 3"),
         # A ledger needs all of its 125 steps to get through the editions.
         "admin": command(f"{chaos} --admin {size(250, 500)}"),
         "long": command(f"{chaos} --long {size(5, 60)}"),

@@ -31,6 +31,7 @@ impl World {
                 StopCause::Storage | StopCause::Apply => broken || node.disk_error.get().is_some(),
                 StopCause::Diverged => node.deceived,
                 StopCause::RolledBack
+                | StopCause::ResumedOnCopy
                 | StopCause::WrongRaftId
                 | StopCause::RecoveryRefused
                 | StopCause::ShutDown

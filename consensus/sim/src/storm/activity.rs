@@ -116,6 +116,7 @@ impl Storm {
             | Mechanism::FailedSync
             | Mechanism::OldCopy
             | Mechanism::Repair
+            | Mechanism::SelfRepair
             | Mechanism::Backup
             | Mechanism::Compact => false,
         }

@@ -8,6 +8,7 @@ use cairn_proto::v1;
 use tokio::time::{Instant, sleep};
 
 use super::Storm;
+use super::losses::Loss;
 use crate::invariants::members_catch_up::{self, Progress, WITHIN};
 use crate::invariants::{Violation, erased_bytes_are_gone};
 
@@ -81,7 +82,8 @@ impl Storm {
 
     fn is_settled(&self, document: &Admitted, purges: bool) -> bool {
         let voters = vec![self.members.members.iter().map(|it| it.raft_id).collect()];
-        let mut is_settled = self.world.running().len() == self.world.ids().len();
+        let mut is_settled = self.world.running().len() == self.world.ids().len()
+            && self.loss.is_none_or(|(_, loss)| loss == Loss::Over);
         for (_, core) in self.world.running() {
             if purges {
                 core.purge_erased();

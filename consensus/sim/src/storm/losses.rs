@@ -121,8 +121,18 @@ impl Storm {
     pub(super) async fn handle_loss(&mut self) -> bool {
         match self.loss {
             None | Some((_, Loss::Over)) => return false,
+            Some((_, Loss::DamagedState)) if self.mechanisms.has(Mechanism::SelfRepair) => {
+                if self.commands.is_empty() {
+                    self.find_damage();
+                }
+                // The others may go on meanwhile.
+                return false;
+            }
             Some((_, Loss::DamagedState)) => self.repair().await.or_else(|| self.back_up()),
-            Some((_, Loss::DamagedLog)) => self.lose_disk().await,
+            Some((_, Loss::DamagedLog)) => match self.repair().await {
+                None => self.lose_disk().await,
+                repaired => repaired,
+            },
             Some((_, Loss::Lost(_))) => self.recover(),
             Some((id, Loss::Gone)) if self.commands.is_empty() => self.replace(id),
             Some((_, Loss::Recovering(_) | Loss::Gone)) => None,

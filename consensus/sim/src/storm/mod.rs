@@ -3,7 +3,7 @@
 //! This is swarm testing: a seed draws only from its own subset of the mechanisms, so that each combination is
 //! frequent in some seeds. Rounds of faults alternate with calms, in which the ledger has to recover.
 //!
-//! - `faults`, `losses`: what goes wrong. `offices`, `operators`: what people do.
+//! - `faults`, `losses`: what goes wrong. `offices`, `operators`: what people do. `repairs`: what nodes do.
 //! - `calm`: the end of a round. `activity`: which mechanisms meet.
 
 mod activity;
@@ -12,6 +12,7 @@ mod faults;
 mod losses;
 mod offices;
 mod operators;
+mod repairs;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -183,6 +184,7 @@ impl Storm {
             Mechanism::Kill => return self.kill().await,
             Mechanism::Transfer => return self.interrupt_transfer().await,
             Mechanism::Repair => return self.repair().await,
+            Mechanism::SelfRepair => return self.find_damage(),
             Mechanism::Backup => return self.back_up(),
             Mechanism::Compact => return self.compact(),
             Mechanism::Damage => return self.damage(),

@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use cairn_consensus::backup::{self, StageError};
 use cairn_consensus::stopped::Stopped;
-use cairn_consensus::{Meter, StartError, StopCause, fsck};
+use cairn_consensus::{Core, Meter, StartError, StopCause, fsck};
+use cairn_ledger::epochs::{NodeKeys, Standing};
 use cairn_ledger::members;
+use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions as _, Disk as _, SimDatabaseVersions, StateStore};
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use super::Storm;
 use super::losses::Loss;
@@ -16,9 +18,33 @@ use crate::fixture::Ledger;
 use crate::folders;
 use crate::invariants::{Violation, an_old_copy_stops, erased_bytes_are_gone};
 use crate::mechanisms::Mechanism;
-use crate::world::locked;
+use crate::notes::Mark;
+use crate::world::{World, locked};
 
 const BACKUP: &str = "a_backup_can_be_made_and_restored";
+
+/// Whether a node continues with the keys that are `listed` for it. One that knows of the change decides that itself.
+/// Otherwise its operator replaces the key files.
+async fn may_switch(world: &World, listed: &v1::Member) -> bool {
+    let decides = |core: &Core| {
+        let is_listed = core.epochs().borrow().newest().members.contains(listed);
+        let is_replaced = matches!(core.standing(), Standing::KeysReplaced { .. });
+        is_listed && is_replaced && core.stop_signal().cause().is_none()
+    };
+    let Some(core) = world.core(listed.raft_id).filter(decides) else {
+        return true;
+    };
+    let next = NodeKeys {
+        raft_id: listed.raft_id,
+        cosign_key: listed.cosign_key[..].try_into().unwrap(),
+        peer_id: listed.peer_id.clone(),
+    };
+    let is_due = timeout(Duration::from_secs(4), core.may_switch_keys(&next)).await == Ok(true);
+    if is_due {
+        world.notes.mark(Mark::KeysSwitched);
+    }
+    is_due
+}
 
 impl Storm {
     /// Looks after each node with this chance in 1,000.
@@ -36,7 +62,9 @@ impl Storm {
             }
         }
         self.follow_loss().await;
-        if self.rng.per_mille(chance) {
+        self.follow_repair().await;
+        // A node that damage has stopped keeps running, and repairs itself.
+        if self.rng.per_mille(chance) && !self.awaits_repair() {
             world.reap().await;
         }
         let prepared = self.prepared().unwrap_or_default().members;
@@ -64,7 +92,10 @@ impl Storm {
     async fn keep_running(&mut self, id: u64) -> Result<(), Violation> {
         let world = self.world.clone();
         let listed = self.members.members.iter().find(|it| it.raft_id == id);
-        if listed.is_some_and(|it| world.set_keys(id, Ledger::keys_of(it))) {
+        if let Some(listed) = listed
+            && may_switch(&world, listed).await
+            && world.set_keys(id, Ledger::keys_of(listed))
+        {
             world.kill(&[id]).await;
             self.note_done(Mechanism::KeyChange);
         }
@@ -88,7 +119,15 @@ impl Storm {
                     .unwrap();
                 Ok(())
             }
-            Err(error) => world.check_refusal(id, &error),
+            Err(error) => {
+                world.check_refusal(id, &error)?;
+                if matches!(error, StartError::DamagedState(_))
+                    && self.mechanisms.has(Mechanism::SelfRepair)
+                {
+                    self.repair_before_start(id).await;
+                }
+                Ok(())
+            }
         }
     }
 
@@ -112,7 +151,7 @@ impl Storm {
         }
     }
 
-    fn is_intact(&self, id: u64) -> bool {
+    pub(super) fn is_intact(&self, id: u64) -> bool {
         self.loss
             .is_none_or(|(lost, loss)| lost != id || loss == Loss::Over)
     }
@@ -205,9 +244,15 @@ impl Storm {
         Some(copy.crash(|unsynced| unsynced))
     }
 
-    /// Replaces a node's state by the last backup, if its Raft log can continue from there.
+    /// Repairs a damaged Raft log. Otherwise, replaces a node's state by the last backup, if its log can continue from there.
     pub(super) async fn repair(&mut self) -> Option<()> {
         let id = match self.loss {
+            Some((id, Loss::DamagedLog)) => {
+                self.world.kill(&[id]).await;
+                let repaired = self.world.repair_log(id);
+                self.world.close_databases(id);
+                return repaired.ok().map(|()| self.loss = None);
+            }
             Some((id, Loss::DamagedState)) => id,
             _ => Some(self.any_node()).filter(|id| self.is_intact(*id))?,
         };

@@ -14,7 +14,7 @@ use cairn_storage::{Batch, Disk as _, Durability, StateStore};
 use crate::repair::{back_up, restored};
 use crate::rollback::{pause, run_with};
 
-const SETUP: Setup = Setup {
+pub const SETUP: Setup = Setup {
     erasures: Some(7),
     snapshots: SnapshotRules {
         after_erasure: std::time::Duration::from_secs(1_800),
@@ -24,7 +24,7 @@ const SETUP: Setup = Setup {
 };
 
 /// Records a restricted document and erases its kind. Returns the key and the value of its body.
-async fn erase(world: &World) -> (Bytes, Bytes) {
+pub async fn erase(world: &World) -> (Bytes, Bytes) {
     begin(world).await;
     let (core, secret) = (world.core(1).unwrap(), world.ledger.evidence(0, 2));
     core.submit(vec![secret.clone()], v1::WaitFor::Certified)

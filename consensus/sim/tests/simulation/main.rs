@@ -17,6 +17,7 @@ mod planted;
 mod repair;
 mod resume;
 mod rollback;
+mod self_repair;
 mod status;
 mod stops;
 mod unfit;

@@ -1,11 +1,11 @@
 //! An operator's word in place of the third member's answer to the rollback check.
 
-use cairn_consensus::ResumeError;
+use cairn_consensus::{ResumeError, StopCause};
 use cairn_sim::folders::Folders;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World};
 
-use crate::rollback::{crash, pause, record, run_with, stopped};
+use crate::rollback::{crash, pause, record, run_with, stopped, stopped_for};
 
 async fn restart_and_resume(world: &World, id: u64) -> Result<Vec<u64>, ResumeError> {
     crash(world, id).await;
@@ -115,7 +115,8 @@ fn a_false_statement_is_found_out_when_the_third_returns() {
         }
         [1, 3].into_iter().for_each(|id| world.set_deceived(id));
         world.start(3).await.unwrap();
-        assert!(stopped(&world, 2).await.contains("two histories"));
+        let reason = stopped_for(&world, 2, StopCause::ResumedOnCopy).await;
+        assert!(reason.contains("two histories"));
         let stopped_ms = world.now_ms();
         pause().await;
         let honest = world.core(1).unwrap();

@@ -113,12 +113,16 @@ pub async fn crash(world: &World, id: u64) {
 
 /// Waits until the member has stopped because its data are old, and returns the reason in words.
 pub async fn stopped(world: &World, id: u64) -> String {
-    world.allow_stop(id, StopCause::RolledBack);
+    stopped_for(world, id, StopCause::RolledBack).await
+}
+
+pub async fn stopped_for(world: &World, id: u64, cause: StopCause) -> String {
+    world.allow_stop(id, cause);
     let core = world.core(id).unwrap();
     let mut stopped = core.stopped();
     let seen = tokio::time::timeout(TIMEOUT, stopped.wait_for(Option::is_some)).await;
     let seen = seen.unwrap_or_else(|_| panic!("{:?}", core.status()));
-    assert_eq!(world.stop_cause(id), Some(StopCause::RolledBack));
+    assert_eq!(world.stop_cause(id), Some(cause));
     seen.unwrap().clone().unwrap()
 }
 

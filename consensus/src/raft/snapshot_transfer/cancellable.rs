@@ -15,7 +15,7 @@ use tokio_util::task::AbortOnDropHandle;
 use crate::threads::{Io, run_blocking};
 
 /// Runs `work` on the disk that `open` returns. The disk fails once the handle or the runtime is dropped.
-pub(super) fn spawn(
+pub(crate) fn spawn(
     io: Io,
     open: impl FnOnce() -> Result<Arc<dyn Disk>, DiskError> + Send + 'static,
     work: impl FnOnce(Arc<dyn Disk>) -> io::Result<()> + Send + 'static,

@@ -1,7 +1,7 @@
 //! Transfers a snapshot from the leader to a member that is far behind: `send` and `receive`, and
 //! here the messages between them.
 
-mod cancellable;
+pub(crate) mod cancellable;
 pub(crate) mod receive;
 pub(crate) mod send;
 

@@ -21,6 +21,7 @@ use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, DiskError, SnapshotFile, StateStore};
 use openraft::storage::Snapshot;
 use prost::Message as _;
+use tokio::sync::OwnedMutexGuard;
 use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 
@@ -32,7 +33,7 @@ use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_no
 use crate::raft::follower::Follower;
 use crate::raft::handle::{RaftHandle, read_state};
 use crate::raft::snapshot_transfer::{Answer, PATIENCE, Request, cancellable};
-use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
+use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, Snapshots, verify};
 use crate::threads::{Io, run_blocking};
 use crate::types::{SnapshotMeta, StoredMembership, Vote, place_of, to_bytes};
 
@@ -42,7 +43,7 @@ const MAX_FILES: usize = 65_536;
 const VERIFY_WAIT: Duration = Duration::from_secs(5);
 /// A snapshot may take the free disk space divided by this. The node needs the rest for its growing
 /// Raft log, and for compactions, which rewrite SST files.
-const FREE_SPACE_DIVISOR: u64 = 2;
+pub(crate) const FREE_SPACE_DIVISOR: u64 = 2;
 /// A transfer without any request for this time is closed, and only its files stay. This is a few times the lane's
 /// deadline.
 pub const STALLED_AFTER: Duration = Duration::from_secs(60);
@@ -51,7 +52,7 @@ pub const STALLED_AFTER: Duration = Duration::from_secs(60);
 pub(crate) struct Receiver {
     pub(crate) chain: Arc<Chain>,
     pub(crate) store: Arc<StateStore>,
-    pub(crate) versions: Arc<dyn DatabaseVersions>,
+    pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) applier: Arc<Applier>,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) raft: RaftHandle,
@@ -125,12 +126,23 @@ impl Receiver {
         to_bytes(&work.await.map_err(text)??).map_err(text)
     }
 
+    /// Refuses snapshots, and keeps the Raft log from being purged, until the result is dropped. A repair needs the one
+    /// database version that can be begun. `None`: a snapshot is arriving, or another repair runs.
+    pub(crate) async fn reserve_for_repair(&self) -> Option<OwnedMutexGuard<()>> {
+        let transfers = self.transfers.lock().await;
+        let reserved = self.snapshots.repair.clone().try_lock_owned();
+        reserved.ok().filter(|_| transfers.now.is_none())
+    }
+
     async fn answer(
         self: &Arc<Self>,
         transfers: &mut Transfers,
         from: u64,
         request: Request,
     ) -> Result<Answer, String> {
+        if self.snapshots.is_repairing() {
+            return Err("this node is repairing its state".to_owned());
+        }
         let vote = read_state(&self.raft, |state| *state.vote_ref());
         let vote = vote.await.map_err(text)?;
         if !vote.committed || vote.leader_id.voted_for != from {
@@ -194,7 +206,7 @@ impl Receiver {
         &self,
         work: impl FnOnce(&dyn DatabaseVersions) -> Result<T, DiskError> + Send + 'static,
     ) -> Result<T, String> {
-        let versions = self.versions.clone();
+        let versions = self.snapshots.versions().clone();
         let work = move || work(&*versions).map_err(io::Error::other);
         run_blocking(self.io, work).await.map_err(text)
     }
@@ -384,7 +396,7 @@ impl Receiver {
 
     fn check(&self, now: &Incoming) -> Result<AbortOnDropHandle<io::Result<()>>, String> {
         let certified = self.certify(now.from, &now.certificate)?;
-        let (versions, chain) = (self.versions.clone(), self.chain.clone());
+        let (versions, chain) = (self.snapshots.versions().clone(), self.chain.clone());
         let (store, meta, meter) = (self.store.clone(), now.meta.clone(), self.meter.clone());
         meter.begin("opening the snapshot", 0, 1);
         let work = move |disk| {

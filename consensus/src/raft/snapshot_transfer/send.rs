@@ -76,7 +76,7 @@ pub(crate) async fn send(
         peer.guard.snapshots.note_missed();
         return Err(unreachable("there is no certified snapshot yet"));
     };
-    peer.guard.check_snapshot(peer.target, &snapshot)?;
+    peer.guard.check_state(peer.target, snapshot.compacted)?;
     let unwanted = &snapshot.unwanted;
     let sent = async {
         // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
@@ -84,7 +84,7 @@ pub(crate) async fn send(
         let fresh = peer.guard.snapshots.fresh(&snapshot, peer.io).await;
         let snapshot = &fresh.map_err(unreachable)?;
         // An erasure may have come during the wait.
-        peer.guard.check_snapshot(peer.target, snapshot)?;
+        peer.guard.check_state(peer.target, snapshot.compacted)?;
         let sending = Sending {
             peer,
             snapshot,

@@ -20,8 +20,9 @@ use crate::disk::scrubber::Scrubber;
 use crate::disk::usage::Usage;
 use crate::inbox::Inbox;
 use crate::log;
-use crate::monitoring::{machine, standing};
-use crate::peers::Peers;
+use crate::monitoring::{failure, machine, standing};
+use crate::peers::{Peers, is_other_ledger};
+use crate::self_repair::{self, SelfRepair};
 
 /// Implements `AdminService`, `MaintenanceService` and `RecoveryService`.
 #[derive(Clone)]
@@ -34,6 +35,7 @@ pub struct AdminApi {
     /// The node's settings.
     pub config: Arc<Config>,
     pub scrubber: Scrubber,
+    pub repair: SelfRepair,
 }
 
 impl AdminApi {
@@ -49,14 +51,8 @@ impl AdminApi {
             .find(|m| m.raft_id == raft_id);
         member.map_or_else(String::new, |member| member.institution.clone())
     }
-}
 
-#[tonic::async_trait]
-impl AdminService for AdminApi {
-    async fn get_node_status(
-        &self,
-        _: Request<v1::GetNodeStatusRequest>,
-    ) -> Result<Response<v1::GetNodeStatusResponse>, Status> {
+    fn status(&self) -> v1::GetNodeStatusResponse {
         let status = self.core.status();
         let ms = |time: Option<Duration>| {
             let ms = time.map_or(0, |time| time.as_millis());
@@ -67,7 +63,7 @@ impl AdminService for AdminApi {
             v1::PeerStatus {
                 raft_id: peer.raft_id,
                 institution: self.institution(peer.raft_id),
-                connected: peer.connected,
+                connected: peer.connected && !is_other_ledger(&link.problem),
                 cosigned_height: peer.cosigned_height,
                 disagrees_at: peer.disagrees_at,
                 address: link.address,
@@ -127,6 +123,7 @@ impl AdminService for AdminApi {
             },
             comparing: status.lag == Lag::Unknown,
             faults: Vec::new(),
+            stop_cause: String::new(),
             standing: standing.to_owned(),
             standing_height,
             still_votes: standing == standing::REMOVED && self.core.still_votes(),
@@ -145,10 +142,33 @@ impl AdminService for AdminApi {
             can_resume: status.can_resume,
             data_faults: machine::data_faults(&self.config, &self.scrubber),
         };
-        let (config, reported) = (self.config.clone(), answer.clone());
-        // This reads files, so it runs on a blocking thread. That fails only during shutdown.
-        let faults = tokio::task::spawn_blocking(move || machine::faults(&config, &reported)).await;
-        answer.faults = faults.unwrap_or_default();
+        if let Some(cause) = self
+            .core
+            .stop_signal()
+            .cause()
+            .filter(|_| !answer.stopped.is_empty())
+        {
+            answer.stop_cause = failure::of_stop(cause, &answer).key();
+        }
+        if let Some(damage) = self_repair::damage(&self.core, &self.scrubber, &self.config.data) {
+            let fault = self.repair.fault(&self.config, &damage.text);
+            answer.data_faults.push(fault);
+        }
+        answer.faults = machine::faults(&self.config, &answer);
+        answer
+    }
+}
+
+#[tonic::async_trait]
+impl AdminService for AdminApi {
+    async fn get_node_status(
+        &self,
+        _: Request<v1::GetNodeStatusRequest>,
+    ) -> Result<Response<v1::GetNodeStatusResponse>, Status> {
+        let api = self.clone();
+        // It reads files, and may wait for a thread that hangs. The join fails only during shutdown.
+        let answer = tokio::task::spawn_blocking(move || api.status()).await;
+        let answer = answer.map_err(|error| Status::internal(error.to_string()))?;
         Ok(Response::new(answer))
     }
 
@@ -306,7 +326,7 @@ fn describe(step: ErasureStep) -> String {
 }
 
 /// Sets the log levels, on a member or a replica.
-pub(super) fn set_log_levels(
+pub fn set_log_levels(
     request: v1::SetLogLevelsRequest,
 ) -> Result<Response<v1::SetLogLevelsResponse>, Status> {
     let levels = request.levels;

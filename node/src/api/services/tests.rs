@@ -210,6 +210,8 @@ const BOUNDS: &[(&str, Bound)] = &[
     // One for each link, and some about the node itself.
     ("GetNodeStatusResponse.faults", Times(2 * MAX_MEMBERS + 30)),
     ("GetNodeStatusResponse.data_faults", Times(12)),
+    ("GetNodeStatusResponse.stop_cause", Bytes(KEY)),
+    ("Fault.cause", Bytes(KEY)),
     ("Fault.text", Bytes(1_600)),
     ("Fault.text_zh", Bytes(1_600)),
     ("PeerStatus.institution", Bytes(200)),

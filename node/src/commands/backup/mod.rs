@@ -11,7 +11,7 @@
 //! - `upload`: checks and copies the files; `retention`: deletes old backups.
 //! - `history`: which backups a restart has abandoned; `source`: chooses one.
 //! - `verify`: lists and verifies backups.
-//! - `restore`: restores a backup, and repairs a node from one.
+//! - `restore`: restores a backup; `repair`: repairs a node, with a backup or without.
 //! - `uncertified`: saves the entries that a restart from a backup would lose.
 
 mod behind;
@@ -19,6 +19,7 @@ mod bucket;
 mod history;
 mod location;
 mod manifest;
+mod repair;
 mod restore;
 mod retention;
 mod source;
@@ -47,7 +48,8 @@ use prost::Message as _;
 
 use self::history::History;
 use self::manifest::Manifest;
-pub use self::restore::{Restart, repair, restore, restore_if_empty};
+pub use self::repair::{RepairArgs, repair, repair_log};
+pub use self::restore::{Restart, restore, restore_if_empty};
 use self::retention::Retention;
 pub use self::source::{Source, consequences};
 use self::store::Store;
@@ -181,7 +183,8 @@ fn open_staged(
 }
 
 fn unusable_state(error: anyhow::Error) -> anyhow::Error {
-    let advice = "this node's state is damaged (docs/emergencies.md, A file is damaged)";
+    let advice = "this node's state is damaged. The node repairs it by itself when it runs: back up again once \
+                  cairn-node status names no damage (docs/emergencies.md, A file is damaged)";
     super::fsck::verdict(error, "this node's state", advice)
         .context("no backup was made, and none was deleted")
 }

@@ -15,19 +15,15 @@ use cairn_ledger::chain::Chain;
 use cairn_platform::{sync_folder, volume};
 use cairn_proto::v1;
 use cairn_storage::database_versions::{BACKUP_FOLDER, RESTORE_FOLDER};
-use cairn_storage::{
-    DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore, wait_until_closed,
-};
+use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
 use libp2p::PeerId;
 
-use super::history::Standing;
 use super::source::{Source, consequences, read_restart};
 use super::verify::{describe_check, fetch};
-use super::{CLOSE_TIMEOUT, TempFolder, date};
-use crate::commands::fsck;
-use crate::config::setup::{self, Setup};
+use super::{TempFolder, date};
+use crate::config::setup::Setup;
 use crate::config::{Config, Role};
-use crate::disk::data_folder::{DataFolder, forget_members};
+use crate::disk::data_folder::{DataFolder, NO_NUMBER, forget_members};
 use crate::disk::{backup_lock, mount};
 use crate::log;
 
@@ -74,7 +70,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         member.joining = true;
     }
     let setup = Setup::load(&config)?;
-    let (chain, me) = (&setup.chain, config.member()?.raft_id);
+    let (chain, mut me) = (&setup.chain, config.member()?.raft_id);
     let data = config.data.display();
     for used in ["raft", "ledger"] {
         ensure!(
@@ -95,6 +91,12 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let manifest = match &restart {
         None => &source.choose(&history, Some(me))?.manifest,
         Some((_, restart)) => {
+            if let (NO_NUMBER, Some(next)) = (me, &restart.next_members) {
+                me = setup.installed.number_in(next).context(
+                    "the restart lists no member with this node's cosigning key: install the new keys from which its \
+                     card was made",
+                )?;
+            }
             check_listed(&setup, me, restart)?;
             source.of_restart(&history, restart, leave_newer)?
         }
@@ -103,8 +105,8 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     ensure!(
         manifest.member != me && genesis.iter().all(|member| member.raft_id != me),
         "member {me} has taken part, and backups contain neither its votes nor its sign guard, so it could \
-         vote or sign twice. Use cairn-node recover, or have the members replace it, and set raft_id and the \
-         keys to those of the new member (docs/emergencies.md, The disk is lost or damaged)"
+         vote or sign twice. Use cairn-node recover, or have the members replace it, and install the \
+         keys of the new member (docs/emergencies.md, The disk is lost or damaged)"
     );
     let folder = DataFolder::open(&config.data, &chain.id, me)?;
     let _lock = backup_lock::acquire(folder.path())?;
@@ -115,12 +117,16 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     forget_members(folder.path()).with_context(|| format!("cannot write in {data}"))?;
     adopt(&part, &folder)?;
     let (height, made) = (manifest.height, date(manifest.made_ms));
+    let node = match me {
+        NO_NUMBER => "this node".to_owned(),
+        me => format!("member {me}"),
+    };
     log::print(format_args!(
-        "member {me} has the ledger up to height {height}, as of {made}: {}",
+        "{node} has the ledger up to height {height}, as of {made}: {}",
         describe_check(&restored.checked)
     ));
     let Some((restarted, (_, restart))) = restored.restart.zip(restart) else {
-        log::print("next, once the members have added it: cairn-node run --joining");
+        log::print("next, once the members have added it: cairn-node run");
         log::print(
             "if the ledger is being restarted with new members: empty the folder, and add --restart DRAFT",
         );
@@ -143,7 +149,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
 
 /// Makes a verified state the data folder's `ledger`.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
-fn adopt(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
+pub(super) fn adopt(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
     let ledger = folder.path().join("ledger");
     // A volume cannot be replaced. The state is copied into it, to where the node removes what is unfinished.
     let into_volume = |_| {
@@ -191,70 +197,5 @@ pub async fn restore_if_empty(
         manifest.height,
         describe_check(&checked)
     ));
-    Ok(())
-}
-
-/// Moves the state out of the way, and returns where it is. That of a volume stays on the volume.
-#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
-fn set_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
-    let ledger = folder.path().join("ledger");
-    let names = (1..u32::MAX).map(|n| format!("ledger.damaged-{n}"));
-    let (beside, inside) = names
-        .map(|name| (folder.path().join(&name), ledger.join(name)))
-        .find(|(beside, inside)| !beside.exists() && !inside.exists())
-        .context("there is no unused folder name for the damaged state")?;
-    // A folder with mounts in it could be renamed, but would take them along.
-    if !mount::has_own_disk(&ledger) && fs::rename(&ledger, &beside).is_ok() {
-        return Ok(beside);
-    }
-    volume::move_contents(&ledger, &inside)
-        .with_context(|| format!("cannot move {}", ledger.display()))?;
-    Ok(inside)
-}
-
-/// Replaces the damaged state of a node by that of a backup. Its votes and its sign guard stay.
-pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
-    let chain = setup::chain(config)?;
-    let data = config.data.display();
-    ensure!(
-        mount::holds(&config.data, "raft"),
-        "{data} contains no Raft log or sign guard, so there is nothing to repair: a new member begins with cairn-node restore, and one that lost its disk with cairn-node recover"
-    );
-    let folder = DataFolder::of_stopped(&config.data, &chain.id, config.member()?.raft_id)?;
-    let _lock = backup_lock::acquire(folder.path())?;
-    let raft = fsck::read_raft_log(&folder)?;
-    let (store, history) = source.open(&chain, &config.data).await?;
-    let backup = source.choose(&history, None)?;
-    ensure!(
-        backup.standing == Standing::Present,
-        "this node cannot continue from that backup: leave out --at"
-    );
-    let manifest = &backup.manifest;
-    let part = TempFolder(folder.path().join(RESTORE_FOLDER));
-    let RestoredState { checked, .. } =
-        fetch(&store, &chain, manifest, None, &part.0, config).await?;
-    {
-        let ledger = RocksDatabaseVersions::open(&part.0, &Memory::new())?;
-        let state = StateStore::open(ledger.current()?, &chain.id)?;
-        cairn_consensus::fsck::check_consistent(&raft, &state).context(
-            "this node cannot continue from that backup: use a newer one, from any member",
-        )?;
-    }
-    wait_until_closed(CLOSE_TIMEOUT);
-
-    if mount::holds(folder.path(), "ledger") {
-        let damaged_path = set_aside(&folder)?;
-        log::print(format_args!(
-            "the damaged state is in {}: delete it once the node runs again",
-            damaged_path.display()
-        ));
-    }
-    adopt(&part, &folder)?;
-    let (height, me) = (manifest.height, config.member()?.raft_id);
-    log::print(format_args!(
-        "member {me} has the ledger up to height {height}: {}",
-        describe_check(&checked)
-    ));
-    log::print("next: cairn-node run; the others send it the newer blocks");
     Ok(())
 }

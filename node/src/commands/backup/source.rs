@@ -23,7 +23,7 @@ pub struct Source {
     from: String,
     /// The height of the backup; by default, the newest one that no restart has abandoned
     #[arg(long, value_name = "HEIGHT")]
-    pub(super) at: Option<u64>,
+    pub at: Option<u64>,
     /// The member whose node made the backup (default: this one, or any if this one made none)
     #[arg(long, value_name = "N")]
     pub(super) member: Option<u64>,

@@ -59,7 +59,10 @@ pub async fn upload(
         }
         // An earlier release may have copied it with its damage.
         if let Err(error) = check(path.clone()).await
-            && hash_of(path).await? == file.hash
+            && hash_of(path)
+                .await
+                .ok()
+                .is_none_or(|hash| hash == file.hash)
         {
             return Err(error);
         }
@@ -153,9 +156,11 @@ async fn copy(
     let bar_ref = &bar;
     let copied = stream::iter(files).map(|mut file| async move {
         let path = folder.join(&file.name);
-        file.hash = hash_of(path.clone()).await?;
-        // After the hash, so that damage at any moment fails this check or the comparison.
+        let hash = hash_of(path.clone()).await;
+        // After the hash, so that damage at any moment fails this check or the comparison. The check also says
+        // whether a file that could not be read is damaged.
         check(path.clone()).await?;
+        file.hash = hash?;
         store.put_file(member, &path, &file.hash, bar_ref).await?;
         anyhow::Ok(file)
     });

@@ -11,6 +11,7 @@ use anyhow::{Context as _, anyhow, ensure};
 use super::outcome::eventually;
 use super::site::Site;
 use crate::chaos::disk::{self, SmallDisk};
+use crate::chaos::self_repair::state_folder;
 use crate::harness::cairn::args;
 
 /// A pass over 100 MiB, and the pause after it.
@@ -144,8 +145,13 @@ async fn damage_stored_file(site: &Site, machine: u64) -> anyhow::Result<&'stati
 }
 
 async fn damage_table(site: &mut Site, machine: u64, height: u64) -> anyhow::Result<&'static str> {
-    let ledger = site.layout.node_data(machine).join("ledger");
-    let folder = ledger.join(fs::read_to_string(ledger.join("current"))?.trim());
+    let data = site.layout.node_data(machine);
+    let (folder, repairs) = (state_folder(&data)?, data.join("repairs"));
+    // Half of the nodes that have repaired themselves get another day.
+    if repairs.exists() && site.one_in(2) {
+        fs::remove_file(&repairs)?;
+    }
+    let is_automatic = !repairs.exists();
     // A compaction may remove the table at any moment.
     let table = eventually(site.within, async || {
         flip(site, &folder, |it| {
@@ -153,6 +159,20 @@ async fn damage_table(site: &mut Site, machine: u64, height: u64) -> anyhow::Res
         })
     })
     .await?;
+    if is_automatic {
+        eventually(SCRUBBED_WITHIN, async || {
+            ensure!(!table.exists(), "node {machine} keeps {}", table.display());
+            // It restarts itself if the damage has stopped it.
+            let status = site.cluster.admin(machine)?.status().await?;
+            ensure!(
+                status.stopped.is_empty() && status.data_faults.is_empty(),
+                "{status:?}"
+            );
+            Ok(())
+        })
+        .await?;
+        return Ok("a table is damaged, and the node repairs itself");
+    }
     eventually(SCRUBBED_WITHIN, async || {
         let status = site.cluster.admin(machine)?.status().await?;
         ensure!(
@@ -170,7 +190,7 @@ async fn damage_table(site: &mut Site, machine: u64, height: u64) -> anyhow::Res
     let from = args!["--from", site.backup().await?];
     site.cluster.run_ok(machine, "repair", &from).await?;
     site.start_absent().await?;
-    Ok("a table is damaged, and the state is repaired")
+    Ok("a second table is damaged, and the state is repaired from a backup")
 }
 
 async fn fill_place(site: &mut Site, machine: u64) -> anyhow::Result<&'static str> {

@@ -41,15 +41,30 @@ pub(super) async fn lose(site: &mut Site) -> anyhow::Result<()> {
     if site.one_in(3) {
         takes_no_part(site, machine).await?;
     }
-    let from = if site.needs_backup() || site.one_in(3) {
+    let named = site.any_running()?;
+    let from = if site.one_in(2) {
+        eprintln!("      its operator names node {named}");
+        args!["--node", site.ports(named).grpc.to_string()]
+    } else if site.needs_backup() || site.one_in(3) {
         eprintln!("      its operator has a backup");
         args!["--from", site.backup().await?]
     } else {
         Vec::new()
     };
     if site.may_recover(&member) {
-        fs::remove_dir_all(disk)?;
-        return recover(site, &member, wait_s, &from).await;
+        let is_partly_lost = site.one_in(3);
+        if is_partly_lost {
+            eprintln!("      all but its Raft log is found again");
+            site.wipe(machine)?;
+            fs::rename(disk, &data)?;
+            fs::remove_dir_all(data.join("raft"))?;
+        } else {
+            fs::remove_dir_all(disk)?;
+        }
+        // Old data are moved only once all members answer, so an ordinary start could not continue.
+        let unheard = site.running().into_iter().find(|it| *it != named);
+        let unheard = unheard.filter(|_| !is_partly_lost && site.one_in(2));
+        return recover(site, &member, wait_s, &from, unheard).await;
     }
 
     let flags = flags(wait_s, &from);
@@ -67,15 +82,16 @@ pub(super) async fn lose(site: &mut Site) -> anyhow::Result<()> {
         .await
 }
 
+/// Recovers a member, after a first attempt during which the node `unheard` is stopped.
 async fn recover(
     site: &mut Site,
     member: &Member,
     wait_s: u64,
     from: &[OsString],
+    unheard: Option<u64>,
 ) -> anyhow::Result<()> {
-    let (machine, is_interrupted) = (member.machine, site.one_in(3));
-    if is_interrupted {
-        let other = site.any_running()?;
+    let (machine, is_interrupted) = (member.machine, unheard.is_some());
+    if let Some(other) = unheard {
         eprintln!("      a first attempt does not hear node {other}");
         site.cluster.stop(other).await?;
         site.node_refuses(machine, "recover", &flags(SHORT_WAIT_S, from))

@@ -176,7 +176,7 @@ async fn admit(
             site.check(&format!("its node starts with {mistake}"))
                 .await?;
         }
-        start(site, new.machine, &new.keys).await?;
+        start_new(site, &new).await?;
     }
     site.check("its node runs").await
 }
@@ -198,7 +198,7 @@ async fn prepare(site: &mut Site, new: &mut Member, flags: Vec<OsString>) -> any
         }
         is_not_activated(site, &format!("a node with {mistake}")).await?;
     }
-    start(site, new.machine, &new.keys).await?;
+    start_new(site, new).await?;
     if site.one_in(4) {
         site.status_says(new.machine, "that it is prepared", |it| it.prepared)
             .await?;
@@ -214,6 +214,39 @@ async fn prepare(site: &mut Site, new: &mut Member, flags: Vec<OsString>) -> any
         start(site, new.machine, &new.keys).await?;
     }
     Ok(())
+}
+
+/// Starts the node of a new member, now and then without `raft_id` and `joining`.
+async fn start_new(site: &mut Site, new: &Member) -> anyhow::Result<()> {
+    let machine = new.machine;
+    let absent = site.members.iter().filter(|it| !site.runs(it)).count();
+    // Most members have to tell it its number.
+    if absent > 1 || site.one_in(2) {
+        return start(site, machine, &new.keys).await;
+    }
+    eprintln!("      its node has to find its number");
+    site.wipe(machine)?;
+    // It only dials while it asks, so it needs a member that still has the address of the genesis.
+    let genesis = 1..=site.shape.roles.len() as u64;
+    let has_moved =
+        |it: &Member| genesis.contains(&it.keys.raft_id) && it.keys.raft_id != it.machine;
+    let backup = if site.needs_backup() || site.members.iter().any(has_moved) || site.one_in(3) {
+        Some(site.backup().await?)
+    } else {
+        None
+    };
+    site.install(machine, &new.keys).await?;
+    let path = site.layout.node_config(machine);
+    let mut settings: toml::Table = fs::read_to_string(&path)?.parse()?;
+    settings.retain(|key, _| !["raft_id", "joining"].contains(&key));
+    fs::write(path, settings.to_string())?;
+    if let Some(backup) = backup {
+        let from = args!["--from", backup];
+        site.cluster.run_ok(machine, "restore", &from).await?;
+    }
+    site.cluster.start(machine).await?;
+    site.status_says(machine, "its number", |it| it.raft_id == new.keys.raft_id)
+        .await
 }
 
 /// Starts a node with an empty data folder, and a backup. It may know none of the members' network keys without.

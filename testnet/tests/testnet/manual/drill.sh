@@ -128,6 +128,13 @@ signed() {
   rm "$SITE"/*/"$draft"
 }
 
+# decided N…: these offices sign and submit change.draft. The drill goes on at institution 1.
+decided() {
+  section members.md#sign-and-submit-a-change
+  signed change.draft "$@"
+  at 1
+}
+
 # healthy N…: waits until these nodes report no fault.
 healthy() {
   local n

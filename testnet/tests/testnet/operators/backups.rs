@@ -29,6 +29,13 @@ fn says(text: &str, expected: &str) {
 #[test]
 fn damage_is_noticed_and_never_makes_a_backup_that_cannot_be_restored() {
     let mut site = Site::with_members(3);
+    // Otherwise the damage would soon be gone.
+    let settings = site.path("1/node/node.toml");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, format!("auto_repair = false\n{text}")).unwrap();
+    site.kill(1);
+    site.start(1);
+    site.record();
     fs::create_dir(site.path("place")).unwrap();
     let (backup, verify) = (
         "backup --to place --keep 1",

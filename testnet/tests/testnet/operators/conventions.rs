@@ -79,6 +79,11 @@ fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
         .output();
     let other: Value = serde_json::from_slice(&other.unwrap().stdout).unwrap();
     assert_eq!(other["raft_id"], 1);
+    for scheme in ["http", "https"] {
+        let peers = site.ports(2).peers;
+        let refused = site.refused(&format!("checkpoint show --node {scheme}://{peers}"));
+        assert!(refused.contains("the port is wrong"), "{refused}");
+    }
     site.kill(3);
     until("Member-3", || {
         site.node_json(2, "status")["faults"].to_string()

@@ -99,7 +99,7 @@ fn a_node_learns_that_it_was_removed_while_it_was_stopped_or_that_its_keys_were_
         "{read}"
     );
     site.ok(LAST_SIGNS);
-    until("restart it with the new ones", || site.node(3, "status"));
+    until("once the new ones are installed", || site.node(3, "status"));
     assert!(site.readiness(3).contains("503"));
     site.kill(3);
     for key in ["network", "cosign"] {

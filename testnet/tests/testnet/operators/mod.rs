@@ -5,6 +5,7 @@ mod backups;
 mod conventions;
 mod keys;
 mod members;
+mod next_keys;
 mod outage;
 mod owners;
 mod platform;

@@ -100,7 +100,7 @@ fn status_probe_and_metrics_say_that_nothing_is_certified() {
 fn an_operator_brings_a_member_back_alone_after_a_lost_disk() {
     let (mut site, _) = outage();
     let refused = site.node(3, RECOVER);
-    assert!(refused.contains("nothing was changed"), "{refused}");
+    assert!(refused.contains("so they were kept"), "{refused}");
     wipe(&site, 3);
     site.start(3);
     until("older than what it signed", || site.node(3, "status"));

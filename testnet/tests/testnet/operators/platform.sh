@@ -101,6 +101,10 @@ CAIRN_DATA=newer a newer version
 CAIRN_ADMIN=roots/admin.sock cannot make the socket
 CAIRN_GRPC=127.0.0.11:80 ports below 1024
 END
+# The data disk is missing, and root asks about a node whose keys are not its own.
+echo "volume $here/roots tmpfs defaults" > fstab && mount --bind fstab /etc/fstab
+for command in status doctor; do refuses "mount $here/roots" env CAIRN_DATA=roots cairn-node $command -c made1/node/node.toml --genesis genesis.bin; done
+umount /etc/fstab
 # As on another machine, where the data folder is absent.
 with=(CAIRN_DATA=roots/below)
 says "cannot write in" node 1 check

@@ -519,22 +519,14 @@ fn joined(sources: &str) -> String {
     pieces.fold(first, |text, piece| text + piece.trim_start())
 }
 
-/// Printed by a library.
-const FOREIGN: [&str; 1] = ["unknown field …"];
-
-/// An operator compares them with what the node prints. "…" stands for what differs.
+/// An operator compares them with what the node logs.
 #[test]
 fn emergencies_quote_messages_that_programs_print() {
     let emergencies = read("docs/emergencies.md");
-    let rows = emergencies.lines().filter(|line| line.starts_with("| `"));
-    let rows = rows.filter_map(|row| row.split(" | ").next());
-    let sentences = emergencies.split("\nThe messages are ").skip(1);
-    let sentences = sentences.filter_map(|text| text.split(". ").next());
-    let messages: Vec<&str> = rows.chain(sentences).flat_map(quoted).collect();
-    assert!(messages.len() >= 30, "{messages:?}");
+    let messages = ["log says `", "warning `"].map(|start| between(&emergencies, start, "`"));
     let sources = joined(&sources("src"));
-    for message in messages.iter().filter(|text| !FOREIGN.contains(text)) {
-        let printed = message.split('…').all(|part| sources.contains(part.trim()));
-        assert!(printed, "no program prints: {message}");
+    assert!(messages.iter().all(|found| !found.is_empty()));
+    for message in messages.into_iter().flatten() {
+        assert!(sources.contains(message), "no program prints: {message}");
     }
 }

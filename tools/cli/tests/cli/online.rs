@@ -106,6 +106,22 @@ fn permanent_faults_are_reported_at_once_with_the_fix() {
     let untrusted = error_with(&["--node", &over_tls.url]);
     assert!(untrusted.contains("CA that is not trusted"), "{untrusted}");
     assert!(untrusted.contains("--ca"), "{untrusted}");
+    // As openssl makes one by default.
+    let mut params = rcgen::CertificateParams::new(["localhost".to_owned()]).unwrap();
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let pem = params.self_signed(&certified.key_pair).unwrap().pem();
+    let identity = Identity::from_pem(&pem, certified.key_pair.serialize_pem());
+    let as_authority = Node::over_tls(&scene.ledger, identity);
+    let marked = error_with(&[
+        "--node",
+        &as_authority.url,
+        "--ca",
+        &scene.write("own.pem", pem),
+    ]);
+    assert!(
+        marked.contains("CA:FALSE") && !marked.contains("--ca"),
+        "{marked}"
+    );
     let without = over_tls.url.replace("https", "http");
     let only_tls = error_with(&["--node", &without]);
     assert!(only_tls.contains("write https://localhost"), "{only_tls}");

@@ -1,11 +1,5 @@
 #!/usr/bin/env bash
 # Changes of members and authors.
-decided() {
-  section members.md#sign-and-submit-a-change
-  signed change.draft "$@"
-  at 1
-}
-
 submit_form() {
   printf '%s\n' "$@" > form.toml
   section members.md#write-sign-and-submit-an-entry
@@ -59,12 +53,8 @@ lose_disk
 section members.md#prepare-a-change
 at 1 new/member.card; step propose
 decided 2 3
-section members.md#prepare-a-change
-await says "has raft_id 6" step show
 section emergencies.md#a-member-is-lost
 at 3; step shred
-settings "raft_id = 6" "joining = true"
-step enable
 section members.md#prepare-a-change
 despite "has not caught up" step activate
 healthy 3

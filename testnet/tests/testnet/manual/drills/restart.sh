@@ -35,7 +35,8 @@ done
 
 section restart.md#6-restore-and-start
 for n in 1 2 3; do
-  at $n; settings "raft_id = $((n + 3))"
+  # Only the node that had a number in its settings needs an edit.
+  at $n; [ $n != 3 ] || settings "raft_id = 6"
   if [ $n = 2 ]; then step restore /srv/received /mnt/backup; else step restore; fi
   step enable
 done

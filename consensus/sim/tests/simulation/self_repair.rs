@@ -1,0 +1,198 @@
+//! A node replaces its damaged state by another member's, and trusts that member with nothing.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_consensus::repair::{Obstacle, Repair, Repaired};
+use cairn_consensus::{Inbound as _, Lane, StartError, StopCause};
+use cairn_ledger::keyspace::{self, BODY, LOTTERY_INDEX, TIP};
+use cairn_proto::v1;
+use cairn_sim::storm::begin;
+use cairn_sim::world::{Setup, World};
+use cairn_storage::{Batch, Disk as _, Durability, EquivocationKey, StateStore};
+use tokio::time::sleep;
+
+use crate::erasures::{SETUP, erase};
+use crate::rollback::{pause, record, run_with};
+
+/// What blocks have written.
+fn records(world: &World, id: u64) -> BTreeMap<Bytes, Bytes> {
+    let mut all = world.disks(id).1.disk().dump();
+    all.retain(|key, _| key[0] != 0);
+    all
+}
+
+/// The key of an old body, which no later block reads.
+fn old_body(world: &World, id: u64) -> Bytes {
+    let mut keys = records(world, id).into_keys();
+    keys.find(|key| key[0] == BODY).unwrap()
+}
+
+async fn grown(world: &World) {
+    begin(world).await;
+    record(world, 30).await;
+    pause().await;
+}
+
+async fn repair(world: &World, id: u64, repair: &Repair) -> Result<Repaired, Obstacle> {
+    world.core(id).unwrap().repair_state(repair).await
+}
+
+#[test]
+fn a_follower_and_a_leader_repair_themselves_under_writes_and_keep_their_evidence() {
+    run_with(1, Setup::THREE, |world| async move {
+        grown(&world).await;
+        let leader = world.leader().unwrap();
+        for id in [leader % 3 + 1, leader] {
+            let core = world.core(id).unwrap();
+            let store = StateStore::new_unchecked(Arc::new(world.disks(id).1.disk()));
+            let key = EquivocationKey {
+                raft_id: 2,
+                height: 7,
+            };
+            store
+                .put_equivocation(key, &v1::Equivocation::default())
+                .unwrap();
+            drop(store);
+            world.disks(id).1.disk().damage(&old_body(&world, id));
+            let attempt = Repair::default();
+            let (repaired, _) = tokio::join!(repair(&world, id, &attempt), record(&world, 20));
+            repaired.unwrap();
+            core.remove_replaced_state().await.unwrap();
+            assert_ne!(world.leader(), Some(id));
+            let height = record(&world, 1).await;
+            pause().await;
+            assert!(world.has_readable_state(id));
+            assert_eq!(records(&world, id), records(&world, id % 3 + 1));
+            assert_eq!(core.status().certified_height, Some(height));
+            assert_eq!(core.equivocations().unwrap().len(), 1);
+            assert!(core.kept().0.is_some(), "it has a snapshot again");
+            let [_, _, (_, other_versions), ..] = world.disks(id).1.contents();
+            assert_eq!(other_versions, Vec::<Bytes>::new());
+        }
+    });
+}
+
+#[test]
+fn a_false_sender_is_named_and_one_with_a_damaged_disk_is_not() {
+    run_with(2, Setup::FIVE, |world| async move {
+        grown(&world).await;
+        let body = old_body(&world, 1);
+        world.disks(2).1.disk().flip_bit(&body, 3);
+        world.disks(3).1.disk().damage(&body);
+        // No certificate covers an index, so this member is believed, but its index is not.
+        let mut batch = Batch::new();
+        batch.put(keyspace::key(LOTTERY_INDEX, &[&[0; 8]]), &[7; 32][..]);
+        world
+            .disks(4)
+            .1
+            .disk()
+            .write(&batch, Durability::Synced)
+            .unwrap();
+        record(&world, 1).await;
+        pause().await;
+
+        let attempt = Repair::default();
+        assert_eq!(repair(&world, 1, &attempt).await.unwrap().sender, 4);
+        assert_eq!(attempt.false_senders(), [2].into());
+        assert_eq!(records(&world, 1), records(&world, 5));
+
+        world.kill(&[4, 5]).await;
+        let obstacle = repair(&world, 1, &attempt).await.unwrap_err().to_string();
+        assert_eq!(
+            obstacle,
+            "no member can send its state; member 2: it has sent a false state; member 3: it cannot read its own \
+             state; member 4: it is not connected; member 5: it is not connected"
+        );
+        assert!(!world.disks(1).1.begun().0);
+    });
+}
+
+#[test]
+fn a_node_that_damage_has_stopped_takes_a_state_beyond_its_log() {
+    for repairs_before_start in [false, true] {
+        run_with(3, Setup::FOUR, |world| async move {
+            grown(&world).await;
+            let id = world.leader().unwrap() % 4 + 1;
+            world.disks(id).1.disk().damage(&[TIP]);
+            world.allow_stop(id, StopCause::Apply);
+            let core = world.core(world.leader().unwrap()).unwrap();
+            for number in 0..5 {
+                let entry = world.ledger.evidence(9, number);
+                core.submit(vec![entry], v1::WaitFor::Certified).await;
+                sleep(Duration::from_secs(1)).await;
+            }
+            assert_eq!(world.stop_cause(id), Some(StopCause::Apply));
+            assert!(world.core(id).unwrap().state_damage().is_some());
+            let signed = world.guarded(id);
+            if repairs_before_start {
+                world.kill(&[id]).await;
+                let refused = world.start(id).await;
+                assert!(matches!(refused, Err(StartError::DamagedState(_))));
+                world.close_databases(id);
+                world
+                    .repair_before_start(id, &Repair::default())
+                    .await
+                    .unwrap();
+                world.close_databases(id);
+            } else {
+                repair(&world, id, &Repair::default()).await.unwrap();
+                world.kill(&[id]).await;
+            }
+            assert_eq!(world.guarded(id), signed);
+            world.start(id).await.unwrap();
+            pause().await;
+            let height = record(&world, 1).await;
+            pause().await;
+            assert_eq!(world.guarded(id), Some(height));
+        });
+    }
+}
+
+#[test]
+fn a_node_that_has_stopped_for_another_header_keeps_its_data() {
+    run_with(4, Setup::FOUR, |world| async move {
+        grown(&world).await;
+        world.allow_stop(4, StopCause::Diverged);
+        let core = world.core(4).unwrap();
+        core.stop_signal()
+            .stop(StopCause::Diverged, "another header");
+        let refused = repair(&world, 4, &Repair::default()).await;
+        assert!(matches!(refused, Err(Obstacle::Stopped)), "{refused:?}");
+        assert!(!world.has_installed(4));
+    });
+}
+
+#[test]
+fn a_sender_removes_erased_bodies_first() {
+    run_with(5, SETUP, |world| async move {
+        let (_, body) = erase(&world).await;
+        let refused = repair(&world, 1, &Repair::default()).await.unwrap_err();
+        assert!(refused.to_string().contains("remove erased bodies first"));
+        pause().await;
+        repair(&world, 1, &Repair::default()).await.unwrap();
+        world
+            .core(1)
+            .unwrap()
+            .remove_replaced_state()
+            .await
+            .unwrap();
+        let places = world.disks(1).1.contents();
+        let has_body = |bytes: &Bytes| bytes.windows(body.len()).any(|part| part == body);
+        assert!(!places.iter().flat_map(|(_, all)| all).any(has_body));
+        // Its Raft log still has the body.
+        assert_eq!(world.core(1).unwrap().status().erasures.count, 1);
+    });
+}
+
+#[test]
+fn only_members_get_a_state() {
+    run_with(6, Setup::THREE, |world| async move {
+        grown(&world).await;
+        let (core, open) = (world.core(1).unwrap(), Bytes::from_static(&[12, 0, 0]));
+        assert!(core.handle(2, Lane::Snapshot, open.clone()).await.is_ok());
+        assert!(core.handle(9, Lane::Snapshot, open).await.is_err());
+    });
+}

@@ -1,0 +1,74 @@
+//! Repairs the state of a node that has started. The steps are in `crate::repair`.
+
+use std::time::Duration;
+
+use cairn_ledger::epochs::Epochs;
+
+use super::Core;
+use crate::damage::DataError;
+use crate::repair::{Attempt, Node, Obstacle, Repair, Repaired};
+use crate::threads::run_blocking;
+
+/// How long a leader tries to hand over. If nobody takes over, it repairs its state as the leader.
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+impl Core {
+    /// The first error of a read or write that has shown damage in the state that is in use.
+    pub fn state_damage(&self) -> Option<String> {
+        self.shared.store.disk().damage().map(|it| it.to_string())
+    }
+
+    /// Makes one attempt to replace the state by another member's. A node that takes part goes on doing so. One that has
+    /// stopped must be started again afterwards.
+    pub async fn repair_state(&self, repair: &Repair) -> Result<Repaired, Obstacle> {
+        let shared = &self.shared;
+        // The damage can stop this node at any moment.
+        if shared.stopped.cause().is_none() {
+            shared.transfer.to_best(HANDOVER_TIMEOUT).await;
+        }
+        let reserved = shared.receiver.reserve_for_repair().await;
+        let attempt = Attempt {
+            _reserved: Some(reserved.ok_or(Obstacle::SnapshotArrives)?),
+            repair: repair.clone(),
+            me: shared.me,
+            chain: shared.chain.clone(),
+            epochs: Epochs::clone(&self.epochs().borrow()),
+            log: shared.log.clone(),
+            versions: shared.snapshots.versions().clone(),
+            network: shared.network.clone(),
+            old: Some((*shared.store).clone()),
+            node: Node::Started(shared.installer.clone(), shared.stopped.clone()),
+            io: shared.receiver.io,
+        };
+        attempt.run().await
+    }
+
+    /// Replaces all snapshots by one of the present state, because only they have a damaged file.
+    pub async fn replace_snapshots(&self) -> Result<(), DataError> {
+        let snapshots = self.shared.snapshots.clone();
+        let replace = move || {
+            let state_lock = snapshots.lock_state();
+            snapshots.discard_all()?;
+            drop(state_lock);
+            snapshots.snapshot_idle_tip()
+        };
+        run_blocking(self.shared.receiver.io, replace).await
+    }
+
+    /// Deletes the state that a repair has replaced, once nobody reads it. During an outage, the view may do so until the
+    /// next certificate.
+    pub async fn remove_replaced_state(&self) -> Result<(), DataError> {
+        loop {
+            let shared = self.shared.clone();
+            let remove = move || {
+                shared.cosigner.renew_view()?;
+                Ok::<_, DataError>(shared.snapshots.versions().remove_unused()?)
+            };
+            if run_blocking(self.shared.receiver.io, remove).await? {
+                return Ok(());
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! `cairn-node repair`: mends the data of a stopped node, which keeps its votes and its sign guard.
+//!
+//! A damaged Raft log is shortened to what follows a certified state. With a backup, the state is replaced, too.
+//! Everything is checked before the first change, and an interrupted repair is completed by the same command.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, bail, ensure};
+use cairn_consensus::backup::RestoredState;
+use cairn_consensus::fsck::check_continues;
+use cairn_consensus::{DataError, LogRepair};
+use cairn_ledger::chain::Chain;
+use cairn_platform::volume;
+use cairn_storage::database_versions::RESTORE_FOLDER;
+use cairn_storage::rocks::{self, StoppedState};
+use cairn_storage::{DamagedLog, Memory, StateStore};
+
+use super::TempFolder;
+use super::history::Standing;
+use super::restore::adopt;
+use super::source::Source;
+use super::verify::{describe_check, fetch};
+use crate::commands::fsck;
+use crate::config::{Config, setup};
+use crate::disk::data_folder::{self, DataFolder};
+use crate::disk::{backup_lock, mount};
+use crate::log;
+use crate::monitoring::last_fault;
+
+/// The flags of a repair.
+#[derive(Debug, clap::Args)]
+pub struct RepairArgs {
+    /// Replace the state with a backup from this folder, or from s3://bucket/prefix
+    #[arg(long, value_name = "PLACE")]
+    from: Option<String>,
+    /// The height of the backup; by default, the newest one that no restart has abandoned
+    #[arg(long, value_name = "HEIGHT", requires = "from")]
+    at: Option<u64>,
+    /// The member whose node made the backup (default: any)
+    #[arg(long, value_name = "N", requires = "from")]
+    member: Option<u64>,
+}
+
+impl RepairArgs {
+    /// The backup that the flags select, if there is one.
+    pub fn source(&self) -> Option<Source> {
+        let mut source = Source::newest_in(self.from.as_ref()?);
+        (source.at, source.member) = (self.at, self.member);
+        Some(source)
+    }
+}
+
+/// Repairs the Raft log with the node's own snapshots or state.
+pub fn repair_log(config: &Config) -> anyhow::Result<()> {
+    let (chain, data) = (setup::chain(config)?, &config.data);
+    check_has_log(data)?;
+    let _folder = DataFolder::of_stopped(data, &chain.id, config.member()?.raft_id)?;
+    match fsck::read_raft_log(data)? {
+        Ok(intact) => {
+            intact.check_guard()?;
+            log::print("raft       is intact, so nothing was changed");
+            log::print(format_args!(
+                "if the state is damaged, {}",
+                fsck::state_advice(config)
+            ));
+        }
+        Err(damage) => {
+            log::print(format_args!("damaged    {damage}"));
+            fsck::with_log_repair(config, &chain, &data.join("ledger"), |plan| {
+                replace_log(data, plan)
+            })?;
+            log::print("next: cairn-node run");
+        }
+    }
+    Ok(())
+}
+
+/// Replaces the state of a node by that of a backup, and repairs its Raft log with that if it is damaged.
+/// Beside a running node, it only says whether the backup will do.
+pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
+    let (chain, data, me) = (
+        setup::chain(config)?,
+        &config.data,
+        config.member()?.raft_id,
+    );
+    check_has_log(data)?;
+    let folder = match DataFolder::open(data, &chain.id, me) {
+        Err(data_folder::DataError::InUse { .. }) => None,
+        opened => Some(opened?),
+    };
+    let _lock = backup_lock::acquire(data)?;
+    let damage = if folder.is_some() {
+        fsck::read_raft_log(data)?.err()
+    } else {
+        None
+    };
+    if let Some(damage) = &damage {
+        log::print(format_args!("damaged    {damage}"));
+        // Without the votes, no backup helps, and reading one may take hours.
+        fsck::with_slots(data, |_| Ok(()))?;
+    }
+    let (store, history) = source.open(&chain, data).await?;
+    let backup = source.choose(&history, None)?;
+    ensure!(
+        backup.standing == Standing::Present,
+        "this node cannot continue from that backup: leave out --at"
+    );
+    let (part, height) = (
+        TempFolder(data.join(RESTORE_FOLDER)),
+        backup.manifest.height,
+    );
+    let RestoredState { checked, .. } =
+        fetch(&store, &chain, &backup.manifest, None, &part.0, config).await?;
+    check_reaches_log(&chain, data, &part.0)?;
+    let Some(folder) = folder else {
+        bail!(
+            "stop the node first, and repeat this command: it or another command uses {}. Nothing was changed. The \
+             backup of height {height} will do, unless the node shortens its Raft log before you stop it",
+            data.display()
+        );
+    };
+    if damage.is_some() {
+        // The state comes first, because the shortened log needs it.
+        fsck::with_log_repair(config, &chain, &part.0, |plan| {
+            replace_state(&part, &folder)?;
+            replace_log(data, plan)
+        })?;
+    } else {
+        replace_state(&part, &folder)?;
+    }
+    log::print(format_args!(
+        "member {me} has the ledger up to height {height}: {}",
+        describe_check(&checked)
+    ));
+    log::print("next: cairn-node run; the others send it the newer blocks");
+    Ok(())
+}
+
+fn check_has_log(data: &Path) -> anyhow::Result<()> {
+    ensure!(
+        mount::holds(data, "raft"),
+        "{} contains no Raft log or sign guard, so there is nothing to repair: a new member begins with cairn-node restore, and one that lost its disk with cairn-node recover",
+        data.display()
+    );
+    Ok(())
+}
+
+/// Fails if the node's Raft log does not continue the state in the folder `ledger`.
+fn check_reaches_log(chain: &Chain, data: &Path, ledger: &Path) -> anyhow::Result<()> {
+    // A running node may replace a file while it is read, so no failure here shows damage.
+    const UNKNOWN: &str = "the Raft log could not be read, so it is unknown whether the backup will do. Run the command again";
+    let raft = fsck::open_raft_log(data).context(UNKNOWN)?;
+    let log = DamagedLog::open(&raft).context(UNKNOWN)?;
+    let state = StateStore::open(
+        StoppedState::new(ledger, &Memory::new()).open(None)?,
+        &chain.id,
+    )?;
+    check_continues(
+        log.purged().map(|(index, _)| index),
+        log.last_signed()?,
+        &state,
+    )
+    .context("this node cannot continue from that backup: use a newer one, from any member")
+}
+
+fn replace_log(data: &Path, plan: &LogRepair<'_>) -> anyhow::Result<()> {
+    rocks::replace_raft_log::<DataError>(&data.join("raft"), |new| plan.copy_to(new)).context(
+        "the repair of the Raft log was not finished. Nothing is lost: remove this cause, and run the command again",
+    )?;
+    last_fault::forget(data);
+    log::print(format_args!(
+        "repaired   the Raft log keeps the vote, the sign guard and the {} entries after block {}",
+        plan.entries, plan.height
+    ));
+    Ok(())
+}
+
+fn replace_state(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
+    if mount::holds(folder.path(), "ledger") {
+        log::print(format_args!(
+            "the damaged state is in {}: delete it once the node runs again",
+            set_aside(folder)?.display()
+        ));
+    }
+    adopt(part, folder)
+}
+
+/// Moves the state out of the way, and returns where it is. That of a volume stays on the volume.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
+fn set_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
+    let ledger = folder.path().join("ledger");
+    let names = (1..u32::MAX).map(|n| format!("ledger.damaged-{n}"));
+    let (beside, inside) = names
+        .map(|name| (folder.path().join(&name), ledger.join(name)))
+        .find(|(beside, inside)| !beside.exists() && !inside.exists())
+        .context("there is no unused folder name for the damaged state")?;
+    // A folder with mounts in it could be renamed, but would take them along.
+    if !mount::has_own_disk(&ledger) && fs::rename(&ledger, &beside).is_ok() {
+        return Ok(beside);
+    }
+    volume::move_contents(&ledger, &inside)
+        .with_context(|| format!("cannot move {}", ledger.display()))?;
+    Ok(inside)
+}

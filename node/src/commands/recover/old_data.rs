@@ -1,0 +1,102 @@
+//! Judges what is left in the data folder, and moves it into `old` if no node can use it any more.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context as _, bail, ensure};
+use cairn_consensus::lost_disk::{self, RaftContent};
+use cairn_platform::{sync_folder, volume};
+use cairn_storage::{Disk, Memory, Purpose, RocksDisk, wait_until_closed};
+
+use crate::commands::fsck;
+use crate::disk::data_folder::{self, DataFolder};
+use crate::disk::{CLOSE_TIMEOUT, mount};
+
+/// What is moved. The Raft log goes last, so that a command that is interrupted finds the folder unusable again.
+/// The owner and the changes of members stay, because they are still true.
+const PARTS: [&str; 4] = ["ledger", "index", "inbox", "raft"];
+
+/// Why the data in the folder are unusable. `None`: the recovery can begin or continue with them. Fails if they are
+/// intact, or if that is unknown.
+pub(super) fn why_unusable(folder: &DataFolder) -> anyhow::Result<Option<&'static str>> {
+    let (data, raft) = (folder.path(), folder.path().join("raft"));
+    ensure!(
+        raft.exists() || !raft.is_symlink(),
+        "{} is a link to a missing folder. Mount its disk, or remove the link if that is lost",
+        raft.display()
+    );
+    if !mount::holds(data, "raft") {
+        // The state of a node that has not run comes from a backup, and was verified.
+        let has_run = data_folder::recorded_members(data).is_some();
+        return Ok((has_run && mount::holds(data, "ledger")).then_some("its Raft log is missing"));
+    }
+    let content = fsck::read_raft_log(data).and_then(|read| {
+        read?;
+        Ok(lost_disk::inspect(open(folder)?)?)
+    });
+    wait_until_closed(CLOSE_TIMEOUT);
+    match content {
+        Ok(RaftContent::Unused) => Ok(None),
+        Ok(RaftContent::Outdated) => Ok(Some("it is older than what this member has signed")),
+        Ok(RaftContent::InUse) => bail!(
+            "{} has this member's votes and signatures, so they were kept. Start the node; if it reaches no member, first \
+             run this command with --node. If it is an old copy, the node finds that out and stops taking part: then \
+             stop it, and run this command again",
+            data.display()
+        ),
+        Err(error) if error.chain().any(cairn_consensus::is_damage) => {
+            Ok(Some("its Raft log is damaged"))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// Makes the node of this folder recover at its next start.
+pub(super) fn mark(folder: &DataFolder) -> anyhow::Result<()> {
+    let data = folder.path().display();
+    let begun = open(folder).and_then(|raft| Ok(lost_disk::begin(raft)?));
+    let is_marked = begun.with_context(|| format!("cannot use the Raft log in {data}"))?;
+    ensure!(is_marked, "{data} has this member's votes and signatures");
+    Ok(())
+}
+
+fn open(folder: &DataFolder) -> anyhow::Result<Arc<dyn Disk>> {
+    let path = folder.path().join("raft");
+    Ok(Arc::new(RocksDisk::open(
+        &path,
+        Purpose::RaftLog,
+        &Memory::new(),
+    )?))
+}
+
+/// Moves the node's data into `old`, and returns that folder. Nothing there is overwritten.
+pub(super) fn move_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
+    let (data, old) = (folder.path(), folder.path().join("old"));
+    let cannot = |path: &Path| format!("cannot move {} into {}", path.display(), old.display());
+    cairn_platform::create_private_folder(&old).with_context(|| cannot(data))?;
+    for part in PARTS {
+        let from = data.join(part);
+        if !volume::has_files(&from) {
+            continue;
+        }
+        let numbered = (2..u32::MAX).map(|n| format!("{part}-{n}"));
+        let mut names = [part.to_owned()].into_iter().chain(numbered);
+        let name = names.find(|name| !old.join(name).exists());
+        let to = old.join(name.with_context(|| cannot(&from))?);
+        let moved = move_folder(&from, &to).and_then(|()| sync_folder(&old));
+        moved
+            .and_then(|()| sync_folder(data))
+            .with_context(|| cannot(&from))?;
+    }
+    data_folder::forget_members(data).with_context(|| cannot(data))?;
+    Ok(old)
+}
+
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
+fn move_folder(from: &Path, to: &Path) -> std::io::Result<()> {
+    // A mount or a link stays where it is, for the new data.
+    if !mount::has_own_disk(from) && std::fs::rename(from, to).is_ok() {
+        return Ok(());
+    }
+    volume::move_contents(from, to)
+}

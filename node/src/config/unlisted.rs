@@ -1,0 +1,192 @@
+//! Looks further for keys that the recorded members do not list: in the node's state, and then by asking the members.
+//!
+//! Such a node is new, was restored, was stopped during the rotation of its keys, has lost its data, or has wrong
+//! keys. A certified change proves its number. That of a prepared change rests on the word of most members,
+//! which is enough, because the change is activated only after the node has proved both keys and that number.
+
+use std::fmt::Write as _;
+
+use anyhow::{bail, ensure};
+use cairn_ledger::epochs::Standing;
+use cairn_ledger::{checkpoint, header, members};
+use cairn_proto::v1;
+use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
+
+use super::setup::{KeyRefusal, Setup};
+use super::{Config, Role};
+use crate::disk::data_folder::{self, DataError, DataFolder, NO_NUMBER};
+use crate::disk::mount;
+use crate::peers::enquiry::{self, Answers};
+
+impl Config {
+    /// Gives a member without a number the one that its state or the members have for its keys, and returns the
+    /// setup that has it. `None`: nothing had to be found, or the data disk is missing, which has the answer.
+    pub fn find_number(&mut self) -> anyhow::Result<Option<Setup>> {
+        let mut strict = self.clone();
+        let (Role::Member(member), Role::Member(asking)) = (&mut self.role, &mut strict.role)
+        else {
+            return Ok(None);
+        };
+        if member.raft_id != NO_NUMBER || mount::check(&self.data).is_err() {
+            return Ok(None);
+        }
+        asking.joining = false;
+        let setup = Setup::load(&strict)?;
+        member.raft_id = setup.settings.raft_id;
+        member.peers.remove(&member.raft_id);
+        Ok(Some(setup))
+    }
+}
+
+impl Setup {
+    /// Fails unless the members list this node, or a recorded or prepared change does.
+    pub(super) fn look_further(&mut self) -> anyhow::Result<()> {
+        mount::check(&self.data)?;
+        if mount::holds(&self.data, "ledger") {
+            let owner = data_folder::owner(&self.data).unwrap_or(NO_NUMBER);
+            match DataFolder::open(&self.data, &self.chain.id, owner) {
+                Err(DataError::InUse { .. }) => return self.check_beside_running_node(),
+                // The start reports a folder or a state that it cannot use.
+                Ok(folder) if self.learn_from_state(&folder).unwrap_or(false) => {
+                    return Ok(self.check()?);
+                }
+                _ => {}
+            }
+        }
+        let answers = self.ask_members(enquiry::USUAL_TIME, |answers| {
+            self.is_known_to(answers) || self.prepared_number(answers).is_some()
+        })?;
+        self.learn(answers.epochs.changes_after(0));
+        self.check()?;
+        if self.standing() == Standing::NotListed {
+            let Some(raft_id) = self.prepared_number(&answers) else {
+                bail!(self.not_listed(Some(&answers)));
+            };
+            self.settings.raft_id = raft_id;
+        }
+        // The rollback check would stop this node, too, but only after it has filled the folder below a mount.
+        ensure!(
+            mount::holds(&self.data, "raft") || !self.has_cosigned(&answers),
+            "member {} has cosigned before, and this node has no record of that. {}",
+            self.settings.raft_id,
+            mount::advice(&self.data)
+        );
+        Ok(())
+    }
+
+    /// Asks the members, until their answers are enough or `limit` has passed.
+    pub fn ask_members(
+        &self,
+        limit: std::time::Duration,
+        is_enough: impl Fn(&Answers) -> bool + Sync,
+    ) -> anyhow::Result<Answers> {
+        enquiry::ask(self.peers(), self.epochs.clone(), limit, is_enough)
+    }
+
+    /// Whether a member that lists the keys in use has answered, or the members have ended them.
+    pub fn is_known_to(&self, answers: &Answers) -> bool {
+        let (epochs, mut node) = (&answers.epochs, self.node_keys());
+        if node.raft_id == NO_NUMBER {
+            let mut sets = (0..=epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
+            let found = sets.find_map(|set| self.installed.number_in(set));
+            node.raft_id = found.unwrap_or(NO_NUMBER);
+        }
+        match epochs.standing(&node) {
+            Standing::Member => !answers.by_member.is_empty(),
+            standing => standing.has_ended(),
+        }
+    }
+
+    /// Adds what the state knows. Returns whether that settles this node's standing.
+    pub fn learn_from_state(&mut self, folder: &DataFolder) -> anyhow::Result<bool> {
+        let versions = RocksDatabaseVersions::open(&folder.path().join("ledger"), &Memory::new())?;
+        let state = StateStore::open(versions.current()?, &self.chain.id)?;
+        self.learn(cairn_consensus::stored_epochs(&self.chain, &state)?.changes_after(0));
+        if self.standing() != Standing::NotListed {
+            return Ok(true);
+        }
+        // The number in a backup's prepared change may be outdated, so only a node that has one goes by that.
+        let coming = [members::newest(&state)?, members::last_prepared(&state)?];
+        let (next, node) = (self.epochs.newest().epoch + 1, self.node_keys());
+        let mut coming = coming.iter().flatten();
+        Ok(coming.any(|set| set.epoch == next && node.is_in(set)))
+    }
+
+    /// A running node has the state, and would be disconnected by questions under its own key. It keeps the recorded
+    /// members up to date, unless it is of a release that records none.
+    fn check_beside_running_node(&self) -> anyhow::Result<()> {
+        let raft_id = self.settings.raft_id;
+        let is_recorded = self.data.join(data_folder::EPOCHS).exists();
+        if raft_id == NO_NUMBER || (is_recorded && self.epochs.has(raft_id)) {
+            bail!(self.not_listed(None));
+        }
+        Ok(())
+    }
+
+    /// The number that a prepared change gives this node, unless it has another one.
+    fn prepared_number(&self, answers: &Answers) -> Option<u64> {
+        let new = answers.number().filter(|it| !answers.epochs.had(*it));
+        new.filter(|it| [NO_NUMBER, *it].contains(&self.settings.raft_id))
+    }
+
+    /// Whether a member shows a valid cosignature of this one.
+    fn has_cosigned(&self, answers: &Answers) -> bool {
+        let signer = |notice: &v1::CosignatureNotice| {
+            let epoch = header::read(&self.chain.id, &notice.header).ok()?.epoch;
+            let (set, hash) = (
+                self.epochs.set(epoch)?,
+                checkpoint::header_hash(&notice.header),
+            );
+            let cosignature = notice.cosignature.as_ref()?;
+            let signer = checkpoint::verify_cosignature(set, &self.chain.id, &hash, cosignature);
+            Some(signer.ok()?.raft_id)
+        };
+        let mut shown = answers.by_member.values().flat_map(|it| &it.cosigned);
+        shown.any(|notice| signer(notice) == Some(self.settings.raft_id))
+    }
+
+    /// Says which key is not listed, what the members have answered, and what to do.
+    pub fn not_listed(&self, answers: Option<&Answers>) -> KeyRefusal {
+        let (settings, node) = (&self.settings, self.node_keys());
+        let mut detail = String::new();
+        if mount::is_unused(&self.data) {
+            let _ = write!(detail, "{}. Otherwise: ", mount::advice(&self.data));
+        }
+        let own = self.epochs.member(node.raft_id);
+        let (purpose, path) = if own.is_some_and(|it| it.cosign_key[..] == node.cosign_key) {
+            ("network", settings.network_key.display())
+        } else {
+            ("cosign", settings.cosign_key.display())
+        };
+        let told = answers.and_then(Answers::number);
+        let _ = match (own, told.filter(|it| !self.epochs.had(*it))) {
+            (_, Some(told)) => write!(
+                detail,
+                "the members know this node as member {told}, not {}: remove raft_id from its settings, and give it \
+                 an empty data folder",
+                node.raft_id
+            ),
+            (Some(own), None) => write!(
+                detail,
+                "{path} is not the {purpose} key that the ledger lists for member {}, {}, as far as this node knows: \
+                 point {purpose}_key at the key that cairn member show lists",
+                own.raft_id, own.institution
+            ),
+            (None, None) => write!(
+                detail,
+                "the ledger lists no member with the key {path}, as far as this node knows: compare both key files \
+                 with cairn member show. A new member starts once its change is certified or prepared. If all members \
+                 have other keys or addresses than in the genesis, it begins with cairn-node restore"
+            ),
+        };
+        if let Some(answers) = answers.filter(|it| it.by_member.is_empty()) {
+            detail.push_str(
+                ". No member has answered: they do not know its network key, or are not reached",
+            );
+            for problem in &answers.problems {
+                let _ = write!(detail, "; {problem}");
+            }
+        }
+        KeyRefusal::NotListed { detail }
+    }
+}

@@ -1,0 +1,484 @@
+//! What an operator does about each cause: advice in words, and the commands that follow it.
+//!
+//! The commands are lines for a shell, to be run in their order until one fails. What cannot be typed on this
+//! machine is a comment.
+
+use cairn_ledger::epochs::Epochs;
+use cairn_ledger::policy;
+use cairn_proto::v1;
+use rustix::process::geteuid;
+use serde_json::{Value, json};
+
+use super::deployment::{Deployment, Supervisor, quoted};
+use crate::cause::Cause;
+use crate::config::Config;
+use crate::config::keys::{self, KeyError};
+use crate::config::setup::{self, Setup};
+use crate::disk::{data_folder, mount};
+use crate::self_repair;
+
+/// The place of the backups. A shell runs no command with it while the variable is unset.
+const PLACE: &str = "\"${BACKUP_TO:?}\"";
+const BACKUP_SETTINGS: &str = "/etc/cairn/backup.env";
+
+/// What to do next. Both parts are empty if the fault's own text says all.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Remedy {
+    cause: Cause,
+    /// What to do or to decide before the commands.
+    advice: String,
+    commands: Vec<String>,
+}
+
+/// One part of a remedy, before it is known how the node is run.
+enum Step {
+    Stop,
+    /// Stops the node only if it could start again, also if all lines are pasted at once.
+    CheckAndStop,
+    /// Starts the node, unless it still runs.
+    Start,
+    /// A subcommand of `cairn-node`.
+    Node(&'static str),
+    /// The same, followed by the place of the backups.
+    WithBackups(&'static str),
+    /// The package's unit, or else the subcommand that it runs with the place of the backups.
+    Unit(&'static str, &'static str),
+    Shell(String),
+}
+
+use Step::{CheckAndStop, Node, Shell, Start, Stop, Unit, WithBackups};
+
+const BACKUP: Step = Unit("cairn-backup", "backup --to");
+const VERIFY: Step = Unit("cairn-verify-backup", "backups --verify --from");
+
+impl Remedy {
+    /// The remedy for a node that is run like this. `config` is `None` if its settings are unusable.
+    pub fn of(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> Remedy {
+        let (advice, steps) = plan(cause, deployment, config);
+        let commands = commands(steps, deployment);
+        Remedy {
+            cause,
+            advice,
+            commands,
+        }
+    }
+
+    /// The lines for people.
+    pub fn lines(&self) -> Vec<String> {
+        let advice = Some(&self.advice).filter(|advice| !advice.is_empty());
+        let lines = advice.into_iter().chain(&self.commands).enumerate();
+        let label = |index| if index == 0 { "next" } else { "" };
+        lines
+            .map(|(index, line)| format!("{:<7}{line}", label(index)))
+            .collect()
+    }
+
+    /// A message, followed by these lines.
+    pub fn after(&self, message: impl std::fmt::Display) -> String {
+        [vec![format!("{message:#}")], self.lines()]
+            .concat()
+            .join("\n")
+    }
+
+    /// Adds the keys `cause`, `advice` and `next` to a report for programs.
+    pub fn add_to(remedy: Option<&Remedy>, report: &mut Value) {
+        report["cause"] = json!(remedy.map(|it| it.cause.key()));
+        report["advice"] = json!(remedy.map_or("", |it| &it.advice));
+        report["next"] = json!(remedy.map_or(&[][..], |it| &it.commands));
+    }
+}
+
+#[rustfmt::skip]
+fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (String, Vec<Step>) {
+    let data = deployment.in_data("");
+    let (advice, steps) = match cause {
+        Cause::DiskNotMounted => (
+            "Mount the disk, or correct data in the settings. Nothing is lost by this, so do not replace the node. If \
+             the disk is gone for good, mount a new one, and run doctor again",
+            // A node that runs nevertheless has the folder below the mount point open.
+            vec![Stop, Shell(mount_command(deployment)), Start],
+        ),
+        Cause::ForeignFiles => {
+            let user = deployment.other_user.unwrap_or(geteuid().as_raw());
+            ("As root, give the files to the node's user", vec![Shell(format!("chown -R {user} {data}")), Start])
+        }
+        Cause::OtherFolder => ("Correct data, raft_id or genesis in the settings", vec![Node("check"), Start]),
+        Cause::TwoHistories => (
+            "Restart no node, and delete nothing. Save the evidence, and call the other institutions \
+             (docs/emergencies.md, A member signed two histories)",
+            vec![Shell(deployment.save_log()), on_office_computer("cairn audit evidence --out equivocation.evidence")],
+        ),
+        Cause::Removed => ("Leave this node stopped", vec![Stop]),
+        Cause::DiskFull => (
+            "Free 256 MiB or more, or enlarge the file system. In the data folder, only ledger.damaged-* may be \
+             deleted. No data are lost, and a node that runs continues by itself",
+            vec![Shell(format!("df -h {data}")), Start],
+        ),
+        Cause::DataLost => {
+            let (advice, steps) = Return::of(config).plan();
+            let first = "If this node's newest data still exist, mount their disk or correct data in the settings, and \
+                         only start it again";
+            return (format!("{first}. If they are lost: {advice}"), steps);
+        }
+        Cause::LogDamaged => {
+            let (otherwise, _) = Return::of(config).plan();
+            let advice = format!("If dmesg shows errors of the disk, move the data to another one first. If repair refuses: {otherwise}");
+            return (advice, vec![Stop, Node("repair"), Start]);
+        }
+        Cause::StateMissing => (
+            "If ledger/ was only moved, put it back, and only start the node. Otherwise, a recent backup of any member \
+             will do",
+            vec![Stop, WithBackups("repair --from"), Start],
+        ),
+        // What has prevented the repair may have passed. Otherwise the running node says so.
+        Cause::StateDamaged if !deployment.is_running && config.is_some_and(|it| self_repair::refusal(it).is_none()) => {
+            return plan(Cause::Repairing, deployment, config);
+        }
+        Cause::StateDamaged => (
+            "If dmesg shows errors of the disk, move the data to another one first. A recent backup of any member will \
+             do for the repair",
+            vec![Stop, WithBackups("repair --from"), Start],
+        ),
+        Cause::Repairing => (
+            "While the node runs, it repairs its state without a command. If it cannot, doctor soon says so",
+            vec![Start],
+        ),
+        Cause::Repaired => (
+            "As root, look for errors of the disk. If there are any, move the data to another one",
+            vec![Shell("dmesg --level=err,crit".to_owned())],
+        ),
+        Cause::NextKeyFile => ("Correct that file, or remove it", vec![Node("check")]),
+        Cause::OldKeys => {
+            let setup = config.and_then(|config| Setup::read(config).ok());
+            let command = setup.as_ref().and_then(super::next_keys::command_to_replace_old_keys);
+            ("As root, replace the old key files; the node needs no restart", Vec::from_iter(command.map(Shell)))
+        }
+        Cause::CopyDamaged => {
+            let is_member = config.is_some_and(|config| config.member().is_ok());
+            let folder = deployment.in_data(if is_member { "index" } else { "map" });
+            // The folder itself may be a mount point or a link.
+            let empty = Shell(format!("find {folder}/ -mindepth 1 -delete"));
+            ("The node builds this folder again", vec![Stop, empty, Start])
+        }
+        Cause::WrongUser => ("Only the node's user can check the rest", vec![Node("doctor")]),
+        Cause::Settings => ("Correct the setting (docs/reference/settings.md)", vec![Node("check"), Start]),
+        Cause::Genesis => (
+            "Copy the genesis file from another member. If it is the same, upgrade this program",
+            vec![Node("check"), Start],
+        ),
+        Cause::FolderUnusable => ("Correct what the message names; no data are lost", vec![Node("check --strict"), Start]),
+        Cause::FolderInUse => ("If that process is this node, it runs already", vec![Node("status")]),
+        Cause::KeyAccess => (
+            "Only the node's user may own and read its key files",
+            key_cures(config).into_iter().chain([Node("check"), Start]).collect(),
+        ),
+        Cause::KeyFile => (
+            "Install the key file from your spare copy. Without one, have the member replaced (docs/emergencies.md, A \
+             member is lost)",
+            vec![Node("check"), Start],
+        ),
+        Cause::KeysReplaced => (
+            "Install the key files that were made for this change in the folder next, beside the present ones \
+             (docs/members.md). A node that runs then switches by itself. If they have replaced the present files, restart it",
+            vec![Start],
+        ),
+        // A running node may have the only copy of keys that a rotation still needs.
+        Cause::WrongKeys => (
+            "Install this member's own key files, which cairn member show lists, or correct raft_id. If the files are \
+             those of a rotation, keep the node running until that is certified. If they are right, and no member \
+             answers, see docs/emergencies.md, Recover a member",
+            vec![CheckAndStop, Start],
+        ),
+        Cause::WrongRaftId => (
+            "Remove raft_id from the settings, and let data name an empty folder",
+            vec![Stop, Node("check"), Start],
+        ),
+        Cause::TlsFiles => ("Correct the certificate or its key", vec![Node("check"), Start]),
+        Cause::AddressMissing | Cause::PortUnusable => (
+            "Make the address available, or correct the setting",
+            vec![Node("check --strict"), Start],
+        ),
+        Cause::UpgradeNeeded => ("Install the newer release (docs/upgrades.md)", vec![Stop, Start]),
+        Cause::RecoveryRefused => match Return::of(config) {
+            Return::Recover => ("Do what the message says; this node cannot take part before", vec![Stop]),
+            other => return other.plan(),
+        },
+        Cause::StorageFailed => (
+            "Read dmesg, and move the data to another disk if it shows errors. If fsck finds damage, it names the repair",
+            vec![Stop, Node("fsck"), Start],
+        ),
+        Cause::Panic => (
+            "This is a bug: report it with the log (SECURITY.md). If it occurs again, leave the node as it is until a \
+             release corrects it",
+            vec![Shell(deployment.save_log()), Stop, Start],
+        ),
+        Cause::Failed => ("Remove the cause that the message or an earlier error in the log names", vec![Stop, Start]),
+        Cause::Hangs => (
+            "A node that is starting answers later, and its log says what it waits for. Otherwise read dmesg, and \
+             restart it",
+            vec![Stop, Start],
+        ),
+        Cause::NotRunning => ("", vec![Start]),
+        Cause::OtherGenesis => (
+            "Compare the chain with the other operators: all need the same genesis file. Whoever has another one stops \
+             the node, installs the right file, and starts it with an empty data folder",
+            vec![Node("check")],
+        ),
+        Cause::CanResume => (
+            "Start the missing member. Run this command instead only if nobody has restored the data folder, or reset \
+             the machine to a snapshot",
+            vec![Node("resume --disk-not-restored")],
+        ),
+        Cause::MembersAbsent => (
+            "Have the operators of the missing members run cairn-node doctor. If all are missing, check this machine's \
+             network first. If this node has lost its data, see docs/emergencies.md, The disk is lost or damaged",
+            vec![],
+        ),
+        Cause::NotFormed => ("Once, on one node, when all members run", vec![Node("init")]),
+        Cause::Clock => ("", vec![Shell("timedatectl set-ntp true".to_owned())]),
+        Cause::FolderReadable => ("", vec![Shell(format!("chmod 700 {data}"))]),
+        Cause::TlsKeyReadable => {
+            let files = config.into_iter().flat_map(super::machine::readable_tls_keys);
+            ("", files.map(|path| Shell(format!("chmod o= {}", quoted(&path.to_string_lossy())))).collect())
+        }
+        Cause::LowSpace => ("", vec![Shell(format!("df -h {data}"))]),
+        Cause::BackupMissing if deployment.supervisor == Supervisor::Systemd => (
+            "Name a folder on another disk, or a bucket, as BACKUP_TO in /etc/cairn/backup.env (docs/backups.md)",
+            vec![Shell("systemctl enable --now cairn-backup.timer".to_owned()), BACKUP],
+        ),
+        Cause::BackupMissing | Cause::BackupOld => ("Have this done every day (docs/backups.md)", vec![BACKUP]),
+        Cause::BackupFailed => ("Remove the cause that the message names", vec![BACKUP]),
+        Cause::VerificationFailed => ("A new backup replaces damaged files", vec![BACKUP, VERIFY]),
+        Cause::BackupUnverified => ("Have this done every week (docs/backups.md)", vec![VERIFY]),
+        // These pass by themselves, or their text says what to change.
+        Cause::ReplicaStopped
+        | Cause::Leaving
+        | Cause::Joining
+        | Cause::Recovering
+        | Cause::SourceFails
+        | Cause::CatchingUp
+        | Cause::SlowLink
+        | Cause::ErasureSlow
+        | Cause::Certificate
+        | Cause::SlowDisk
+        | Cause::Memory
+        | Cause::OpenFiles => ("", vec![]),
+    };
+    (advice.to_owned(), steps)
+}
+
+fn commands(steps: Vec<Step>, deployment: &Deployment) -> Vec<String> {
+    let is_packaged = deployment.supervisor == Supervisor::Systemd;
+    let (mut lines, mut is_running) = (Vec::new(), deployment.is_running);
+    let mut place = Some(if is_packaged {
+        format!("set -a; . {BACKUP_SETTINGS}; set +a")
+    } else {
+        "# set BACKUP_TO to the folder or the bucket of the backups".to_owned()
+    });
+    for step in steps {
+        match step {
+            Stop => {
+                lines.extend(deployment.stop());
+                is_running = false;
+            }
+            CheckAndStop => {
+                let check = deployment.node("check");
+                lines.push(match deployment.stop() {
+                    None => check,
+                    Some(comment) if comment.starts_with('#') => {
+                        format!("{check} {comment}, if this passes")
+                    }
+                    Some(stop) => format!("{check} && {stop}"),
+                });
+                is_running = false;
+            }
+            Start => lines.extend((!is_running).then(|| deployment.start())),
+            Node(arguments) => lines.push(deployment.node(arguments)),
+            // After a failure, `systemctl start` would wait for the unit's own next attempt.
+            Unit(unit, _) if is_packaged => lines.push(format!("systemctl restart {unit}")),
+            WithBackups(arguments) | Unit(_, arguments) => {
+                // First, so that no node is stopped for a command that cannot follow.
+                if let Some(place) = place.take() {
+                    lines.insert(0, place);
+                }
+                lines.push(deployment.node(&format!("{arguments} {PLACE}")));
+            }
+            Shell(line) => lines.push(line),
+        }
+    }
+    lines
+}
+
+fn on_office_computer(command: &str) -> Step {
+    Shell(format!("# on the office computer: {command}"))
+}
+
+fn mount_command(deployment: &Deployment) -> String {
+    match deployment.data.as_deref().and_then(mount::first_missing) {
+        Some(mount_point) => format!("mount {}", quoted(&mount_point.to_string_lossy())),
+        None => "mount -a".to_owned(),
+    }
+}
+
+/// The commands that correct the owner or the mode of the node's key files.
+fn key_cures(config: Option<&Config>) -> Vec<Step> {
+    let Some(member) = config.and_then(|config| config.member().ok()) else {
+        return Vec::new();
+    };
+    let errors = [
+        keys::network(&member.network_key).err(),
+        keys::cosign(&member.cosign_key).err(),
+    ];
+    let cure = |error| match error {
+        KeyError::Unfit { path, unfit } => unfit.cure(&path.to_string_lossy()).map(Shell),
+        _ => None,
+    };
+    errors.into_iter().flatten().filter_map(cure).collect()
+}
+
+/// How a member returns that has lost its votes and signatures.
+#[derive(Debug, PartialEq, Eq)]
+enum Return {
+    Recover,
+    /// With the member's number.
+    Replace(u64),
+    RestartLedger,
+}
+
+impl Return {
+    /// Goes by the members that the node knew last. If they are unknown, `recover` learns the policy, and checks it.
+    fn of(config: Option<&Config>) -> Return {
+        let known = || {
+            let config = config?;
+            let changes = data_folder::recorded_epochs(&config.data);
+            let epochs = Epochs::follow(&setup::chain(config).ok()?, &changes).ok()?;
+            Some(Return::under(
+                epochs.newest(),
+                config.member().ok()?.raft_id,
+            ))
+        };
+        known().unwrap_or(Return::Recover)
+    }
+
+    fn under(set: &v1::MemberSet, me: u64) -> Return {
+        let others: Vec<_> = set.members.iter().filter(|it| it.raft_id != me).collect();
+        if others.len() == set.members.len() || policy::is_safe_without(set, me) {
+            Return::Recover
+        } else if policy::satisfies(set, &others) {
+            Return::Replace(me)
+        } else {
+            Return::RestartLedger
+        }
+    }
+
+    fn plan(self) -> (String, Vec<Step>) {
+        let (advice, steps) = match self {
+            Return::Recover => (
+                "make sure that no other node with this member's keys runs or will be started, and that all other \
+                 members run. Then cairn-node recover brings the member back (docs/emergencies.md, Recover a member)",
+                vec![Stop, Node("recover --old-node-is-off"), Start],
+            ),
+            Return::Replace(me) => (
+                "the policy does not let this member recover, but the others certify without it. Have them replace it \
+                 (docs/emergencies.md, A member is lost)",
+                vec![
+                    Stop,
+                    on_office_computer("cairn member rekey member.card --out new"),
+                    on_office_computer(&format!(
+                        "cairn member propose --remove {me} --card new/member.card --key office.key --out replace.draft"
+                    )),
+                ],
+            ),
+            Return::RestartLedger => (
+                "the policy does not let this member recover, and the others cannot certify without it. All \
+                 institutions have to restart the ledger (docs/restart.md)",
+                vec![Stop],
+            ),
+        };
+        (advice.to_owned(), steps)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_policy_decides_how_a_member_returns() {
+        let under = |threshold, count, min_roles| {
+            let member = |raft_id| v1::Member {
+                raft_id,
+                institution: format!("Institution {raft_id}"),
+                role: if raft_id == 1 { 1 } else { 2 },
+                ..Default::default()
+            };
+            let set = v1::MemberSet {
+                epoch: 0,
+                members: (1..=count).map(member).collect(),
+                policy: Some(v1::QuorumPolicy {
+                    threshold,
+                    min_roles,
+                    detect_only: false,
+                }),
+            };
+            Return::under(&set, 1)
+        };
+        assert_eq!(under(3, 3, 1), Return::Recover);
+        assert_eq!(under(4, 5, 1), Return::Recover);
+        assert_eq!(under(3, 4, 1), Return::Replace(1));
+        assert_eq!(under(2, 3, 1), Return::Replace(1));
+        assert_eq!(under(3, 4, 2), Return::RestartLedger);
+    }
+
+    #[test]
+    fn a_node_is_stopped_for_its_keys_only_if_it_can_start_with_the_installed_ones() {
+        let running = Deployment {
+            supervisor: Supervisor::Systemd,
+            flags: String::new(),
+            data: None,
+            other_user: None,
+            is_running: true,
+            pid: None,
+        };
+        for cause in [Cause::WrongKeys, Cause::KeyFile, Cause::KeyAccess] {
+            let commands = Remedy::of(cause, &running, None).commands;
+            let is_guarded = |line: &String| !line.contains("stop") || line.contains("check && ");
+            assert!(commands.iter().all(is_guarded), "{commands:?}");
+        }
+    }
+
+    #[test]
+    fn commands_fit_the_way_the_node_is_run() {
+        let repair = |supervisor, pid: Option<i32>| {
+            let deployment = Deployment {
+                supervisor,
+                flags: " --config /a.toml".to_owned(),
+                data: Some("/the data".into()),
+                other_user: None,
+                is_running: pid.is_some(),
+                pid,
+            };
+            Remedy::of(Cause::StateDamaged, &deployment, None).commands
+        };
+        let command = "cairn-node repair --from \"${BACKUP_TO:?}\" --config /a.toml";
+        assert_eq!(
+            repair(Supervisor::Systemd, Some(7)),
+            [
+                "set -a; . /etc/cairn/backup.env; set +a",
+                "systemctl stop cairn-node",
+                &format!("runuser -u cairn-node -- {command}"),
+                "systemctl start cairn-node",
+            ]
+        );
+        let run = "cairn-node run --config /a.toml";
+        let stop = "kill 7 && flock '/the data/lock' true";
+        assert_eq!(
+            repair(Supervisor::Operator, Some(7))[1..],
+            [stop, command, run]
+        );
+        assert_eq!(repair(Supervisor::Operator, None)[1..], [command, run]);
+        let mut in_container = repair(Supervisor::Container, Some(1));
+        in_container.retain(|line| !line.starts_with('#'));
+        assert_eq!(in_container, [command]);
+    }
+}

@@ -1,0 +1,43 @@
+//! A node replaces its damaged state without a command. The simulator's `self_repair` has dishonest senders and kills.
+
+use std::fs;
+
+use crate::cluster::{Cluster, eventually};
+use crate::diagnoses::damage_largest_table;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_running_node_repairs_a_damaged_table_but_only_once_a_day() {
+    // Every receipt needs the node's cosignature.
+    let mut cluster = Cluster::with_threshold(4);
+    cluster.form().await;
+    let first = cluster.certified(1, cluster.evidence(1)).await;
+    let entries = (1_000..1_400).map(|n| cluster.evidence(n)).collect();
+    cluster.stream(1, entries).await;
+    cluster.certified(1, cluster.evidence(2)).await;
+    // A start writes the state to a table.
+    cluster.stop(2).await;
+    cluster.start(2).await;
+    let ledger = cluster.data(2).join("ledger");
+    damage_largest_table(&ledger.join("0"));
+
+    eventually(async || {
+        let metrics = cluster.metrics(2);
+        let is_counted = metrics.contains("cairn_state_repairs_total 1");
+        (is_counted && !ledger.join("0").exists())
+            .then_some(())
+            .ok_or_else(|| cluster.log(2))
+    })
+    .await;
+    cluster.certified(2, cluster.evidence(3)).await;
+    cluster.receipt_verifies(2, &first.entry_id).await;
+    let (_, text) = cluster.run("doctor", 2, &[]).await;
+    assert!(text.contains("its disk may be failing"), "{text}");
+    cluster.stop(2).await;
+    cluster.run_ok("fsck", 2, &[]).await;
+
+    let version = fs::read_to_string(ledger.join("current")).unwrap();
+    fs::write(ledger.join(version.trim()).join("CURRENT"), "?").unwrap();
+    let (code, text) = cluster.run("run", 2, &[]).await;
+    let has_advice = text.contains("only one repair a day") && text.contains("repair --from");
+    assert!(code == Some(1) && has_advice, "{text}");
+}
