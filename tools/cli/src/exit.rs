@@ -1,6 +1,7 @@
 //! The exit code for each way in which a command can fail, and what to do next.
 
 use cairn_client::cause::Cause;
+use cairn_office::table::Asked;
 
 use crate::age::{self, OTHER_NODE};
 
@@ -47,6 +48,20 @@ pub fn json(failure: &Failure) -> serde_json::Value {
     serde_json::json!({ "error": error })
 }
 
+/// The flags that answer what a failure asks about a workbook, if it does.
+pub fn flags_for(asked: &Asked, sheet_flag: &str) -> Option<String> {
+    let parts = asked
+        .parts
+        .iter()
+        .map(|part| match (part.key(), part.can_be_included()) {
+            (key, true) => format!("add --leave-out {key} or --include {key}"),
+            (key, false) => format!("to go on without them, add --leave-out {key}"),
+        });
+    let sheet = asked.sheet.then(|| format!("add {sheet_flag} NAME"));
+    let all: Vec<String> = sheet.into_iter().chain(parts).collect();
+    (!all.is_empty()).then(|| all.join("; "))
+}
+
 /// The failure's message, with the flags or the command that help.
 pub fn message(failure: &Failure) -> String {
     let (what, hint) = match failure {
@@ -62,7 +77,10 @@ pub fn message(failure: &Failure) -> String {
             let hint = "name other nodes with --node, or wait longer with --timeout";
             (what.clone(), Some(hint.to_owned()))
         }
-        failure => (failure.to_string(), crate::list::remedy(failure)),
+        failure => (
+            failure.to_string(),
+            flags_for(&Asked::by(failure), "--sheet"),
+        ),
     };
     let Some(hint) = hint else {
         return what;

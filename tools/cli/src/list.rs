@@ -5,8 +5,10 @@ use std::path::Path;
 use cairn_client::failure::Failure;
 use cairn_client::text;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_office::table::{Asked, ListSource, Part, Reading};
+use cairn_office::table::{Asked, ListSource, Part, Reading, Table};
 use clap::{Args, ValueEnum};
+
+use crate::{exit, output};
 
 /// How a list in a workbook or a CSV file is read.
 #[derive(Debug, Args)]
@@ -22,8 +24,8 @@ pub struct Workbook {
     #[arg(long, value_name = "PARTS", value_parser = included)]
     include: Vec<List<Part>>,
     /// What does not count in a workbook: the parts of --include, formulas (without a result),
-    /// unknown-formats, number-formats, corrections. In any list: line-checks, which confirms all damaged
-    /// lines. This takes precedence over --include
+    /// unknown-formats, number-formats, corrections. In any list: width-checks, which confirms all rows with
+    /// too many or too few fields, and line-checks, which confirms all damaged lines. This takes precedence over --include
     #[arg(long, value_name = "PARTS", value_parser = left_out)]
     leave_out: Vec<List<Part>>,
 }
@@ -34,7 +36,23 @@ impl Workbook {
         self.of_sheet(file, self.sheet.as_deref())
     }
 
-    /// The same for a further list, whose sheet another flag names.
+    /// Like [`Workbook::of`], and warns of the damaged lines that the flags confirm. `headed` finds the header.
+    pub fn warning(&self, file: &Path, headed: impl FnOnce(Table) -> Table) -> ListSource {
+        let list = self.of(file);
+        let has_flags = !self.confirm_lines.is_empty() || !self.leave_out.is_empty();
+        // A pipe can be read only once. The step itself says why a file cannot be read.
+        let table = (has_flags && file.is_file()).then(|| Table::open(&list, None).ok());
+        if let Some(confirmed) = table.flatten().and_then(|table| headed(table).confirmed()) {
+            output::note(format_args!(
+                "warning: {}: {}",
+                file.display(),
+                confirmed.en
+            ));
+        }
+        list
+    }
+
+    /// Like [`Workbook::of`], for a further list, whose sheet another flag names.
     pub fn of_sheet(&self, file: &Path, sheet: Option<&str>) -> ListSource {
         let reading = sheet.into_iter().fold(Reading::default(), Reading::sheet);
         let included = all(self.include.clone()).into_iter();
@@ -65,29 +83,11 @@ fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String
 /// The failure of a further list, with the `flag` that names its sheet if it asks for one.
 pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
     let asked = Asked::by(&failure);
-    match flags_for(&asked, flag) {
+    match exit::flags_for(&asked, flag) {
         // The new failure asks nothing, so that `remedy` does not add `--sheet`.
         Some(flags) if asked.sheet => Failure::Failed(format!("{failure}; {flags}")),
         _ => failure,
     }
-}
-
-/// The flags that answer what a failure asks about a workbook, if it does.
-pub fn remedy(failure: &Failure) -> Option<String> {
-    flags_for(&Asked::by(failure), "--sheet")
-}
-
-fn flags_for(asked: &Asked, sheet_flag: &str) -> Option<String> {
-    let parts = asked
-        .parts
-        .iter()
-        .map(|part| match (part.key(), part.can_be_included()) {
-            (key, true) => format!("add --leave-out {key} or --include {key}"),
-            (key, false) => format!("to go on without them, add --leave-out {key}"),
-        });
-    let sheet = asked.sheet.then(|| format!("add {sheet_flag} NAME"));
-    let all: Vec<String> = sheet.into_iter().chain(parts).collect();
-    (!all.is_empty()).then(|| all.join("; "))
 }
 
 /// The items in one value of a flag, which can be repeated.
@@ -210,7 +210,7 @@ mod tests {
     #[test]
     fn a_further_list_names_only_its_own_flag_for_the_sheet() {
         let asking = super::Failure::Failed("two sheets of flats".to_owned()).with_tags(&["sheet"]);
-        assert_eq!(super::remedy(&asking).as_deref(), Some("add --sheet NAME"));
+        assert!(crate::exit::message(&asking).contains("add --sheet NAME"));
         let further = super::with_sheet_flag(asking, "--units-sheet");
         assert_eq!(
             crate::exit::message(&further),

@@ -156,18 +156,9 @@ pub fn unit(cell: Cell<'_>) -> Result<Option<String>, Both> {
     }
     match Instead::of(cell) {
         Some(Instead::Lost(Flaw::Date) | Instead::Like(Flaw::Date)) => Err(made_a_date(&unit)),
-        // A flat may be called #12.
-        _ if is_numbered(&unit) => check(Cell {
-            text: &unit[1..],
-            ..cell
-        }),
         _ => check(cell),
     }?;
     Ok(Some(unit.into_owned()))
-}
-
-fn is_numbered(unit: &str) -> bool {
-    matches!(unit.as_bytes(), [b'#', b'0'..=b'9', ..])
 }
 
 /// The problem with a unit that a spreadsheet program took for a date.

@@ -1,6 +1,7 @@
 //! Collects the invalid lines of a user's file, so that one run reports all of them.
 //!
-//! The first ones are shown in order, the others only counted, which limits memory use.
+//! Some lines of each kind of problem are shown, and the others only counted, which limits memory use. So many
+//! harmless lines cannot hide one in which people are lost.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -20,10 +21,31 @@ pub const MAX_SHOWN: usize = 20;
 pub struct Problems {
     /// The first invalid lines, in ascending order.
     shown: Vec<(u64, Both)>,
+    /// For each of those, the index of its kind.
+    shown_kinds: Vec<usize>,
+    kinds: Vec<Kind>,
     /// The maximum number of those. 0: [`MAX_SHOWN`].
     most: usize,
     count: usize,
     causes: Vec<Cause>,
+}
+
+/// Problems that are told in the same words.
+#[derive(Debug)]
+struct Kind {
+    words: String,
+    /// Whether rows would be lost in these lines.
+    loses_rows: bool,
+    count: usize,
+    shown: usize,
+}
+
+/// A message without the numbers and quoted values that belong to its line.
+fn words_of(message: &str) -> String {
+    let (start, end) = (message.split('"').next(), message.rsplit_once('"'));
+    let parts = [start.unwrap_or_default(), end.map_or("", |(_, end)| end)];
+    let words = parts.into_iter().flat_map(str::chars);
+    words.filter(|c| !c.is_ascii_digit()).collect()
 }
 
 impl Problems {
@@ -44,17 +66,62 @@ impl Problems {
     /// Adds a problem with `line`: what is wrong, and behind a semicolon what to do.
     #[doc(alias = "add_bilingual")]
     pub fn tell(&mut self, line: u64, what: impl FnOnce() -> Both) {
-        let most = if self.most == 0 { MAX_SHOWN } else { self.most };
+        self.note(line, what(), false);
+    }
+
+    /// Like [`Problems::tell`]. A line that `loses_rows` is shown before the others.
+    pub(super) fn note(&mut self, line: u64, what: Both, loses_rows: bool) {
         self.count += 1;
+        let words = words_of(&what.en);
+        let known = self.kinds.iter().position(|kind| kind.words == words);
+        if known.is_none() && self.kinds.len() == MAX_SHOWN {
+            return;
+        }
+        let kind = known.unwrap_or_else(|| {
+            self.kinds.push(Kind {
+                words,
+                loses_rows,
+                count: 0,
+                shown: 0,
+            });
+            self.kinds.len() - 1
+        });
+        self.kinds[kind].count += 1;
+        self.kinds[kind].shown += 1;
         let place = self.shown.partition_point(|(known, _)| *known <= line);
-        if place < most {
-            self.shown.insert(place, (line, what()));
-            self.shown.truncate(most);
+        self.shown.insert(place, (line, what));
+        self.shown_kinds.insert(place, kind);
+        if self.shown.len() > if self.most == 0 { MAX_SHOWN } else { self.most } {
+            self.show_one_less();
+        }
+    }
+
+    /// Hides the last line of the kind that shows the most. Each kind keeps one, and lost rows go last.
+    fn show_one_less(&mut self) {
+        let kinds = self.kinds.iter_mut().enumerate();
+        let largest = kinds.max_by_key(|(_, it)| (it.shown.min(2), !it.loses_rows, it.shown));
+        if let Some((index, kind)) = largest
+            && let Some(at) = self.shown_kinds.iter().rposition(|it| *it == index)
+        {
+            kind.shown -= 1;
+            self.shown_kinds.remove(at);
+            let (line, _) = self.shown.remove(at);
+            for cause in &mut self.causes {
+                if let Cause::Doubtful(lines) = cause
+                    && let Ok(at) = lines.binary_search(&line)
+                {
+                    lines.remove(at);
+                }
+            }
         }
     }
 
     /// Adds a cause for which the caller may know a remedy.
-    pub fn because(&mut self, cause: Cause) {
+    pub fn because(&mut self, mut cause: Cause) {
+        if let (Cause::Doubtful(lines), false) = (&mut cause, self.shown.is_empty()) {
+            // Nobody should confirm a line that no message shows.
+            lines.retain(|line| self.shown.binary_search_by_key(line, |it| it.0).is_ok());
+        }
         // One remedy confirms all lines.
         let known = self.causes.iter_mut().find_map(|known| match known {
             Cause::Doubtful(lines) => Some(lines),
@@ -64,10 +131,19 @@ impl Problems {
             (Some(known), Cause::Doubtful(lines)) => {
                 known.extend(lines);
                 known.sort_unstable();
-                known.truncate(MAX_SHOWN);
             }
             (_, cause) => self.causes.push(cause),
         }
+    }
+
+    /// The lines that are shown and can be confirmed.
+    #[doc(hidden)]
+    pub fn doubtful(&self) -> Vec<u64> {
+        let lines = self.causes.iter().find_map(|cause| match cause {
+            Cause::Doubtful(lines) => Some(lines.clone()),
+            _ => None,
+        });
+        lines.unwrap_or_default()
     }
 
     /// The causes that were added.
@@ -92,6 +168,14 @@ impl Problems {
         &self.shown
     }
 
+    /// The lines of [`Problems::told`], those first in which rows would be lost.
+    #[doc(hidden)]
+    pub fn gravest_first(&self) -> Vec<&(u64, Both)> {
+        let mut all = Vec::from_iter(self.shown.iter().zip(&self.shown_kinds));
+        all.sort_by_key(|(_, kind)| !self.kinds[**kind].loses_rows);
+        all.into_iter().map(|(told, _)| told).collect()
+    }
+
     /// Number of invalid lines.
     pub fn count(&self) -> usize {
         self.count
@@ -107,24 +191,42 @@ impl Problems {
 
     /// The invalid lines, below a sentence that says that nothing was submitted.
     pub(super) fn listed(&self) -> Both {
-        let mut text = format!(
-            "{}, nothing was submitted; correct the file, then try again",
-            many(self.count as u64, "bad line")
-        );
-        let mut zh = format!(
-            "文件中有 {} 行有问题，没有提交任何内容；请更正后重试",
-            self.count
-        );
-        for (line, what) in &self.shown {
-            text.push_str(&format!("\n  line {line}: {}", what.en));
+        let lines = self.lines();
+        Both::of(
+            format!(
+                "文件中有 {} 行有问题，没有提交任何内容；请更正后重试{}",
+                self.count, lines.zh
+            ),
+            format!(
+                "{}, nothing was submitted; correct the file, then try again{}",
+                many(self.count as u64, "bad line"),
+                lines.en
+            ),
+        )
+    }
+
+    /// An indented line for each one that is shown, and the numbers of the others.
+    pub(super) fn lines(&self) -> Both {
+        let (mut zh, mut en) = (String::new(), String::new());
+        for (line, what) in self.gravest_first() {
+            en.push_str(&format!("\n  line {line}: {}", what.en));
             zh.push_str(&format!("\n  第 {line} 行：{}", what.zh));
         }
-        if self.count > self.shown.len() {
-            let more = self.count - self.shown.len();
-            text.push_str(&format!("\n  and {more} more"));
-            zh.push_str(&format!("\n  另有 {more} 行"));
+        let mut others = self.count - self.shown.len();
+        for (index, kind) in self.kinds.iter().enumerate() {
+            let last = self.shown_kinds.iter().rposition(|it| *it == index);
+            if let Some(at) = last.filter(|_| kind.count > kind.shown) {
+                let (more, line) = (kind.count - kind.shown, self.shown[at].0);
+                en.push_str(&format!("\n  and {more} more like line {line}"));
+                zh.push_str(&format!("\n  另有 {more} 行与第 {line} 行的问题相同"));
+                others -= more;
+            }
         }
-        Both::of(zh, text)
+        if others > 0 {
+            en.push_str(&format!("\n  and {others} more"));
+            zh.push_str(&format!("\n  另有 {others} 行"));
+        }
+        Both::of(zh, en)
     }
 }
 
@@ -153,6 +255,25 @@ mod tests {
         assert_eq!(shown.len(), MAX_SHOWN + 1);
         assert_eq!(shown[0], "  line 2: bad 2");
         assert_eq!(shown[19], "  line 21: bad 21");
-        assert_eq!(shown[20], "  and 30 more");
+        assert_eq!(shown[20], "  and 30 more like line 21");
+    }
+
+    #[test]
+    fn each_kind_is_shown_lost_rows_first_and_only_shown_lines_can_be_confirmed() {
+        let mut problems = Problems::default();
+        for line in 2..40 {
+            problems.add(line, format_args!("no tier \"x{line}y\""));
+        }
+        problems.note(50, Both::of("丢失", "lost"), true);
+        problems.because(Cause::Doubtful((2..=50).collect()));
+        problems.add(45, "twice");
+        let text = problems.listed().en;
+        let shown: Vec<&str> = text.lines().skip(1).collect();
+        assert_eq!(shown[0], "  line 50: lost");
+        assert_eq!(
+            shown[19..],
+            ["  line 45: twice", "  and 20 more like line 19"]
+        );
+        assert_eq!(problems.doubtful(), Vec::from_iter((2..20).chain([50])));
     }
 }

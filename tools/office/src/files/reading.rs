@@ -45,6 +45,8 @@ pub enum Part {
     /// The checks for swallowed rows, the widths of rows, and several values in one. To leave them out is to
     /// confirm every line, as for a list that was checked before.
     LineChecks,
+    /// Of those, only the checks of rows with more or fewer fields than the header.
+    WidthChecks,
 }
 
 impl Part {
@@ -59,6 +61,7 @@ impl Part {
         Part::NumberFormats,
         Part::Corrections,
         Part::LineChecks,
+        Part::WidthChecks,
     ];
 
     /// A stable name, such as `hidden-rows`.
@@ -73,6 +76,7 @@ impl Part {
             Part::NumberFormats => "number-formats",
             Part::Corrections => "corrections",
             Part::LineChecks => "line-checks",
+            Part::WidthChecks => "width-checks",
         }
     }
 

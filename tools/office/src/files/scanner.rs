@@ -17,6 +17,10 @@ use cairn_platform::own_file;
 
 /// Read buffer in bytes.
 const BUFFER: usize = 1 << 18;
+/// No code is nearly as long as this, in bytes.
+const MAX_LINE: usize = 1 << 20;
+/// What a longer line is read as. Its beginning could pass for a code.
+const TOO_LONG: &[u8] = b"(a line of more than 1 MiB)";
 /// Scanners end lines with a carriage return, a line feed or both.
 const LINE_ENDS: &[u8] = b"\r\n";
 /// Byte order marks of UTF-8 and UTF-16.
@@ -67,7 +71,8 @@ impl<R: Read> Scans<R> {
         Ok(None)
     }
 
-    /// The next non-empty line, without zero bytes and byte order mark. None at the end.
+    /// The next non-empty line, without zero bytes and byte order mark. None at the end. A line of more than 1 MiB
+    /// is replaced by a text that is no code.
     pub fn next_line(&mut self) -> io::Result<Option<&[u8]>> {
         self.line.clear();
         loop {
@@ -76,10 +81,13 @@ impl<R: Read> Scans<R> {
             let taken = end.unwrap_or(buffer.len());
             let over = buffer.is_empty();
             let seen = buffer[..taken].iter().filter(|byte| **byte != 0);
-            self.line.extend(seen);
+            self.line.extend(seen.take(MAX_LINE + 1 - self.line.len()));
             self.from.consume(taken + usize::from(end.is_some()));
             if !over && end.is_none() {
                 continue;
+            }
+            if self.line.len() > MAX_LINE {
+                TOO_LONG.clone_into(&mut self.line);
             }
             if self.lines == 0 {
                 let mark = MARKS.into_iter().find(|mark| self.line.starts_with(mark));
@@ -181,6 +189,15 @@ mod tests {
             }
             assert_eq!(read, ["A B", " C", "D"], "{end:?}");
         }
+    }
+
+    #[test]
+    fn a_line_without_an_end_takes_little_memory_and_is_no_code() {
+        let long = b"CAIRN1:A".chain(io::repeat(b' ').take(8 << 20));
+        let mut scans = Scans::new(long.chain(&b"\nB"[..]));
+        assert_eq!(scans.next_line().unwrap(), Some(TOO_LONG));
+        assert!(scans.line.capacity() <= 4 * MAX_LINE);
+        assert_eq!(scans.next_line().unwrap(), Some(&b"B"[..]));
     }
 
     #[test]

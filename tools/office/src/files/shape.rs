@@ -65,14 +65,16 @@ pub(crate) fn is_several(value: &str, usual: Option<Shape>) -> bool {
     let value = plain(value);
     let is_usual = |text: &str| Some(Shape::of(text)) == usual;
     let has_digits = Shape::of(&value).has_digits;
-    // Beside numbers, any word separates, such as 和 or 配偶.
+    // Beside numbers, any word separates, such as 和 or 配偶. The name of a firm may have brackets.
     let separates = |c: char| {
-        MARKS.contains(&c) || " ():".contains(c) || has_digits && !c.is_ascii() && !is_unit(c)
+        let is_word = "():".contains(c) || !c.is_ascii() && !is_unit(c);
+        MARKS.contains(&c) || c == ' ' || has_digits && is_word
     };
     let words = parts(&value, separates);
     let twice = |holds: &dyn Fn(&str) -> bool| words.iter().filter(|it| holds(it)).count() > 1;
     // A blank is also within a Latin name, and between the characters of a Chinese one.
-    let is_whole = |word: &str| has_digits || !word.is_ascii() && word.chars().count() > 1;
+    let is_name = |word: &str| !word.is_ascii() && (2..=4).contains(&word.chars().count());
+    let is_whole = |word: &str| has_digits || is_name(word);
     let is_document = |word: &str| word.len() > LONG && document::number(word).is_ok();
     if twice(&|word| is_usual(word) && is_whole(word))
         || twice(&is_document) && document::number(&value).is_err()
@@ -84,7 +86,12 @@ pub(crate) fn is_several(value: &str, usual: Option<Shape>) -> bool {
     let is_latin = !has_digits && value.is_ascii();
     let marked = parts(&value, |c| MARKS.contains(&c) && !(is_latin && c == ','));
     let are_alike = |pair: &[&str]| {
-        pair.iter().all(|part| part.len() > 2) && Shape::of(pair[0]) == Shape::of(pair[1])
+        // "Doe & Sons" is one firm.
+        let is_own = |part: &&str| {
+            !is_latin || is_usual(part) && (part.contains(' ') || !value.contains(['&', '+']))
+        };
+        pair.iter().all(|part| part.len() > 2 && is_own(part))
+            && Shape::of(pair[0]) == Shape::of(pair[1])
     };
     marked.len() > 1
         && !is_usual(&value)
@@ -143,6 +150,10 @@ mod tests {
             ("6222 0212 3456", "622202123457"),
             ("Doe, Ann", "Bob Roe"),
             ("Ann Doe", "Bob"),
+            ("Doe & Sons", "Roe Trading"),
+            ("Doe & Sons", "Acme"),
+            ("乙（湖滨）科技有限公司", "湖滨甲商贸有限公司"),
+            ("湖滨丁（集团）有限公司", "湖滨甲商贸有限公司"),
             ("张　三", "王五"),
             ("古丽·买买提", "王五"),
             ("张三 1990/01/02", "王五 1991-03-04"),

@@ -35,8 +35,11 @@ pub fn corruption(value: &str) -> Option<Text> {
                  from its source, as \"CSV UTF-8\"",
         });
     }
+    // #N/A and #DIV/0! in any language, but not the order number #1001.
+    let is_error = value.trim_end().ends_with('!')
+        || !value.contains(|c: char| c.is_numeric() || c.is_lowercase());
     match value.chars().next() {
-        Some('#') => Some(Text {
+        Some('#') if is_error => Some(Text {
             zh: "这是表格软件的错误提示，不是内容；请对照原件填写",
             en: "this is an error message of a spreadsheet program, not a value",
         }),
@@ -102,10 +105,15 @@ mod tests {
             ("'110", "apostrophe"),
             ("王?", "characters were lost"),
             ("#N/A", "error message"),
+            ("#DIV/0!", "error message"),
+            ("#NV", "error message"),
+            ("####", "error message"),
         ] {
             assert!(corruption(value).unwrap().en.contains(what), "{value}");
         }
-        for value in ["", "110", "12E45", "E12", "O'Hara", "1.2", "a=b"] {
+        for value in [
+            "", "110", "12E45", "E12", "O'Hara", "1.2", "a=b", "#1001", "#A7",
+        ] {
             assert_eq!(corruption(value), None, "{value}");
         }
     }

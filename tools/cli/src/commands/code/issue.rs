@@ -175,7 +175,8 @@ fn people(args: &Issue) -> Result<(Vec<u64>, People), Failure> {
         return Ok((Vec::new(), People::Unnamed(args.count.unwrap_or(0))));
     };
     let column = args.identity_column();
-    let (lines, numbers) = codes_file::holders(&args.workbook.of(path), column)?;
+    let list = args.workbook.warning(path, |table| table.headed(&[column]));
+    let (lines, numbers) = codes_file::holders(&list, column)?;
     let holders = numbers.len() as u64;
     match args.count {
         Some(requested) if requested != holders => Err(Failure::Usage(format!(

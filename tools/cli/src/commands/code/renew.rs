@@ -59,7 +59,7 @@ pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
         return Err(Failure::Usage(message));
     }
     let authority = key_file::author(&args.key)?;
-    let codes = List::of(&args.workbook.of(&args.from))?;
+    let codes = List::of(&args.workbook.warning(&args.from, List::headed))?;
     let session = session::connect(&global.settings()?).await?;
     let days = Days::of_region(&session, &args.region).await?;
     let valid_until_ms = renew::end_after(&days, args.valid_days, system::now_ms());

@@ -112,9 +112,11 @@ impl Choose {
         let offer = units.map(|list| Offer::of_list(&list, named)).transpose();
         let offer = offer.map_err(|failure| list::with_sheet_flag(failure, "--units-sheet"))?;
         let choices = match (&self.csv, self.number) {
-            (Some(path), _) => {
-                choices_file::of_list(&self.workbook.of(path), named, offer.as_ref())?
-            }
+            (Some(path), _) => choices_file::of_list(
+                &self.workbook.warning(path, choices_file::headed),
+                named,
+                offer.as_ref(),
+            )?,
             (None, Some(number)) => {
                 // clap requires the unit.
                 let unit = self.unit.unwrap_or_default();

@@ -155,7 +155,8 @@ async fn compose(
     };
     let organiser = key_file::author(key)?;
     let encoding = args.encoding.map(Into::into);
-    let read_offer = |units: &Path| Offer::of_list(&args.workbook.of(units), encoding);
+    let read_offer =
+        |units: &Path| Offer::of_list(&args.workbook.warning(units, Offer::headed), encoding);
     let rules = open::read_rules_with(session, path, read_offer).await?;
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(&rules));
     let chain = &session.chain;

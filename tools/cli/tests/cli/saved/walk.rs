@@ -202,7 +202,8 @@ impl Walk {
         let mut two: Vec<String> = first.split(',').map(str::to_owned).collect();
         two[main] = format!("{}、{}", two[main], second.split(',').nth(main).unwrap());
         let swallowing = format!("{first},\"late\n{second},has \"proof\"");
-        let wide = format!("{first},,\n{second},");
+        // The remark has what another row would have.
+        let wide = format!("{first},,{second},\n{second},");
         let several = format!("{},\n{second},", two.join(","));
         for lines in [swallowing, several, wide] {
             with_remarks(&lines);
@@ -219,6 +220,8 @@ impl Walk {
             "{first},\"Called twice\nShe will come, she says, on Monday\"\n{second},"
         ));
         assert_eq!(self.run(line, &[], keys), *expected, "{flag}, a remark");
+        with_remarks(&format!("{first},,\n{second}"));
+        assert_eq!(self.run(line, &[], keys), *expected, "{flag}, untidy");
     }
 
     fn has_walked(self, kind: &str, beginnings: &[&str]) {

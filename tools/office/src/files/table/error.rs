@@ -57,7 +57,17 @@ pub enum TableError {
     Csv(#[from] csv::Error),
 }
 
+/// The number of a line that is too long.
+#[derive(Debug, thiserror::Error)]
+#[error("line {0} is longer than 4 MiB; check that the file is a list, with one line for each row")]
+struct LongLine(usize);
+
 impl TableError {
+    /// The error for a line with too many bytes.
+    pub(super) fn too_long(line: usize) -> TableError {
+        std::io::Error::new(std::io::ErrorKind::FileTooLarge, LongLine(line)).into()
+    }
+
     /// The error for a list with too many rows or bytes.
     pub(super) fn too_large() -> TableError {
         let message = "this list is too large: a list has 4,000,000 rows and 768 MiB at most, and half as \
@@ -69,7 +79,14 @@ impl TableError {
     pub fn told(&self) -> Both {
         let zh = match self {
             TableError::Io(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
-                "名单太大：最多 400 万行、768 MiB；请拆分名单，或删掉不需要的列".to_owned()
+                match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+                    Some(LongLine(line)) => {
+                        format!("第 {line} 行超过 4 MiB；请确认这个文件是名单，并且每人各占一行")
+                    }
+                    None => {
+                        "名单太大：最多 400 万行、768 MiB；请拆分名单，或删掉不需要的列".to_owned()
+                    }
+                }
             }
             TableError::Io(error) => format!("无法读取这个文件（{error}）"),
             TableError::NoText(NoText::WebPage) => {

@@ -61,6 +61,7 @@ fn name_of(part: Part) -> Text {
         Part::NumberFormats => ("数字格式", "number formats"),
         Part::Corrections => ("对读取方式的更正", "corrections of the reader"),
         Part::LineChecks => ("对各行的检查", "checks of the lines"),
+        Part::WidthChecks => ("对各行列数的检查", "checks of the widths of rows"),
     };
     Text { zh, en }
 }
@@ -141,7 +142,7 @@ fn find(workbook: &Workbook, part: Part) -> Option<Both> {
                 place.map_or_else(String::clone, Cell::name)
             }))
         }
-        Part::NumberFormats | Part::Corrections | Part::LineChecks => None,
+        Part::NumberFormats | Part::Corrections | Part::LineChecks | Part::WidthChecks => None,
     }
 }
 

@@ -7,10 +7,11 @@
 //! by the caller, with [`entered`](crate::entered).
 //!
 //! - Sources: `text`, and `sheet` with `hidden`, which asks the questions.
-//! - For both: `header`, `rows`, `doubts`, `error`.
+//! - For both: `header`, `rows`, `error`, and `doubts`, whose lines `confirming` lets people confirm.
 //! - For comparisons with other programs: `cells`.
 
 mod cells;
+mod confirming;
 mod doubts;
 mod error;
 mod header;
@@ -24,17 +25,15 @@ mod text;
 
 use std::path::Path;
 
-use cairn_client::cause::Cause;
 use cairn_client::progress::Progress;
 use csv::StringRecord;
 
-use self::doubts::Habits;
 use self::header::{First, Header};
 use self::rows::Origin;
 use self::sheet::Workbook;
 use self::text::{DELIMITERS, Text};
 use crate::files::encoding::Encoding;
-use crate::files::problems::{MAX_SHOWN, Problems};
+use crate::files::problems::Problems;
 use crate::files::workbook::{self, Mode, Numbers, WorkbookError};
 use crate::text::language::Both;
 
@@ -65,8 +64,8 @@ pub struct Table {
     reading: Reading,
     /// The columns that were wanted and found. The first one says who a row is about.
     wanted: Vec<usize>,
-    /// Whether a row may end behind those columns.
-    has_short_rows: bool,
+    /// Whether people type it while they work.
+    is_typed: bool,
 }
 
 #[derive(Debug)]
@@ -108,7 +107,7 @@ impl Table {
             max_rows: MAX_ROWS,
             reading,
             wanted: Vec::new(),
-            has_short_rows: false,
+            is_typed: false,
         };
         table.check_text()?;
         let first = table.first_rows()?;
@@ -127,9 +126,9 @@ impl Table {
         self
     }
 
-    /// Allows rows that end behind the wanted columns, in a list that people type while they work.
+    /// Allows any row that has the wanted columns, or only a number, in a list that people type while they work.
     pub(crate) fn with_short_rows(mut self) -> Table {
-        self.has_short_rows = true;
+        self.is_typed = true;
         self
     }
 
@@ -266,6 +265,9 @@ impl Table {
             for note in self.notes() {
                 progress.note(&format!("{}: {}", file.display(), note.en));
             }
+            if let Some(confirmed) = self.confirmed() {
+                progress.note(&format!("warning: {}: {}", file.display(), confirmed.en));
+            }
         }
         self
     }
@@ -338,14 +340,14 @@ impl Table {
 
     /// The rows below the header. Fails while there is a [`question`](Table::question), and if there are
     /// more than [`MAX_ROWS`]. Also fails with the lines in which somebody may be lost or mistaken, unless they
-    /// are confirmed: swallowed rows, rows of another width, and several values in the first wanted column.
+    /// are confirmed: swallowed rows, moved or missing fields, and several values in the first wanted column.
     pub fn body(&self) -> Result<Rows<'_>, TableError> {
         let rows = self.unchecked_body()?;
         let mut problems = Problems::default();
-        let lines = self.tell_doubts(self.wanted.first().copied(), &mut problems)?;
-        match lines.is_empty() {
+        self.tell_doubts(self.wanted.first().copied(), &mut problems)?;
+        match problems.is_empty() {
             true => Ok(rows),
-            false => Err(WorkbookError::Doubtful(problems.listed(), shown(&lines)).into()),
+            false => Err(WorkbookError::Doubtful(problems.listed(), problems.doubtful()).into()),
         }
     }
 
@@ -356,65 +358,7 @@ impl Table {
         problems: &mut Problems,
     ) -> Result<Rows<'_>, TableError> {
         let rows = self.unchecked_body()?;
-        let lines = self.tell_doubts(Some(main), problems)?;
-        if !lines.is_empty() {
-            problems.because(Cause::Doubtful(shown(&lines)));
-        }
-        Ok(rows.skipping(lines))
-    }
-
-    /// Asks whether the first lines for which [`Table::body`] fails are right.
-    #[doc(hidden)]
-    pub fn confirmation(&self) -> Option<Question> {
-        let Err(TableError::Workbook(WorkbookError::Doubtful(text, lines))) = self.body() else {
-            return None;
-        };
-        let named: Vec<String> = lines.iter().map(u64::to_string).collect();
-        let button = Both::of(
-            format!("第 {} 行没有错，照原样读取", named.join("、")),
-            match &named[..] {
-                [line] => format!("Line {line} is right: read it as it is"),
-                _ => format!(
-                    "Lines {} are right: read them as they are",
-                    named.join(", ")
-                ),
-            },
-        );
-        let answers = vec![(button, self.reading.clone().confirming(lines))];
-        Some(Question {
-            text,
-            answers,
-            tag: None,
-        })
-    }
-
-    /// Adds the doubtful lines that nobody has confirmed to `problems`, and returns them in ascending order.
-    fn tell_doubts(
-        &self,
-        main: Option<usize>,
-        problems: &mut Problems,
-    ) -> Result<Vec<u64>, TableError> {
-        let mut lines = Vec::new();
-        if self.reading.leaves_out(Part::LineChecks) {
-            return Ok(lines);
-        }
-        let last = self.wanted.iter().max().filter(|_| self.has_short_rows);
-        let least = last.map(|last| last + 1);
-        let habits = Habits::of(self.rows_below_header()?, &self.header, main, least)?;
-        let (mut rows, mut row, mut count) = (self.rows().with_breaks(), StringRecord::new(), 0);
-        while let Some(line) = rows.next_row(&mut row)? {
-            count += 1;
-            // A header or a note can swallow people, too.
-            let doubt = match count <= self.header.rows || self.reading.skipped().contains(&line) {
-                true => habits.joined(&rows, &row),
-                false => habits.doubt(&rows, &row),
-            };
-            if let Some(doubt) = doubt.filter(|_| !self.reading.confirmed().contains(&line)) {
-                problems.tell(line, || doubt.told());
-                lines.push(line);
-            }
-        }
-        Ok(lines)
+        Ok(rows.skipping(self.tell_doubts(Some(main), problems)?))
     }
 
     fn unchecked_body(&self) -> Result<Rows<'_>, TableError> {
@@ -455,11 +399,6 @@ impl Table {
         };
         Rows::new(origin, &self.header)
     }
-}
-
-/// The first lines. Nobody should confirm one that a message does not show.
-fn shown(lines: &[u64]) -> Vec<u64> {
-    lines.iter().take(MAX_SHOWN).copied().collect()
 }
 
 /// Opens a workbook at the sheet that is named, or else at the first one that is shown.

@@ -65,8 +65,10 @@ impl Text {
     /// Fails if a quotation mark is never closed, or a line is too long for a list.
     pub fn check(&self) -> Result<(), TableError> {
         // The CSV parser takes eight bytes for each field of a row.
-        if self.text.len() > MAX_LINE && self.text.split('\n').any(|line| line.len() > MAX_LINE) {
-            return Err(TableError::too_large());
+        if self.text.len() > MAX_LINE
+            && let Some(at) = self.text.split('\n').position(|line| line.len() > MAX_LINE)
+        {
+            return Err(TableError::too_long(at + 1));
         }
         let line = unclosed_quote(&self.text, self.delimiter);
         line.map_or(Ok(()), |line| Err(TableError::NotClosed(line)))

@@ -17,7 +17,7 @@ use csv::StringRecord;
 use super::applicant_row::{Columns, Row, is_number, number};
 use crate::cores;
 use crate::files::entered::Instead;
-use crate::files::problems::{MAX_SHOWN, Problems};
+use crate::files::problems::Problems;
 use crate::files::spreadsheet;
 use crate::files::table::{Table, TableError};
 use crate::files::totals::{self, TOTAL};
@@ -216,7 +216,6 @@ impl Cohort {
         }
         if !doubtful.is_empty() {
             doubtful.sort_unstable();
-            doubtful.truncate(MAX_SHOWN);
             problems.because(Cause::Doubtful(doubtful));
         }
     }

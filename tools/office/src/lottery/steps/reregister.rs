@@ -281,7 +281,6 @@ impl Matched {
             }
         }
         if !unchanged.is_empty() {
-            unchanged.truncate(MAX_SHOWN);
             problems.because(Cause::Doubtful(unchanged));
         }
         problems

@@ -17,7 +17,10 @@ use crate::output::{self, count, line, timestamp};
 /// Prints what would be rejected.
 pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(), Failure> {
     let mut problems = Problems::default();
-    let listed = List::noting(&args.workbook.of(&args.from), &mut problems)?;
+    let listed = List::noting(
+        &args.workbook.warning(&args.from, List::headed),
+        &mut problems,
+    )?;
     if listed.codes.is_empty() {
         return Err(problems.into_failure(&args.from));
     }

@@ -115,7 +115,7 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::run(global, &args, &signers).await;
     }
-    let what = args.to_order(List::of(&args.workbook.of(&args.from))?)?;
+    let what = args.to_order(List::of(&args.workbook.warning(&args.from, List::headed))?)?;
     let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, v1::EntryKind::StatusOrder, what.visibility);
     warn_without_appeal(&session, &what).await?;

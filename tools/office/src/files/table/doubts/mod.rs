@@ -1,7 +1,8 @@
 //! Finds lines in which the borders of rows and cells may not be where their author meant them. Somebody
 //! would vanish there, or get another identity.
 //!
-//! These are guesses, so a person can confirm each line. It is then read as it stands.
+//! Untidy lines that harm nobody pass, because people turn off checks that refuse ordinary lists. These are
+//! guesses, so a person can confirm each line. It is then read as it stands.
 
 use std::collections::BTreeMap;
 
@@ -24,14 +25,16 @@ const SAMPLE: usize = 1000;
 const LEAST_PADDED: usize = 3;
 /// By how many columns a value may have moved.
 const MAX_SHIFT: usize = 2;
+/// So many swallowed rows are quoted, each with so many characters.
+const MAX_QUOTED: (usize, usize) = (10, 60);
 /// What to do about a row of another width.
 const DELIMITER: &str = "look for a delimiter too many or too few";
 
 /// What may be wrong with a line.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Doubt {
-    /// A cell contains further rows.
-    Swallowed,
+    /// A cell contains these further rows.
+    Swallowed(Vec<String>),
     /// A quotation mark joins cells or lines.
     Stray,
     /// The number of its fields, of the header's, and of those of other rows.
@@ -47,14 +50,26 @@ pub(super) enum Doubt {
 }
 
 impl Doubt {
+    /// Whether other people's rows would be lost in this line.
+    pub fn loses_rows(&self) -> bool {
+        matches!(self, Doubt::Swallowed(_) | Doubt::Stray)
+    }
+
     /// What is wrong, and behind a semicolon what to do.
-    pub fn told(self) -> Both {
-        let Both { zh, en } = match self {
-            Doubt::Swallowed => Both::of(
-                "有一个单元格里像是包含了名单的其他行，这些人会被漏掉；请删掉多余的引号，让每人各占一行",
-                "a cell seems to contain further rows of the list, which would be lost; remove the stray \
-                 quotation mark, and give each its own row",
-            ),
+    pub fn told(&self) -> Both {
+        match *self {
+            Doubt::Swallowed(ref rows) => {
+                let (count, rows) = (rows.len(), quoted(rows));
+                Both::of(
+                    format!(
+                        "有一个单元格里像是包含了名单的其他 {count} 行，这些人会被漏掉：{rows}；请删掉多余的引号，让每人各占一行"
+                    ),
+                    format!(
+                        "a cell seems to contain further rows of the list, of which {count} would be lost: {rows}; \
+                         remove the stray quotation mark, and give each its own row"
+                    ),
+                )
+            }
             Doubt::Width(fields, header, others) if fields == header => Both::of(
                 format!("这一行有 {fields} 列，其他行有 {others} 列；请检查是否多了或少了分隔符"),
                 format!("{fields} fields, other rows have {others}; {DELIMITER}"),
@@ -81,12 +96,43 @@ impl Doubt {
                 "引号会被当作号码或姓名的一部分；请删掉引号",
                 "a quotation mark would become a part of the number or name; remove it",
             ),
-        };
+        }
+    }
+
+    /// Like [`Doubt::told`], for a line that nobody has confirmed.
+    pub fn asked(&self) -> Both {
+        let Both { zh, en } = self.told();
         Both::of(
             format!("{zh}。如果没有错，请确认这一行"),
             format!("{en}, or confirm the line"),
         )
     }
+}
+
+/// The beginnings of the first rows. Long numbers keep only their ends, because messages get into logs.
+fn quoted(rows: &[String]) -> String {
+    let (most, length) = MAX_QUOTED;
+    let one = |row: &String| {
+        let row: Vec<char> = row.chars().take(length).collect();
+        let runs = row.chunk_by(|one, next| one.is_ascii_digit() == next.is_ascii_digit());
+        let runs = runs.map(|run| match run[0].is_ascii_digit() && run.len() > 8 {
+            true => format!("…{}", String::from_iter(&run[run.len() - 4..])),
+            false => String::from_iter(run).replace([';', '\t'], ","),
+        });
+        runs.collect::<String>()
+    };
+    let mut all = Vec::from_iter(rows.iter().take(most).map(one));
+    all.extend((rows.len() > most).then(|| "…".to_owned()));
+    format!("\"{}\"", all.join("\" \""))
+}
+
+/// The columns that the reader of a list uses.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Used {
+    /// How many fields a row needs to have all of them.
+    pub fields: usize,
+    /// Whether people type the list while they work, so that a row may have nothing but its number.
+    pub is_typed: bool,
 }
 
 /// What the rows of a list are usually like.
@@ -99,12 +145,16 @@ pub(super) struct Habits {
     width: usize,
     /// Whether most rows have values behind the last name.
     has_unnamed: bool,
-    /// In a list whose rows may end early, how many fields they need.
-    least: Option<usize>,
+    /// Whether some rows end before the last name, or have nothing there.
+    has_short: bool,
+    /// Whether its rows have a blank behind each delimiter, as sentences do.
+    has_blanks: bool,
+    used: Used,
     /// The column that says who a row is about.
     main: Option<usize>,
-    /// The shape of most of its values.
+    /// The shape of most of its values, and of those in the column before it.
     usual: Option<Shape>,
+    before: Option<Shape>,
     /// The columns beside it that have no such values in ordinary rows.
     beside: Vec<usize>,
 }
@@ -115,7 +165,7 @@ impl Habits {
         mut rows: Rows<'_>,
         header: &Header,
         main: Option<usize>,
-        least: Option<usize>,
+        used: Used,
     ) -> Result<Habits, TableError> {
         let (mut sample, mut row) = (Vec::new(), StringRecord::new());
         while sample.len() < SAMPLE && rows.next_row(&mut row)?.is_some() {
@@ -123,7 +173,11 @@ impl Habits {
         }
         let last = header.names.iter().rposition(|name| !name.is_empty());
         let (header, named) = (header.names.len(), last.map_or(0, |at| at + 1));
-        let usual = main.and_then(|main| majority(sample.iter().map(|row| shape_at(row, main))));
+        let width = usual_width(&sample, header, named);
+        // A comma in every name must not make the moved values look usual.
+        let ordinary = Vec::from_iter(sample.iter().filter(|row| row.len() <= width));
+        let usual_at = |at: usize| majority(ordinary.iter().map(|row| shape_at(row, at)));
+        let usual = main.and_then(usual_at);
         let mut beside = Vec::new();
         if let Some((main, usual)) = main.zip(usual).filter(|(_, usual)| usual.has_digits) {
             let has = |row: &StringRecord, at: usize| shape_at(row, at) == usual;
@@ -133,12 +187,17 @@ impl Habits {
         Ok(Habits {
             header,
             named,
-            width: usual_width(&sample, header, named),
+            width,
             has_unnamed: majority(sample.iter().map(|row| has_value_from(row, named)))
                 == Some(true),
-            least,
+            has_short: sample
+                .iter()
+                .any(|row| !has_value_from(row, named.saturating_sub(1))),
+            has_blanks: majority(sample.iter().map(|row| is_sentence(row.iter()))) == Some(true),
+            used,
             main,
             usual,
+            before: main.and_then(|main| usual_at(main.checked_sub(1)?)),
             beside,
         })
     }
@@ -148,7 +207,8 @@ impl Habits {
         if let Some(doubt) = self.joined(rows, row) {
             return Some(doubt);
         }
-        if row.len() > self.width || has_value_from(row, self.header) {
+        let is_wide = row.len() > self.width || has_value_from(row, self.header);
+        if is_wide && !self.is_harmlessly_wide(row) {
             return Some(Doubt::Width(row.len(), self.header, self.width));
         }
         let main = self.main.unwrap_or(0);
@@ -158,7 +218,7 @@ impl Habits {
         if self.is_narrow(row) && !names_nobody() {
             return Some(Doubt::Width(row.len(), self.header, self.width));
         }
-        if self.is_widened(row) && !names_nobody() {
+        if !is_wide && self.is_widened(row) && !names_nobody() {
             return Some(Doubt::Beyond);
         }
         let doubt = self.main.and_then(|_| self.about_value(row, cell))?;
@@ -178,12 +238,55 @@ impl Habits {
         })
     }
 
+    /// Whether the further fields of a row come from a delimiter at its end, or from commas in a remark.
+    fn is_harmlessly_wide(&self, row: &StringRecord) -> bool {
+        let is_usual = |field: &str| Some(Shape::of(field)) == self.usual;
+        let mut beyond = row
+            .iter()
+            .skip(self.named)
+            .filter(|it| !it.trim().is_empty());
+        // Without the end of a line, the last field of one row and the first of the next are one.
+        let is_two = has_value_from(row, self.named)
+            && row.iter().filter(|it| !begins_with_blank(it)).count() + 1 >= 2 * self.named;
+        // Only the main column shows whether it is in its place.
+        let is_last = self.main.is_some_and(|main| main + 1 == self.used.fields);
+        self.is_in_place(row)
+            && (is_last || !has_value_from(row, self.used.fields))
+            && !is_two
+            && !beyond.any(is_usual)
+    }
+
+    /// Whether a row lacks a field that is used, or one that has moved the others.
     fn is_narrow(&self, row: &StringRecord) -> bool {
-        let Some(least) = self.least else {
-            return row.len() < self.width;
+        if self.used.is_typed {
+            let is_number = || row.len() == 1 && row[0].trim().parse::<u64>().is_ok();
+            return row.len() < self.used.fields && !is_number();
+        }
+        // Nothing can move the first field, so it only has to be of the same sort as the others.
+        let is_first = || {
+            let is_alike = |usual: Shape| usual.has_digits == shape_at(row, 0).has_digits;
+            self.main == Some(0) && self.usual.is_none_or(|it| row.len() > 1 && is_alike(it))
         };
-        let is_number = || row.len() == 1 && row[0].trim().parse::<u64>().is_ok();
-        row.len() < least && !is_number()
+        row.len() < self.width
+            && (row.len() < self.used.fields || !(self.is_in_place(row) || is_first()))
+    }
+
+    /// Whether the main column has its own value. It looks as usual, and what stands before it looks different.
+    fn is_in_place(&self, row: &StringRecord) -> bool {
+        let Some((main, usual)) = self.main.zip(self.usual) else {
+            return false;
+        };
+        let is_marked_off = match (main.checked_sub(1), self.before) {
+            (None, _) => true,
+            (_, Some(before)) if before == usual => {
+                // As after a running number: then the next field must not look like them, too.
+                usual.has_digits
+                    && shape_at(row, main + 1) != usual
+                    && self.beside.contains(&(main + 1))
+            }
+            (Some(at), before) => usual.has_digits || Some(shape_at(row, at)) == before,
+        };
+        shape_at(row, main) == usual && is_marked_off
     }
 
     fn about_value(&self, row: &StringRecord, cell: Cell<'_>) -> Option<Doubt> {
@@ -203,39 +306,49 @@ impl Habits {
 
     /// Whether the `row` that `rows` returned last has taken in what belongs to others.
     pub fn joined(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
-        let swallowed = self.swallows(row).then_some(Doubt::Swallowed);
+        let swallowed = self.swallowed(row).map(Doubt::Swallowed);
         swallowed.or_else(|| rows.has_stray_quote(row).then_some(Doubt::Stray))
     }
 
-    /// Whether a row is several that a stray quotation mark has joined. A spreadsheet program keeps them so in
-    /// a workbook, and in a file with another delimiter.
-    fn swallows(&self, row: &StringRecord) -> bool {
+    /// The rows that a stray quotation mark has joined to this one, if there are any. A spreadsheet program keeps
+    /// them so in a workbook, and in a file with another delimiter.
+    fn swallowed(&self, row: &StringRecord) -> Option<Vec<String>> {
         if !row.as_slice().contains('\n') {
-            return false;
+            return None;
         }
         let fields: Vec<&str> = row.iter().collect();
-        let cells = fields.iter().filter(|field| field.contains('\n'));
-        let within: Vec<&str> = cells.flat_map(|cell| cell.lines()).collect();
-        DELIMITERS.map(char::from).into_iter().any(|delimiter| {
-            let is_row = |line: &&str| self.is_like_row(line, delimiter);
-            let is_whole = |line: &&str| line.split(delimiter).count() >= self.named;
-            // The lines of the file, of which the first and the last are partly in other cells.
-            let text = fields.join(&delimiter.to_string());
-            let rows = text.lines().filter(is_row).count();
-            rows > 1 || within.iter().any(|line| is_whole(line) && is_row(line))
-        })
+        let cells: Vec<&str> = row.iter().filter(|field| field.contains('\n')).collect();
+        DELIMITERS
+            .map(char::from)
+            .into_iter()
+            .find_map(|delimiter| {
+                let is_row = |line: &str| self.is_like_row(line, delimiter);
+                let is_whole = |line: &str| line.split(delimiter).count() >= self.named;
+                // A cell that begins like its other lines is a list of its own, such as a household.
+                let is_list = cells.iter().all(|cell| {
+                    let first = cell.lines().next().unwrap_or_default();
+                    is_row(first) && !is_whole(first)
+                });
+                // The lines of the file, of which the first and the last are partly in other cells.
+                let text = fields.join(&delimiter.to_string());
+                let counts = |line: &&str| is_row(line) && (is_whole(line) || !is_list);
+                let mut within = cells.iter().flat_map(|cell| cell.lines());
+                let has_rows = text.lines().filter(counts).count() > 1
+                    || within.any(|line| is_whole(line) && is_row(line));
+                has_rows.then(|| text.lines().skip(1).map(str::to_owned).collect())
+            })
     }
 
-    /// Whether a line reads like a row of this list, and not like a sentence of a remark.
+    /// Whether a line reads like a row of this list, and not like a sentence of a remark or a line of an address.
     fn is_like_row(&self, line: &str, delimiter: char) -> bool {
         let fields: Vec<&str> = line.split(delimiter).collect();
-        if fields.len() < 2 {
+        if fields.len() < 2 || !self.has_blanks && is_sentence(fields.iter().copied()) {
             return false;
         }
         let is_complete = fields.len() >= self.named;
         let Some((main, usual)) = self.main.zip(self.usual.filter(|it| it.has_digits)) else {
-            // In a sentence, a blank follows a comma.
-            return is_complete && !fields[1..].iter().any(|it| begins_with_blank(it));
+            let has_blank = fields[1..].iter().any(|it| begins_with_blank(it));
+            return is_complete && (self.has_blanks || !has_blank);
         };
         let is_usual = |field: &&str| Shape::of(field) == usual;
         let is_number = |field: &&str| {
@@ -243,9 +356,18 @@ impl Habits {
             field.bytes().all(|byte| byte.is_ascii_alphanumeric()) && Shape::of(&field).has_digits
         };
         let own = fields.get(main);
-        own.is_some_and(is_usual)
-            || is_complete && (own.is_some_and(is_number) || fields.iter().any(is_usual))
+        match is_complete {
+            true => own.is_some_and(is_number) || fields.iter().any(is_usual),
+            // Any house has a short number.
+            false => own.is_some_and(is_usual) && (self.has_short || usual != Shape::of("1")),
+        }
     }
+}
+
+/// Whether a blank follows each delimiter that has something behind it.
+fn is_sentence<'a>(fields: impl Iterator<Item = &'a str>) -> bool {
+    let mut later = fields.skip(1).filter(|it| !it.is_empty()).peekable();
+    later.peek().is_some() && later.all(begins_with_blank)
 }
 
 fn shape_at(row: &StringRecord, column: usize) -> Shape {

@@ -1,4 +1,4 @@
-//! Damages valid lists. Each is read with the same people, or refused with the line.
+//! Damages valid lists: each is read with the same people, or refused with the line. Untidy lists are read.
 
 use csv::StringRecord;
 use encoding_rs::GB18030;
@@ -195,6 +195,91 @@ proptest! {
     }
 }
 
+/// Remarks and addresses as programs write them, and one with a comma that nobody has quoted.
+const UNTIDY: [&str; 8] = [
+    "",
+    "checked",
+    "\"Park House\n12, Mill Road\nLakeside\"",
+    "\"Flat 3\n12, Mill Road, Lakeside\"",
+    "\"spouse,690101198009212402\nchild,690101201003234509\"",
+    "\"said \"\"yes\"\"\"",
+    "5\" tall",
+    "late, will call",
+];
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(2000))]
+
+    #[test]
+    fn an_untidy_list_is_read_without_a_question(
+        rows in prop::collection::vec((select(&UNTIDY[..]), 0..4_u8), 1..9),
+        (kind, is_id_first, is_workbook) in (0..6_usize, any::<bool>(), any::<bool>()),
+    ) {
+        let id = |n: usize| match kind {
+            4 => format!("{}", 1001 + n),
+            5 => format!("#{}", 1001 + n),
+            kind => IDENTITIES[kind](n),
+        };
+        let line = |id: &str, name: &str, rest: &str| match is_id_first {
+            true => format!("{id},{name},{rest}"),
+            false => format!("{name},{id},{rest}"),
+        };
+        // One tidy row shows what the others should look like.
+        let mut text = line("id", "name", "street,remark\n") + &line(&id(0), "Ann Doe", "East,seen\n");
+        for (n, (remark, ending)) in (1..).zip(&rows) {
+            // In a workbook, a value behind the last column is harmless only beside a number.
+            let remark = if is_workbook && kind == 3 && remark.starts_with("late") { "" } else { remark };
+            let row = line(&id(n), "Bob Roe", &format!("East,{remark}"));
+            text += match ending {
+                0 => row.trim_end_matches(','),
+                1 => row.trim_end_matches(",East,"),
+                _ => &row,
+            };
+            text += if *ending == 2 { ",\n" } else { "\n" };
+        }
+        let bytes = if is_workbook { as_workbook(&text, ',') } else { text.clone().into_bytes() };
+        let expected = Vec::from_iter((0..=rows.len()).map(id));
+        prop_assert_eq!(people(&bytes, None, Reading::default()), Ok(expected), "{}", text);
+    }
+}
+
+#[test]
+fn swallowed_rows_are_named_first_among_short_ones_and_again_when_they_are_confirmed() {
+    let mut list = "id,tickets,remark\n".to_owned();
+    for n in 10..40 {
+        list += &format!("6901011960010100{n}\n");
+    }
+    list += "690101196001010041,1,\"late\n690101196001010042,1\n690101196001010043,1\"\n";
+    let table = |reading: Reading| {
+        let table = Table::new(list.clone().into_bytes(), None, reading).unwrap();
+        table.headed(&["id", "tickets"])
+    };
+    let lost = "line 32: a cell seems to contain further rows of the list, of which 2 would be lost: \
+                \"…0042,1\" \"…0043,1\";";
+    let refusal = table(Reading::default()).body().unwrap_err().to_string();
+    assert!(refusal.lines().nth(1).unwrap().contains(lost), "{refusal}");
+    assert!(refusal.ends_with("and 11 more like line 20"), "{refusal}");
+    let widths = table(Reading::default().leave_out(Part::WidthChecks));
+    let refusal = widths.body().unwrap_err().to_string();
+    assert!(
+        refusal.contains("1 bad line") && refusal.contains(lost),
+        "{refusal}"
+    );
+    let all = table(Reading::default().leave_out(Part::LineChecks));
+    assert!(all.body().is_ok() && all.confirmed().unwrap().en.contains(lost));
+    assert_eq!(table(Reading::default().confirming([99])).confirmed(), None);
+}
+
+#[test]
+fn a_line_that_is_too_long_is_named() {
+    let list = format!("id\n{}\n", "x".repeat(5 << 20));
+    let told = Table::from_bytes(list.as_bytes(), None).unwrap_err().told();
+    assert!(
+        told.en.contains("line 2 is longer") && told.zh.contains("第 2 行"),
+        "{told:?}"
+    );
+}
+
 #[test]
 fn a_confirmed_line_is_read_as_it_stands() {
     for (text, line, found) in [
@@ -205,7 +290,7 @@ fn a_confirmed_line_is_read_as_it_stands() {
         ("x,id,y\na,A1,\nb,c,A2\nd,A3,\n", 3, &["A1", "c", "A3"]),
         ("x,id,\na,b,c\nd,e,\nf,g,\n", 2, &["b", "e", "g"]),
         ("id,x,y\n\"a,\"b,c\",d\n", 2, &["a,b"]),
-        ("x,id,y\nA1,a\n", 2, &["a"]),
+        ("x,id,y\nA1,a\nb,A2,c\nd,A3,e\n", 2, &["a", "A2", "A3"]),
         ("id\nA1\nA2;A3\nA4\n", 3, &["A1", "A2;A3", "A4"]),
         ("id\n\"Ann\nBob\"\n", 2, &["Ann\nBob"]),
         ("id\nA1\"\n", 2, &["A1\""]),
