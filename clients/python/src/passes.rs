@@ -52,8 +52,9 @@ impl Gate {
         pass::check_id_card(id_card).map_err(|error| pass_error(py, &error))?;
         Ok(py.detach(|| {
             let mut gate = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-            let verdict = gate.judge(&pass::scanned(text), now_ms, id_card);
-            json!(Judged::of(&verdict, now_ms)).to_string()
+            let text = pass::scanned(text);
+            let verdict = gate.judge(&text, now_ms, id_card);
+            json!(Judged::of(&verdict, now_ms).about(&text)).to_string()
         }))
     }
 }

@@ -12,7 +12,7 @@ use cairn_ledger::facts::{CodeFacts, EffectiveStatus};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::gate::{Gate, Proven, Verdict};
 use cairn_ledger::pass::rejection::{Rejection, name};
-use cairn_ledger::pass::{PackError, Pass};
+use cairn_ledger::pass::{PackError, Pass, has_other_layout};
 use cairn_ledger::spelling::entered;
 use cairn_ledger::trust::{MAX_LIFETIME_MS, NextTrust, Source, Trust};
 use cairn_ledger::verify::{self, VerifiedValue};
@@ -213,6 +213,18 @@ impl Judged<'_> {
             message: why.map(Rejection::to_string),
             proven: proven.map(|proven| PassFacts::of(proven, now_ms)),
         }
+    }
+
+    /// The same verdict about this scanned text, whose message names a fault of the scanner's settings.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn about(mut self, text: &str) -> Self {
+        if self.reason.is_some() && self.proven.is_none() && has_other_layout(text) {
+            let message = "the scanner and this machine use different keyboard layouts; set both to the same \
+                           one, such as US English";
+            self.message = Some(message.to_owned());
+        }
+        self
     }
 }
 

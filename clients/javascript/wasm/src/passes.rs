@@ -50,6 +50,6 @@ impl Gate {
         pass::check_id_card(id_card.as_deref()).map_err(|error| pass_error(&error))?;
         let (text, now_ms) = (pass::scanned(text), now_ms as u64);
         let verdict = self.0.judge(&text, now_ms, id_card.as_deref());
-        Ok(json!(Judged::of(&verdict, now_ms)).to_string())
+        Ok(json!(Judged::of(&verdict, now_ms).about(&text)).to_string())
     }
 }

@@ -70,6 +70,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::Record(record) => record.run(global).await,
         Command::Show { hash, file } => {
+            let is_typed = hash.is_some();
             let hash = match (hash, file) {
                 (Some(hash), _) => hash,
                 (None, Some(file)) => document_hash(&file)?,
@@ -79,7 +80,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                     ));
                 }
             };
-            show(global, &hash).await
+            show(global, &hash, is_typed).await
         }
     }
 }
@@ -205,14 +206,21 @@ impl FoundView {
     }
 }
 
-async fn show(global: &Global, hash: &Hash) -> Result<(), Failure> {
+async fn show(global: &Global, hash: &Hash, is_typed: bool) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let found = evidence::find(&session, hash).await?;
     output::print(global, &FoundView::of(hash, &found), FoundView::table);
     match found.record {
         Some(_) => Ok(()),
         None => {
-            let absent = Failure::NotFound(format!("{hash} is not recorded"));
+            // A SHA-256 hash looks the same.
+            let advice = match is_typed {
+                true => {
+                    " as a BLAKE3 hash; if it may be of another kind, such as SHA-256, check the document itself with --file"
+                }
+                false => "",
+            };
+            let absent = Failure::NotFound(format!("{hash} is not recorded{advice}"));
             Err(absent.as_of(&found.checkpoint))
         }
     }

@@ -2,6 +2,7 @@
 //!
 //! This module defines the content of a pass, creates one from a map receipt, and verifies its
 //! certificate ([`certify`]); [`gate`] decides whether it is accepted, and `change` brings it new members.
+//! `keyboard` recognises a scanner's wrong layout.
 //! Everything that a verifier can compute or has in its trust file is omitted: chain id, member set,
 //! keys, and the map root.
 //! The cosignatures cover all that is left, except for two parts that the holder may add: the salt,
@@ -12,6 +13,7 @@ pub mod certify;
 #[doc(hidden)]
 pub mod change;
 pub mod gate;
+mod keyboard;
 pub mod link;
 pub mod rejection;
 
@@ -28,6 +30,8 @@ use crate::governance::epochs::{EpochError, Epochs};
 use crate::verifier::verify::{self, VerifyError};
 
 pub use bytes::{DecodeError, MAX_LEN, VERSION};
+#[doc(hidden)]
+pub use keyboard::has_other_layout;
 
 /// The prefix of a pass' text, by which scanners recognise it.
 pub const PREFIX: &str = "CAIRN1:";

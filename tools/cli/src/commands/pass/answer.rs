@@ -79,10 +79,12 @@ enum About<'a> {
     },
 }
 
-impl Answer<'_> {
-    pub fn of(outcome: &Outcome, now_ms: u64, warnings: Vec<Warning>) -> Answer<'_> {
+impl<'a> Answer<'a> {
+    pub fn of(outcome: &'a Outcome, text: &str, now_ms: u64, warnings: Vec<Warning>) -> Answer<'a> {
         let about = match outcome {
-            Outcome::Pass(verdict) => About::Pass(Box::new(Judged::of(verdict, now_ms))),
+            Outcome::Pass(verdict) => {
+                About::Pass(Box::new(Judged::of(verdict, now_ms).about(text)))
+            }
             Outcome::Change(scan) => About::Change {
                 verdict: "rejected",
                 reason: "CHANGE_OF_MEMBERS",

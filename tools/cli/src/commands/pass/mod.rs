@@ -38,10 +38,10 @@ Examples:
   scanner | cairn pass verify --trust gate.trust --node notary.example:7401
 
 Write one pass per line. If an ID card is matched, its number follows after a tab or on the next line, or
-in --id-card for a single pass. Exit code 0 if all passes are accepted, 4 if one is rejected.
+in --id-card for a single pass. Exit code 0 if all passes are accepted, 4 if one is rejected or there is none.
 
 After a change of members, the gate asks for that change: scan its QR codes like passes, from the holder's
-phone or from cairn trust changes. They let nobody through, so without a pass the exit code is 4.
+phone or from cairn trust changes. They let nobody through.
 
 A running gate uses a changed trust file or policy at once, and warns a week before the trust file ends.
 With --node or --replica, it renews that file by itself; no pass waits for the network.

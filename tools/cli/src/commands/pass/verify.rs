@@ -88,7 +88,8 @@ fn verify_one(
     id_card: Option<&str>,
 ) -> Result<(), Failure> {
     check_id_card(id_card).map_err(|error| Failure::Usage(error.to_string()))?;
-    let outcome = Outcome::of(gate, &scanned(text), now_ms, id_card);
+    let text = scanned(text);
+    let outcome = Outcome::of(gate, &text, now_ms, id_card);
     let warnings = gate.warnings(now_ms);
     // With JSON, they are in the answer alone: scripts parse the stderr of a failure.
     if global.output == Format::Table {
@@ -96,19 +97,23 @@ fn verify_one(
     }
     output::print(
         global,
-        &Answer::of(&outcome, now_ms, warnings),
+        &Answer::of(&outcome, &text, now_ms, warnings),
         Answer::table,
     );
     match outcome {
         Outcome::Pass(Verdict::Accepted(_)) => Ok(()),
         Outcome::Pass(Verdict::Rejected { why, .. }) => Err(Failure::Rejected(why.to_string())),
-        Outcome::Change(_) => Err(no_pass()),
+        Outcome::Change(_) => Err(no_pass(true)),
     }
 }
 
-/// Exit code 0 may open a door, so a change of members alone never ends with it.
-fn no_pass() -> Failure {
-    Failure::Rejected("no pass was shown, only a change of members".to_owned())
+/// Exit code 0 may open a door, so input without a pass never ends with it.
+fn no_pass(has_change: bool) -> Failure {
+    let why = match has_change {
+        true => "no pass was shown, only a change of members",
+        false => "no pass was shown: the input is empty",
+    };
+    Failure::Rejected(why.to_owned())
 }
 
 /// What the input had.
@@ -131,11 +136,8 @@ fn verify_input(
         .map_err(|error| Failure::Failed(format!("cannot read {}: {error}", path.display())))?;
     let totals = verify_all(global, shared, input, now_ms)
         .map_err(|error| Failure::Failed(format!("cannot read the passes: {error}")))?;
-    if totals.passes == 0 && totals.has_change {
-        return Err(no_pass());
-    }
-    if totals.passes == 0 && from.is_some() {
-        output::note(format_args!("note: {} contains no passes", path.display()));
+    if totals.passes == 0 {
+        return Err(no_pass(totals.has_change));
     }
     match totals.rejected {
         0 => Ok(()),
@@ -188,10 +190,13 @@ fn verify_all(
                 totals.passes += 1;
                 totals.rejected += 1;
                 let asks = [IdCardError::NotGiven, IdCardError::Other].map(Rejection::IdCard);
-                needs_card = asks.contains(why).then_some(text);
+                needs_card = asks.contains(why).then(|| text.clone());
             }
         }
-        lines.event(&Answer::of(&outcome, now_ms, warnings), Answer::one_line);
+        lines.event(
+            &Answer::of(&outcome, &text, now_ms, warnings),
+            Answer::one_line,
+        );
         // Show the result now, because somebody may be waiting.
         has_waited = scans.is_awaited();
         if has_waited {
