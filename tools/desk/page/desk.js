@@ -35,12 +35,59 @@ let shown = main.innerHTML;
 
 /** The time of the counter's answer that typing has cleared. No update brings it back. */
 let dismissed = "";
+/** How often somebody has typed into the counter's field. */
+let typed = 0;
+/** The counter's requests, which are sent one after the other, so that none is dropped. */
+let turns = Promise.resolve();
 
 /** The answer to the last scan must not pass for that of the next one. */
 function dismissAnswer() {
   const answer = document.querySelector("#answer [data-at]");
-  dismissed = answer?.dataset.at ?? dismissed;
-  answer?.remove();
+  if (!answer || answer.querySelector(".wait")) return;
+  dismissed = answer.dataset.at;
+  answer.remove();
+}
+
+/** Sends a form of the counter. Its field is free for the next scan at once. */
+function takeTurn(form, clicked) {
+  const [data, began, typedBefore] = [new FormData(form, clicked), Date.now(), typed];
+  form.reset();
+  const green = async (next) => {
+    const answer = next.querySelector("#answer [data-prompt-ms]");
+    if (!answer) return next;
+    // Otherwise somebody else may be at the counter, or nobody looks.
+    const isSeen = typed === typedBefore && Date.now() - began < Number(answer.dataset.promptMs) && !document.hidden;
+    const report = new FormData(answer.querySelector("form"));
+    report.set("goods", isSeen ? "given" : "unseen");
+    if (!isSeen) return read(await (await fetch(form.action, { method: "POST", body: report })).text());
+    answer.querySelector("form").remove();
+    delete answer.dataset.promptMs;
+    show(next);
+    await fetch(form.action, { method: "POST", body: report, redirect: "manual" });
+    return null;
+  };
+  turns = turns.then(async () => {
+    sent += 1;
+    waiting += 1;
+    main.querySelector("[data-refusal]")?.remove();
+    main.querySelector("#answer")?.setAttribute("aria-busy", "true");
+    try {
+      const answer = await fetch(form.action, { method: "POST", body: data });
+      const next = read(await answer.text());
+      const rest = answer.ok ? await green(next) : null;
+      if (rest) show(rest);
+      const why = answer.ok ? null : next.querySelector(".page .notice");
+      why?.setAttribute("data-refusal", "");
+      if (why) main.querySelector("#answer").after(why);
+    } catch {
+      gone(document.body.dataset.gone);
+    }
+    main.querySelector("#answer")?.removeAttribute("aria-busy");
+    main.querySelector("[data-scan]")?.focus();
+    sent += 1;
+    waiting -= 1;
+    wake();
+  });
 }
 
 /** Shows another version of the page. Forms that it still has keep what was typed into them. */
@@ -49,6 +96,8 @@ function show(next) {
   if (count) document.getElementById("to-sign").textContent = count.textContent;
   const fresh = next.getElementById("main");
   if (dismissed) fresh?.querySelector(`#answer [data-at="${dismissed}"]`)?.remove();
+  // Only the turn that has asked for a green answer shows it, and reports that.
+  fresh?.querySelector("#answer [data-prompt-ms]")?.remove();
   if (!fresh || fresh.innerHTML === shown) return;
   const html = fresh.innerHTML;
   adopt(fresh);
@@ -58,8 +107,11 @@ function show(next) {
   if (focused?.matches("input:not([type=file]), select, textarea") && twin(focused.form)) {
     for (const part of main.querySelectorAll("[data-live]")) {
       const newer = fresh.querySelector(`#${part.id}`);
+      if (newer?.querySelector(":scope > details") && part.querySelector(":scope > details[open]")) newer.firstElementChild.open = true;
       if (newer && newer.outerHTML !== part.outerHTML) part.replaceWith(newer);
     }
+    // The page is now neither the old one nor the new one.
+    shown = "";
     return;
   }
   shown = html;
@@ -74,7 +126,9 @@ function show(next) {
     place.replaceWith(form);
     if (form === lastSent && fresh.querySelector("[data-failed]")) form.closest("details")?.setAttribute("open", "");
   }
+  const scanning = main.querySelector("[data-scan]")?.value;
   main.replaceChildren(...fresh.childNodes);
+  if (scanning && main.querySelector("[data-scan]")) main.querySelector("[data-scan]").value = scanning;
   // Without its refusal, a page that has moved on would look as if the click had worked.
   if (refusal && !refusal.isConnected) main.querySelector(".page > *")?.after(refusal);
   for (const details of main.querySelectorAll("details")) details.open ||= open.includes(name(details));
@@ -227,7 +281,6 @@ async function send(form, clicked) {
         return await new Promise((back) => addEventListener("pageshow", back, { once: true }));
       }
       document.activeElement?.blur();
-      if (form.querySelector("[data-scan]")) form.reset();
       // Files appear beside their form, and all else at the top.
       const stays = form.closest("#outputs");
       show(next);
@@ -241,7 +294,6 @@ async function send(form, clicked) {
     touched.add(form);
     why?.setAttribute("data-refusal", "");
     if (why) form.prepend(why);
-    form.querySelector("[data-scan]")?.select();
     why?.scrollIntoView({ block: "center" });
   } catch {
     gone(document.body.dataset.gone);
@@ -280,7 +332,9 @@ function filesChosen(field) {
 
 document.addEventListener("input", (event) => {
   if (event.target.form) touched.add(event.target.form);
-  if (event.target.matches("[data-scan]")) dismissAnswer();
+  if (!event.target.matches("[data-scan]")) return;
+  typed += 1;
+  dismissAnswer();
 });
 // A scanner types wherever the focus is. No code begins with a blank, which presses a button.
 for (const type of ["keydown", "paste"]) {
@@ -302,8 +356,9 @@ document.addEventListener("submit", (event) => {
   // The Enter key, in a step that is not the last one.
   const part = event.target.querySelector(":scope > .part.current:not(:last-child)");
   if (part) return turn(part, 1);
+  if (!event.target.closest(".till")) return void send(event.target, event.submitter);
   dismissAnswer();
-  void send(event.target, event.submitter);
+  takeTurn(event.target, event.submitter);
 });
 document.addEventListener("click", (event) => {
   const more = event.target.closest("[data-more]");

@@ -24,6 +24,7 @@ use crate::options::Options;
 use crate::prizes::PrizeCache;
 use crate::store::folder::{self, Folder, Settings, file_error};
 use crate::store::keys::{self, Keys};
+use crate::store::offices::Registered;
 use crate::store::outbox::Outbox;
 use crate::ui::checks::Checks;
 use crate::ui::form::{Form, Sent};
@@ -55,6 +56,8 @@ pub struct Desk {
     pub to_sign: AtomicUsize,
     /// The appeals in the log, so that a refresh reads only new entries.
     pub appeals: tokio::sync::Mutex<KindSearch>,
+    /// The same for the authors that the genesis does not name.
+    pub registered: tokio::sync::Mutex<Registered>,
     /// The prizes of the lotteries that were shown.
     pub prizes: PrizeCache,
     /// Held during a round with the nodes, so that no message is filed twice.
@@ -63,7 +66,7 @@ pub struct Desk {
     pub renewing: tokio::sync::Mutex<()>,
     /// Held while a lottery's step is drafted, so that a click in a second tab finds the draft of the first.
     pub drafting: tokio::sync::Mutex<()>,
-    /// Held during a scan at the counter, so that a second tab finds what the first has done.
+    /// Held during a scan at the counter. Another scan is not taken meanwhile.
     pub scanning: tokio::sync::Mutex<()>,
     counter: Mutex<Counter>,
     settings: Mutex<Settings>,
@@ -130,6 +133,7 @@ impl Desk {
             checks: Checks::default(),
             to_sign: AtomicUsize::new(0),
             appeals: KindSearch::new(EntryKind::Appeal).into(),
+            registered: tokio::sync::Mutex::default(),
             prizes: PrizeCache::default(),
             exchanging: tokio::sync::Mutex::default(),
             renewing: tokio::sync::Mutex::default(),

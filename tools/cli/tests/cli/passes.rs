@@ -120,6 +120,40 @@ fn a_rejected_pass_is_exit_4_with_the_reason_and_what_was_proven() {
 }
 
 #[test]
+fn input_without_a_pass_opens_no_door_and_a_wrong_keyboard_layout_is_named() {
+    let city = Scene::city();
+    let empty = city.write("empty.txt", "");
+    for (args, input) in [
+        (&[][..], ""),
+        (&[], "\n"),
+        (&[], " \r\n"),
+        (&["--from", &empty], ""),
+    ] {
+        let (code, printed, stderr) = lines(&city, args, input);
+        assert_eq!((code, printed.len()), (4, 0), "{input:?}");
+        assert!(stderr.contains("no pass was shown"), "{stderr}");
+    }
+    let green = city.pass(0).to_text();
+    let input = format!(
+        "{}\n{green}{}\n{green}\n",
+        green.replace(':', "Ö"),
+        " ".repeat(2 << 20)
+    );
+    let (code, printed, _) = lines(&city, &[], input);
+    let verdicts = Vec::from_iter(printed.iter().map(|it| it["verdict"].as_str().unwrap()));
+    assert_eq!(
+        (code, verdicts),
+        (4, vec!["rejected", "rejected", "accepted"])
+    );
+    assert!(
+        printed[0]["message"]
+            .as_str()
+            .unwrap()
+            .contains("keyboard layout")
+    );
+}
+
+#[test]
 fn the_manuals_policy_for_an_outage_keeps_a_gate_open_for_six_hours() {
     let manual = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/emergencies.md");
     let manual = fs::read_to_string(manual).unwrap();

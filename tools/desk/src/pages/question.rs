@@ -17,7 +17,6 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
             div.page {
                 h1 { (msg.workbook_question()) }
                 (desk.questions.show(msg, &id)?)
-                p { a href="/" data-back { (msg.choose_another_file()) } }
             }
         };
         Ok(Reply::Page(msg.workbook_question(), body))

@@ -1,12 +1,15 @@
 //! Other offices: the cards that they send about themselves, and all that the desk can name.
 
+use std::collections::BTreeMap;
 use std::fs;
 
+use bytes::Bytes;
 use cairn_client::authors;
+use cairn_client::entries::KindSearch;
 use cairn_client::session::Session;
 use cairn_keys::Purpose;
 use cairn_platform::text_file;
-use cairn_proto::v1::Role;
+use cairn_proto::v1::{self, EntryKind, Role};
 use serde::{Deserialize, Serialize};
 
 use crate::error::DeskError;
@@ -102,11 +105,57 @@ pub struct Office {
     pub tag: Option<String>,
 }
 
+/// The authors that were registered after the genesis. Their ids, names and roles never change.
+#[derive(Debug)]
+pub struct Registered {
+    search: KindSearch,
+    /// Each with its id as its key.
+    authors: Vec<v1::Author>,
+}
+
+impl Default for Registered {
+    fn default() -> Registered {
+        Registered {
+            search: KindSearch::new(EntryKind::AuthorRegister),
+            authors: Vec::new(),
+        }
+    }
+}
+
+impl Registered {
+    async fn update(&mut self, session: &Session) -> Result<&[v1::Author], DeskError> {
+        let mut known: BTreeMap<Bytes, v1::Author> = self
+            .authors
+            .iter()
+            .map(|it| (it.public_key.clone(), it.clone()))
+            .collect();
+        let mut all = Vec::new();
+        for (_, envelope) in self.search.update(session).await? {
+            let author = match known.remove(&envelope.subject) {
+                Some(author) => Some(author),
+                None => authors::of_id(session, &envelope.subject).await?,
+            };
+            let public_key = envelope.subject.clone();
+            all.extend(author.map(|author| v1::Author {
+                public_key,
+                ..author
+            }));
+        }
+        self.authors = all;
+        Ok(&self.authors)
+    }
+}
+
 impl Office {
-    /// The authors of the genesis, and those whose cards are here.
-    pub async fn all(session: &Session, cards: &[Card]) -> Result<Vec<Office>, DeskError> {
+    /// All authors. An index can lack one, so those whose cards are here are looked up, too.
+    pub async fn all(
+        session: &Session,
+        later: &mut Registered,
+        cards: &[Card],
+    ) -> Result<Vec<Office>, DeskError> {
         let genesis = session.chain.genesis.authors.iter();
         let mut offices: Vec<Office> = genesis
+            .chain(later.update(session).await?)
             .map(|author| Office {
                 id: hex::encode(&author.public_key),
                 name: author.name.clone(),

@@ -130,6 +130,9 @@ messages! {
     // Workbooks that hide something.
     workbook_question() "请确认表格的内容" "A question about the list";
     decide_hidden() "还没有提交任何内容。请选择怎样处理，不必重新上传。" "Nothing was submitted. Choose what to do: the file is here already.";
+    choose_corrected_file() "返回，选择更正后的文件" "Go back, and choose the corrected file";
+    file_is_right() "文件其实没有错" "The file is right as it is";
+    confirming_may_lose_people() "确认之后照原样读取。并在别人那一行里的人不会被读到。" "Confirmed lines are read as they stand. Whoever is inside another person's line is then not read.";
     choose_another_file() "返回，另选一个文件" "Go back, and choose another file";
 
     // The inbox.

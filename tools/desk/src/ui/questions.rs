@@ -29,6 +29,8 @@ struct Waiting {
     form: Form,
     field: ListField,
     question: Question,
+    /// Whether it is about damaged lines, which should be corrected rather than confirmed.
+    is_damage: bool,
     since: Instant,
 }
 
@@ -50,7 +52,7 @@ impl Questions {
             };
             let column = form.text("column").to_owned();
             let read = move || next_question(field, &list, column);
-            let Ok(Some(question)) = tokio::task::spawn_blocking(read).await else {
+            let Ok(Some((question, is_damage))) = tokio::task::spawn_blocking(read).await else {
                 continue;
             };
             let id = hex::encode(system::random::<8>());
@@ -58,6 +60,7 @@ impl Questions {
                 form,
                 field,
                 question,
+                is_damage,
                 since: Instant::now(),
             };
             self.open().insert(id.clone(), waiting);
@@ -83,12 +86,7 @@ impl Questions {
         let open = self.open();
         let waiting = open.get(id).ok_or_else(closed)?;
         let file = waiting.form.list(waiting.field);
-        Ok(html! {
-            (notice("care", &html! {
-                p { strong { (untrusted(file.map_or("", |file| &file.name))) } }
-                @for line in waiting.question.text.told(msg.0).lines() { p { (untrusted(line)) } }
-            }))
-            p { (msg.decide_hidden()) }
+        let answers = html! {
             div.actions {
                 @for (at, (label, _)) in waiting.question.answers.iter().enumerate() {
                     (widgets::form(&waiting.form.address, &html! {
@@ -97,6 +95,20 @@ impl Questions {
                         button.second { (untrusted(label.told(msg.0))) }
                     }))
                 }
+            }
+        };
+        Ok(html! {
+            (notice("care", &html! {
+                p { strong { (untrusted(file.map_or("", |file| &file.name))) } }
+                @for line in waiting.question.text.told(msg.0).lines() { p { (untrusted(line)) } }
+            }))
+            @if waiting.is_damage {
+                p.actions { a.button href="/" data-back { (msg.choose_corrected_file()) } }
+                details { summary { (msg.file_is_right()) } p { (msg.confirming_may_lose_people()) } (answers) }
+            } @else {
+                p { (msg.decide_hidden()) }
+                (answers)
+                p { a href="/" data-back { (msg.choose_another_file()) } }
             }
         })
     }
@@ -114,11 +126,12 @@ impl Questions {
 }
 
 /// What has to be decided next about the list in a field. Why a file is no table at all, or lacks a column, is
-/// for the step to say. `column` is the one that was typed for the holders' identities.
-fn next_question(field: ListField, list: &ListSource, column: String) -> Option<Question> {
+/// for the step to say. `column` is the one that was typed for the holders' identities. Also says whether the
+/// question is about damaged lines.
+fn next_question(field: ListField, list: &ListSource, column: String) -> Option<(Question, bool)> {
     let table = Table::open(list, None).ok()?;
     if let Some(question) = table.question() {
-        return Some(question);
+        return Some((question, false));
     }
     let table = match field {
         // Its columns are chosen later, and its check then offers to confirm lines.
@@ -131,7 +144,7 @@ fn next_question(field: ListField, list: &ListSource, column: String) -> Option<
         }
         ListField::Holders => table.headed(&[&column]),
     };
-    table.confirmation()
+    Some((table.confirmation()?, true))
 }
 
 fn closed() -> DeskError {

@@ -51,8 +51,7 @@ fn bad_lines_of_a_cohort_stop_an_order_and_are_all_named() {
     let (code, _, stderr) = order(&city, &node, &bad, &["--status", "yellow"]);
     assert_eq!(code, 1, "{stderr}");
     for expected in [
-        "3 bad lines, nothing was submitted",
-        "line 3: 1 field, the header has 2",
+        "2 bad lines, nothing was submitted",
         "line 4: the code is not 64 hex digits",
         "line 5: the same code as in line 2",
     ] {

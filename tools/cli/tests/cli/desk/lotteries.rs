@@ -20,7 +20,7 @@ pub const MINUTES: [(&str, &str, &str); 1] = [("document", "minutes.pdf", "minut
 
 /// A ledger that began so long ago that its periods can be over now.
 pub fn ledger_since(ago_ms: u64) -> Ledger {
-    Ledger::of(chain("flats", NEWEST_RULES, now_ms() - ago_ms))
+    Ledger::of(chain("flats", NEWEST_RULES, now_ms() - ago_ms)).set_up()
 }
 
 /// A certified lottery of [`FLATS`], and its three winners in their order of choice, by serial.

@@ -5,6 +5,7 @@ mod codes;
 mod counter;
 mod documents;
 mod faults;
+mod follow_ups;
 mod html;
 mod inbox;
 mod lotteries;

@@ -14,8 +14,8 @@ use crate::scene::live::Live;
 const NAMES: [&str; 3] = ["Wang", "Li", "Zhao"];
 
 /// Three green codes, and the folder of a desk with the keys of the authority and its approver.
-fn household(region: &str) -> Live {
-    let mut ledger = Ledger::current();
+pub fn household(region: &str) -> Live {
+    let mut ledger = Ledger::current().set_up();
     let until_ms = ledger.now + 30 * DAY;
     issue(&mut ledger, region, 1..=3, until_ms);
     let live = Live::of(ledger);
@@ -34,7 +34,12 @@ fn list(people: &[u8]) -> String {
 }
 
 /// Fills in the form of an order, and returns the address of its review.
-fn review(desk: &Desk, region: &str, (status, days): (CodeStatus, &str), people: &[u8]) -> String {
+pub fn review(
+    desk: &Desk,
+    region: &str,
+    (status, days): (CodeStatus, &str),
+    people: &[u8],
+) -> String {
     let (status, list) = ((status as i32).to_string(), list(people));
     let fields = [
         ("region", region),
@@ -54,17 +59,17 @@ fn review(desk: &Desk, region: &str, (status, days): (CodeStatus, &str), people:
     sent.unwrap_or_else(|page| panic!("{}", text(&page)))
 }
 
-fn give(desk: &Desk, check: &str) {
+pub fn give(desk: &Desk, check: &str) {
     desk.settled(&desk.confirm(check).unwrap());
 }
 
-fn statuses(live: &Live) -> [serde_json::Value; 3] {
+pub fn statuses(live: &Live) -> [serde_json::Value; 3] {
     [1, 2, 3]
         .map(|n| live.run(&["code", "status", &code(n).to_string()])["effective_status"].clone())
 }
 
 /// The form of the oldest task that offers this step.
-fn offered(page: &str, step: &str) -> Option<Form> {
+pub fn offered(page: &str, step: &str) -> Option<Form> {
     forms(page).into_iter().rfind(|form| form.step() == step)
 }
 
@@ -89,6 +94,19 @@ fn an_order_leaves_out_those_whom_it_would_ease_unless_they_are_chosen_and_the_c
     }
     give(&desk, &check);
     assert_eq!(statuses(&live), ["red", "red", "yellow"]);
+    let page = desk.get("/codes");
+    assert!(
+        text(&page).contains("Left out, and not changed: 1.  Li (line 2)"),
+        "{}",
+        text(&page)
+    );
+    let file = page
+        .split('"')
+        .find(|it| it.starts_with("/codes/left-out/"));
+    assert!(
+        desk.get(file.unwrap())
+            .contains(&format!("{},2,Li", code(2)))
+    );
 
     let shorter = desk.get(&review(&desk, FREE_REGION, (Red, "7"), &[1, 2, 3]));
     assert_eq!(facts(&shorter, "left_out"), ["2"]);

@@ -143,9 +143,10 @@ impl<'a> Upload<'a> {
         }
         // Applicants are checked later, once their columns are chosen.
         if self.field != "list" {
-            let wide = csv.replacen('\n', "\r", 1).replacen('\n', ",\n", 1);
+            let row = csv.lines().nth(1).unwrap();
+            let wide = csv.replacen(row, &format!("{row},{row}"), 1);
             let question = self.send("list.csv", wide.as_bytes()).unwrap();
-            shows(&self.desk.get(&question), "line 2: 3 fields", "too wide");
+            shows(&self.desk.get(&question), "line 2: 4 fields", "too wide");
             let id = question.strip_prefix("/question/").unwrap();
             let button = [("question", id), ("answer", "0")];
             check(

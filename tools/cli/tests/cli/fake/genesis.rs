@@ -16,6 +16,8 @@ pub const OFFICES: [u8; 4] = [11, 12, 13, 14];
 pub const ORGANISER: u8 = 20;
 pub const REGISTRAR: u8 = 21;
 pub const AUTHORITY: u8 = 22;
+/// The first key of the authority, and so its id, in `Ledger::set_up`.
+pub const FORMER_AUTHORITY: u8 = 122;
 pub const HEALTH: u8 = 23;
 pub const SHOP: u8 = 24;
 /// The seed key of the ledger's own beacon.

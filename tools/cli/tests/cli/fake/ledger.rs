@@ -17,7 +17,9 @@ use cairn_proto::v1::{self, EntryKind, EntryState};
 use ed25519_dalek::SigningKey;
 use prost::Message;
 
-use super::genesis::{CREATED_MS, MEMBERS, OFFICES, chain, key, public};
+use super::genesis::{
+    AUTHORITY, CREATED_MS, FORMER_AUTHORITY, MEMBERS, OFFICES, chain, key, public,
+};
 
 /// How long an entry may wait for its block.
 const LIFETIME_MS: u64 = 60_000;
@@ -58,6 +60,48 @@ impl Ledger {
         static CREATED: AtomicU32 = AtomicU32::new(0);
         let name = format!("test {}", CREATED.fetch_add(1, Ordering::Relaxed));
         Ledger::of(chain(&name, NEWEST_RULES, now_ms()))
+    }
+
+    /// The same offices and mandates as this new ledger, as institutions get them: the genesis has only the
+    /// members, all others are registered afterwards, and the authority has changed its key.
+    pub fn set_up(self) -> Ledger {
+        let mut genesis = self.chain.genesis.clone();
+        let (mandates, offices) = (std::mem::take(&mut genesis.mandates), OFFICES.map(public));
+        let later = genesis
+            .authors
+            .extract_if(.., |it| !offices.contains(&it.public_key));
+        let later: Vec<v1::Author> = later.collect();
+        let mut ledger = Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
+        let id = public(FORMER_AUTHORITY);
+        for mut author in later {
+            if author.public_key == public(AUTHORITY) {
+                author.public_key = id.clone();
+            }
+            ledger.submit(
+                EntryKind::AuthorRegister,
+                &OFFICES,
+                &author.public_key,
+                &author,
+            );
+        }
+        for mandate in mandates {
+            let authority = id.clone();
+            ledger.submit(
+                EntryKind::MandateGrant,
+                &OFFICES[..2],
+                &id,
+                &v1::Mandate {
+                    authority,
+                    ..mandate
+                },
+            );
+        }
+        let rekey = v1::AuthorRekey {
+            author: id.clone(),
+            public_key: public(AUTHORITY),
+        };
+        ledger.submit(EntryKind::AuthorRekey, &OFFICES, &id, &rekey);
+        ledger
     }
 
     /// With only the genesis block of this chain.

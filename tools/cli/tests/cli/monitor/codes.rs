@@ -3,7 +3,7 @@
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
 
 use super::auditor::{Auditor, Run};
-use crate::fake::genesis::{AUTHORITY, HEALTH, REGION, public};
+use crate::fake::genesis::{AUTHORITY, FORMER_AUTHORITY, HEALTH, REGION, public};
 use crate::fake::{Ledger, Node};
 use crate::scene::codes::{DAY, GRANTERS, Order, codes, issue};
 
@@ -101,4 +101,31 @@ fn statements_are_reported_and_a_renewal_of_many_entries_is_one_event() {
     let details = &run.one("order-not-recognised")["details"];
     assert_eq!(details["body"]["reason"], "no ground");
     assert_eq!(details["approvers"][0], hex::encode(public(HEALTH)));
+}
+
+#[test]
+fn an_authority_that_was_registered_later_and_has_another_key_is_named_by_its_id() {
+    let mut ledger = Ledger::current().set_up();
+    let until_ms = ledger.now + 30 * DAY;
+    issue(&mut ledger, REGION, 1..=3, until_ms);
+    Order::of(CodeStatus::Red, &[(1, 1)]).give(&mut ledger);
+    for (node, flags) in [
+        (Node::for_auditors(&ledger), &[][..]),
+        (Node::start(&ledger), &["--no-replay"]),
+    ] {
+        let auditor = Auditor::of(&ledger);
+        let run = auditor.once(&[&node.url], flags, 0);
+        let event = run.one("order").to_string();
+        assert!(
+            event.contains("Authority") && event.contains("Health office"),
+            "{event}"
+        );
+        assert!(
+            !run.types().contains(&"rules-violated"),
+            "{:?}",
+            run.types()
+        );
+        let authorities = auditor.query("SELECT authority FROM orders");
+        assert_eq!(authorities, [hex::encode(public(FORMER_AUTHORITY))]);
+    }
 }

@@ -77,6 +77,7 @@ pub async fn section(
         let preset = v1::StatusOrder {
             status: CodeStatus::Green.into(),
             legal_basis: msg.basis_of_correction(appeal.state.leaf_index),
+            operator: String::new(),
             ..contested
         };
         let id = html! { input type="hidden" name="appeal" value=(appeal.id); };

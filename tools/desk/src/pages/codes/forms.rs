@@ -38,7 +38,8 @@ pub async fn mandates(
     Ok(found)
 }
 
-async fn in_force(
+/// The authority's mandate for a region, if one is in force.
+pub async fn in_force(
     session: &Session,
     authority: &[u8],
     region: &str,
@@ -95,10 +96,6 @@ pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
 
 /// The fields of an order under this mandate, with the values of `preset`, and its button.
 pub fn order_fields(msg: Messages, mandate: &v1::Mandate, preset: &v1::StatusOrder) -> Markup {
-    let text = |name: &str, label: String, hint: String, value: &str| {
-        let input = html! { input name=(name) value=(value) required; };
-        field(&label, &hint, &input)
-    };
     let lapses_hint = match mandate.max_duration_ms / DAY_MS {
         0 => msg.lapses_hint(),
         days => msg.lapses_within(days),
@@ -115,6 +112,24 @@ pub fn order_fields(msg: Messages, mandate: &v1::Mandate, preset: &v1::StatusOrd
                 }
             }
         }))
+        (grounds(msg, mandate, preset, &field(&msg.lapses(), &lapses_hint, &html! {
+            input name="lapses" type="number" min="1" max=(MAX_DAYS);
+        })))
+    }
+}
+
+/// The fields that say why an order is given and by whom, around that of its `duration`, and its button.
+pub fn grounds(
+    msg: Messages,
+    mandate: &v1::Mandate,
+    preset: &v1::StatusOrder,
+    duration: &Markup,
+) -> Markup {
+    let text = |name: &str, label: String, hint: String, value: &str| {
+        let input = html! { input name=(name) value=(value) required; };
+        field(&label, &hint, &input)
+    };
+    html! {
         (field(&msg.order_reason(), &msg.order_reason_hint(), &html! {
             select name="reason" required {
                 option value="" { (msg.choose()) }
@@ -124,10 +139,10 @@ pub fn order_fields(msg: Messages, mandate: &v1::Mandate, preset: &v1::StatusOrd
             }
         }))
         (text("basis", msg.legal_basis(), String::new(), &preset.legal_basis))
-        (field(&msg.lapses(), &lapses_hint, &html! { input name="lapses" type="number" min="1" max=(MAX_DAYS); }))
+        (duration)
         (widgets::file(msg, "document", &msg.evidence(), &msg.only_hash(), Need::Optional))
         (text("contact", msg.appeal_contact(), msg.appeal_contact_hint(), &preset.appeal_contact))
-        (text("operator", msg.operator(), msg.operator_hint(), ""))
+        (text("operator", msg.operator(), msg.operator_hint(), &preset.operator))
         (text("version", msg.rule_version(), String::new(), &preset.rule_version))
         button { (msg.go_on()) }
     }

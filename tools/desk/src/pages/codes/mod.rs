@@ -2,7 +2,8 @@
 //! decide them, and each authority sees its own acts.
 //!
 //! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them.
-//! - `orders`: the review of an order, with what it does to its codes. `ending`: giving a task up.
+//! - `orders`: the review of an order. `selection` says whom it includes, and `follow_ups` has what is left to
+//!   order later. `ending`: giving a task up.
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `people`: the names in a list, for its review.
 //! - `handouts`: the codes, links and sheets of a finished issue.
@@ -14,12 +15,14 @@ mod appeals;
 mod appellants;
 mod corrections;
 mod ending;
+mod follow_ups;
 mod forms;
 mod handouts;
 mod orders;
 mod people;
 mod renewal_job;
 mod renewals;
+mod selection;
 mod task_list;
 mod tasks;
 mod texts;
@@ -62,6 +65,8 @@ pub struct Waiting {
     pub title: String,
     /// The page where it is done.
     pub address: String,
+    /// When it will be due, if it is not yet.
+    pub due_ms: Option<u64>,
 }
 
 /// The addresses of this part.
@@ -72,6 +77,7 @@ pub fn routes() -> Router<Arc<Desk>> {
         .route("/codes/appeal/{id}", get(appeals::show))
         .route("/codes/file/{id}", get(handouts::codes))
         .route("/codes/not-renewed/{id}", get(renewals::held_back))
+        .route("/codes/left-out/{id}", get(task_list::left_out_file))
         .route("/codes/sheets/{id}", get(handouts::parts))
         .route("/codes/sheets/{id}/{part}", get(handouts::sheets))
 }
@@ -90,6 +96,7 @@ async fn show(State(desk): State<Arc<Desk>>) -> Response {
                 let mandates = forms::mandates(&session, &authority.id, &acts).await?;
                 html! {
                     (corrections::section(&desk, &session, authority, &mandates, &filed).await?)
+                    (follow_ups::section(&desk, &session, &mandates).await?)
                     (task_list::section(&desk, &session, authority).await?)
                     (forms::all(msg, &mandates))
                     (own_acts(msg, &acts))
@@ -153,8 +160,22 @@ pub async fn waiting(
 ) -> Result<Vec<Waiting>, DeskError> {
     let msg = desk.messages();
     let mut all = Vec::new();
-    let mut add = |title, address| all.push(Waiting { title, address });
-    for task in ending::tasks(desk, session).await? {
+    let tasks = ending::tasks(desk, session).await?;
+    for open in follow_ups::open(session, &tasks).await? {
+        all.push(Waiting {
+            title: open.title(msg),
+            address: format!("/codes#follow-up-{}", open.follow_up.origin.id),
+            due_ms: open.due_ms,
+        });
+    }
+    let mut add = |title, address| {
+        all.push(Waiting {
+            title,
+            address,
+            due_ms: None,
+        })
+    };
+    for task in tasks {
         let is_interrupted = !task.is_done() && desk.jobs.ensure_idle(&task.job_key()).is_ok();
         let title = match task.approval(&desk.folder, session).await? {
             _ if is_interrupted && !task.changed_lines.is_empty() => {
@@ -265,6 +286,8 @@ async fn handle_step(
                 let task = Task::read(&desk.folder, form.text("task"))?;
                 tasks::start(&desk, task, review::passphrases_on_page(&form)).await?;
             }
+            "follow-up" => follow_ups::give(&desk, &form).await?,
+            "drop-follow-up" => follow_ups::give_up(&desk, &form)?,
             "redraft" => orders::draft_again(&desk, &form).await?,
             "remove" => {
                 ending::give_up(&desk, Task::read(&desk.folder, form.text("task"))?).await?

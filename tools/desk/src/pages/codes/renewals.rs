@@ -44,13 +44,15 @@ pub async fn begin(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
         ..Default::default()
     };
     let authority = tasks::authority(desk, &session).await?;
-    let proposal = Proposal {
+    let mut proposal = Proposal {
         facts: vec![
             (msg.how_many(), html! { strong { (count(listed)) } }),
             people::named(msg, codes),
         ],
         ..Proposal::new(EntryKind::CodeIssue, canonical::encode(&body), &authority)
     };
+    let confirmed_lines = people::confirmed(msg, &codes.as_decided(), List::headed);
+    proposal.facts.extend(confirmed_lines);
     let passphrases = confirmed(desk, &session, form, proposal).await?;
     let mut task = Task::new(&desk.folder, form, Some(codes))?;
     task.renew_until_ms = Some(body.valid_until_ms);

@@ -1,17 +1,23 @@
 //! The list of an authority's tasks, each with what can be done next.
 
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::response::Response;
 use cairn_client::session::Session;
 use cairn_client::text::count;
+use cairn_office::code::codes_file::List;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
 use super::tasks::{ApprovalStage, Task};
 use super::{ending, people};
-use crate::desk::Desk;
+use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::pages::review;
+use crate::store::folder::file_error;
 use crate::store::keys::Author;
-use crate::ui::widgets::{self, fact, notice, passphrase, time, untrusted};
+use crate::ui::widgets::{self, Tab, fact, notice, passphrase, time, untrusted};
 
 /// The tasks, the newest first.
 pub async fn section(
@@ -41,8 +47,16 @@ pub async fn section(
 fn finished(desk: &Desk, task: &Task) -> Markup {
     let msg = desk.messages();
     let has_page = !desk.settings().page.is_empty();
+    let left_out = task.reviewed.left_out.len();
     html! {
-        (notice("yes", &html! { p { strong { (msg.pick(&task.done.0, &task.done.1)) } } }))
+        (notice(if left_out > 0 { "care" } else { "yes" }, &html! { p { strong { (msg.pick(&task.done.0, &task.done.1)) } } }))
+        @if left_out > 0 {
+            p {
+                strong { (fact("were_left_out", left_out, &html! { (msg.were_left_out(count(left_out as u64))) })) }
+                " " (people::listed(msg, &task.reviewed.left_out_names, left_out))
+            }
+            p.actions { a.button.second href={ "/codes/left-out/" (task.id) } download { (msg.save_left_out()) } }
+        }
         @if task.held_back_file(&desk.folder).exists() {
             p.actions { a.button.second href={ "/codes/not-renewed/" (task.id) } download { (msg.save_not_renewed()) } }
         }
@@ -55,6 +69,22 @@ fn finished(desk: &Desk, task: &Task) -> Markup {
             @else { p.hint { a href="/settings/connection" { (msg.code_links_need_page()) } } }
         }
     }
+}
+
+/// The list of the people whom an order has left out, to be saved.
+pub async fn left_out_file(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Response {
+    let reply = async {
+        let task = Task::read(&desk.folder, &id)?;
+        let list = task.list(&desk.folder);
+        let mut codes = List::of(&list)?.codes;
+        codes.retain(|it| task.reviewed.left_out.contains(&hex::encode(it.code)));
+        let rows = Vec::from_iter(codes.into_iter().map(|it| (it, Vec::new())));
+        let content = people::file(list.clone(), &[], &rows)
+            .map_err(|error| file_error(&list.path, &error))?;
+        let name = format!("left-out-{}.csv", task.region);
+        Ok(Reply::File(name, "text/csv; charset=utf-8", content))
+    };
+    desk.show(Tab::Codes, reply).await
 }
 
 fn unfinished(

@@ -18,7 +18,7 @@ messages! {
     renewal_is_final() "不能撤销：到期时间不能提前。" "It cannot be undone: an end cannot be moved back.";
     codes_renewed(codes) "已续期 {codes} 个健康码。" "Renewed: {codes}.";
     codes_already_valid(codes) "{codes} 个的有效期本来就够长。" "Valid that long already: {codes}.";
-    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。请在该状态结束后再续期。" "Not renewed: {codes}, because they would be yellow or red in the added time. Renew them when that has ended.";
+    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。名单里有姓名和可以续期的日期。" "Not renewed: {codes}, because they would be yellow or red in the added time. The list names them, and the day from which they can be renewed.";
     save_not_renewed() "保存未续期的名单" "Save the codes that are not renewed";
 
     // Acts.
@@ -43,14 +43,36 @@ messages! {
     eased_are_left_out(people) "{people} 人没有选入，保持现在的状态。" "Left out, so that they keep their status: {people}.";
     eased_are_included(people) "您已选入 {people} 人。" "Included by you: {people}.";
     choose_eased() "确实要改变的，请勾选，再点页面下方的按钮。签名之前，会按新的人数再请您核对一次。" "Tick those whose status is to change all the same, and press the button below. You then check the order again before anything is signed.";
-    include_in_order() "选入" "Include";
+    person() "人员" "Person";
     status_now() "现在" "Now";
-    status_with_order() "选入之后" "If included";
+    what_follows() "之后" "What follows";
+    keeps_status() "没有选入，状态不变。" "Left out, and not changed.";
+    then_a_task() "另列一项工作：" "Then a task:";
     status_until() "到" "until";
-    stricter_but_shorter() "更严格，但结束得更早" "stricter, but it ends earlier";
+    stricter_are_included(people) "{people} 人现在会变得更严格，所以已选入。他们原有的限制结束得更晚，剩余的天数会另列为一项工作。" "Included, because the order is stricter for them now: {people}. Their present restriction would have lasted longer, so its remaining days become a task.";
+    mandate_forbids_shortening(people) "{people} 人需要另一个赋码决定：他们原有的限制结束得更晚，而本单位的权限不允许缩短。" "People who need an order of their own: {people}. Their present restriction lasts longer, and your mandate does not allow shortening it.";
+    longer_order_is_offered() "确认之后，下一页就会给出这个决定，期限到原有的限制结束为止。在它生效之前，他们的状态不变。" "After you confirm, the next page offers that order, which lasts until the present restriction ends. They keep their status until it is in effect.";
+    mandate_forbids_easing() "本单位的权限不允许放宽。" "Your mandate does not allow easing it.";
+    may_need_no_rest(people) "有 {people} 人现在可能不需要这些天数的限制。" "People who may not need these days now: {people}.";
+    was_released() "已通过打卡解除。" "Released by check-ins.";
+    was_cleared() "已被后来的决定改为绿码。" "Made green by a later order.";
+    appeal_was_granted() "申诉成立。" "An appeal was granted.";
+    nobody_is_included() "名单上没有人选入，所以没有签名，也没有改变任何健康码。" "Nobody on the list was included, so nothing was signed, and no code has changed.";
+    save_left_out() "保存没有选入的名单" "Save those who were left out";
     only_first_are_shown(people) "只列出了前 {people} 人。" "Only the first {people} are shown.";
     include_all(people) "{people} 人全部选入" "Include all {people}";
-    were_left_out(people) "另有 {people} 人没有选入，状态不变。" "Left out, and not changed: {people}.";
+    were_left_out(people) "{people} 人没有选入，状态不变：" "Left out, and not changed: {people}.";
+
+    // Follow-ups.
+    order_is_missing(status, people) "还没有改为{status}：{people} 人" "Not changed yet: {status} for {people}";
+    order_remaining_days(status, people) "补上剩余的天数：{status}，{people} 人" "Order the remaining days: {status} for {people}";
+    why_longer_order() "本单位的权限不允许缩短他们原有的限制，所以这个决定要持续到原有的限制结束为止。" "Your mandate does not allow shortening their present restriction, so this order lasts until that one ends.";
+    why_rest_of_earlier() "更严格的决定取代了他们原有的限制，但结束得更早。不补上的话，他们会提前变为绿码。" "A stricter order has replaced their earlier restriction, but ends sooner. Without this order, they are free too early.";
+    why_rest_of_new() "他们当时有更严格的限制，所以没有选入。那项限制比这个决定结束得更早。" "They were left out because they had a stricter restriction, which ends before this order does.";
+    follow_up_is_due_at() "更严格的限制结束时办理，收件箱届时会提示。预计：" "It is due when the stricter status ends, and your inbox says so then. Expected:";
+    follow_up_needs_mandate() "本单位的权限不允许这个状态或这么长的期限。请通知有这项权限的发码部门。" "Your mandate does not have this status, or not for so long. Tell an authority whose mandate does.";
+    dropping_follow_up() "这些人不再得到这项限制，这里也不再提醒。" "These people do not get this restriction, and you are not reminded again.";
+    follow_up_is_not_due() "这项工作已经办理，或者现在不需要办理。请刷新本页。" "This task is done already, or is not due now. Reload the page.";
 
     // Tasks that do not go on.
     codes_have_changed(people) "这个决定不能生效，没有改变任何健康码：起草之后，其中 {people} 人的状态已经变了。" "This order cannot take effect, and has changed no code. People whose status has changed since it was drafted: {people}.";

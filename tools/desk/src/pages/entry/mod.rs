@@ -78,7 +78,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
         }
         let mut cards = cards(&desk.folder);
         cards.extend(own_card(&own_keys, &own));
-        let offices = Office::all(&session, &cards).await?;
+        let offices = Office::all(&session, &mut *desk.registered.lock().await, &cards).await?;
         let lotteries = match schema
             .fields
             .iter()

@@ -149,7 +149,7 @@ async fn tasks(desk: &Desk, session: &Session, own: &[Author]) -> Result<Vec<Tas
         title: waiting.title,
         about: desk.messages().codes(),
         address: waiting.address,
-        when: None,
+        when: waiting.due_ms.map(widgets::appointment),
     }));
     Ok(tasks)
 }

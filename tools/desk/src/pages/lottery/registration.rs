@@ -16,7 +16,7 @@ use crate::pages::lottery_files::basis::Basis;
 use crate::pages::lottery_files::files::{
     Comparison, INNER, OPEN_RECEIPTS, OUTER, RECEIVED, RETURNED,
 };
-use crate::pages::lottery_files::list::{List, PROBLEMS, split_problem};
+use crate::pages::lottery_files::list::{List, MAX_SHOWN_PROBLEMS, PROBLEMS, split_problem};
 use crate::pages::lottery_files::own_rows::own_rows;
 use crate::pages::review;
 use crate::store::keys::{Author, Key};
@@ -26,9 +26,6 @@ use crate::ui::widgets::{
     self, Need, auto_form, contact, facts, field, file, form, notice, passphrase, untrusted,
     untrusted_str,
 };
-
-/// Invalid lines that the page shows; the file has all.
-const MAX_SHOWN_PROBLEMS: usize = 200;
 
 /// The office's part in the registration.
 pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {

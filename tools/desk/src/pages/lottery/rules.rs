@@ -114,7 +114,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
         };
         let mut cards = cards(&desk.folder);
         cards.extend(own_card(&own_keys, &own));
-        let offices = Office::all(&session, &cards).await?;
+        let offices = Office::all(&session, &mut *desk.registered.lock().await, &cards).await?;
         let edition = session.checkpoint().await?.header().rules_version;
         let with_tags = offices.iter().filter(|office| office.tag.is_some());
         let body = html! {

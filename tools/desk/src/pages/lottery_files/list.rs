@@ -15,6 +15,7 @@ use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::register::differences;
 use cairn_office::lottery::state::Proven;
+use cairn_office::problems::MAX_SHOWN;
 use cairn_office::table::{ListSource, Reading, Table, TableError};
 use cairn_office::totals::is_total;
 use cairn_platform::own_file;
@@ -42,6 +43,8 @@ pub const PREVIEW: &str = "public-preview.json";
 const MAX_TOTALS: usize = 200;
 /// Most invalid lines that are kept.
 const MAX_PROBLEMS: usize = 10_000;
+/// So many of them are on the page.
+pub const MAX_SHOWN_PROBLEMS: usize = 200;
 /// Most values of the tier column that are assigned one by one.
 const MAX_TIER_VALUES: usize = 50;
 
@@ -422,16 +425,12 @@ impl List {
         }
         let is_valid = problems.is_empty() && self.contradicted.is_empty();
         self.invalid_lines = problems.count() as u64;
-        self.doubtful = problems
-            .causes()
-            .iter()
-            .filter_map(|cause| match cause {
-                Cause::Doubtful(lines) => Some(lines.clone()),
-                _ => None,
-            })
-            .flatten()
-            .collect();
-        let listed = problems.told().iter();
+        let (listed, doubtful) = (problems.gravest_first(), problems.doubtful());
+        // Nobody should confirm a line that the page does not show.
+        let shown = listed.iter().take(MAX_SHOWN_PROBLEMS).map(|it| it.0);
+        let shown = shown.filter(|line| doubtful.contains(line));
+        self.doubtful = shown.take(MAX_SHOWN).collect();
+        let listed = listed.into_iter();
         self.problems = listed
             .map(|(line, what)| (*line, what.zh.clone(), what.en.clone()))
             .collect();

@@ -12,6 +12,8 @@ pub mod dry_run;
 #[doc(hidden)]
 pub mod effect;
 mod outcome;
+#[doc(hidden)]
+pub mod overlap;
 mod resume_file;
 
 use std::path::{Path, PathBuf};
@@ -54,7 +56,8 @@ pub struct Order {
     /// The order. What follows from its codes and its time is filled in: `count`, `changes_root`
     /// and `lapses_at_ms`.
     pub order: v1::StatusOrder,
-    /// Number of days after which the status lapses. None: it does not.
+    /// Number of days after which the status lapses. None: it does not, unless the order has an `on_lapse` and
+    /// its own `lapses_at_ms`.
     pub lapses_days: Option<u64>,
     /// Who may read the order's body and its codes on the ledger.
     pub visibility: Visibility,
@@ -486,8 +489,9 @@ impl Order {
     /// The order for these changes. `signed_at_ms` determines its dates.
     fn compose(&self, changes: &[Change], signed_at_ms: u64) -> v1::StatusOrder {
         let lapses_at_ms = self.lapses_days.map(|days| signed_at_ms + days * DAY_MS);
+        let own_ms = (self.order.on_lapse != 0).then_some(self.order.lapses_at_ms);
         v1::StatusOrder {
-            lapses_at_ms: lapses_at_ms.unwrap_or(0),
+            lapses_at_ms: lapses_at_ms.or(own_ms).unwrap_or(0),
             // Too many codes are rejected by the rules.
             count: u32::try_from(changes.len()).unwrap_or(u32::MAX),
             changes_root: changes_root(changes.iter().copied()).to_bytes(),

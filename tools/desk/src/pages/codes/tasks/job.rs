@@ -88,7 +88,14 @@ async fn run(
             visibility: default_visibility(EntryKind::CodeIssue),
         };
         let held_back = task.held_back_file(&desk.folder);
-        renewal_job::run(&session, &signer, what, &held_back, job).await?
+        renewal_job::run(
+            &session,
+            &signer,
+            what,
+            (task.list(&desk.folder), &held_back),
+            job,
+        )
+        .await?
     } else {
         let Some(what) = task.to_order(&desk.folder)? else {
             return Err(DeskError::message(

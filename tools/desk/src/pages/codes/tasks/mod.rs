@@ -2,6 +2,7 @@
 //! it can be continued after an interruption, and after the second office has approved it.
 
 mod job;
+mod order;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,16 +16,14 @@ use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
 use cairn_ledger::canonical;
 use cairn_ledger::code::DAY_MS;
-use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::kinds::default_visibility;
+use cairn_ledger::hash::Hash;
 use cairn_office::code::codes_file::{self, List};
-use cairn_office::code::order::Order;
 use cairn_office::code::states;
 use cairn_office::language::Both;
 use cairn_office::table::{ListSource, Reading, Table};
 use cairn_office::terms;
 use cairn_platform::own_file;
-use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
+use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
 use maud::html;
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +31,6 @@ use super::people;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::review::{Proposal, confirmed};
-use crate::store::documents;
 use crate::store::draft_store::{Answers, StoredDraft};
 use crate::store::folder::{self, Folder, Upload, file_error};
 use crate::store::keys::{self, Author};
@@ -40,6 +38,7 @@ use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
 use crate::ui::widgets;
 pub use job::start;
+pub use order::{FollowUp, NewStatus, Origin, Reviewed};
 
 /// The file with the people, or the codes.
 pub const LIST: &str = "list";
@@ -68,6 +67,8 @@ pub struct Task {
     pub reviewed: Reviewed,
     /// The lines of the codes that others have changed since the order was signed. With one, it cannot take effect.
     pub changed_lines: Vec<u64>,
+    /// The ids of its follow-ups that the clerk has dropped.
+    pub dropped: BTreeSet<String>,
     /// The draft that waits for an approval.
     pub draft: String,
     /// The id of the order in hex, once it is in effect.
@@ -83,85 +84,6 @@ struct NewCodes {
     count: u64,
     days: u64,
     column: String,
-}
-
-/// The codes of an order, as its review has shown them.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Reviewed {
-    /// The codes of its list that it leaves out, in hex.
-    pub left_out: BTreeSet<String>,
-    /// The root of the changes of the others, in hex. Empty in a task of an earlier release.
-    pub root: String,
-}
-
-/// What the form of an order says.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct NewStatus {
-    status: i32,
-    reason: String,
-    legal_basis: String,
-    lapses_days: Option<u64>,
-    /// The hash of the document that justifies it, in hex.
-    evidence: String,
-    contact: String,
-    operator: String,
-    rule_version: String,
-    /// The id of the order that it corrects, in hex, or empty.
-    pub corrects: String,
-    /// The id of the granted appeal that it follows, in hex, or empty.
-    pub appeal: String,
-}
-
-impl NewStatus {
-    /// Reads a form, and keeps its document.
-    pub fn of(folder: &Folder, form: &Form) -> Result<NewStatus, DeskError> {
-        let text = |name: &str| form.text(name).to_owned();
-        let evidence = match form.files("document").first() {
-            Some(file) => documents::save(folder, file)?.hash,
-            None => hash::plain(&[]),
-        };
-        Ok(NewStatus {
-            status: form.number("status").unwrap_or_default(),
-            reason: text("reason"),
-            legal_basis: text("basis"),
-            lapses_days: form.number("lapses").filter(|days| *days > 0),
-            evidence: evidence.to_string(),
-            contact: text("contact"),
-            operator: text("operator"),
-            rule_version: text("version"),
-            ..NewStatus::default()
-        })
-    }
-
-    /// The order, without what follows from its codes and its time.
-    fn body(&self, region: &str) -> v1::StatusOrder {
-        v1::StatusOrder {
-            region: region.to_owned(),
-            reason: self.reason.clone(),
-            legal_basis: self.legal_basis.clone(),
-            status: self.status,
-            on_lapse: self.lapses_days.map_or(0, |_| CodeStatus::Green.into()),
-            evidence_commitment: parse_hash(&self.evidence).unwrap_or_default().to_bytes(),
-            appeal_contact: self.contact.clone(),
-            mode: OrderMode::AllOrNothing.into(),
-            operator: self.operator.clone(),
-            rule_version: self.rule_version.clone(),
-            corrects: hex::decode(&self.corrects).unwrap_or_default().into(),
-            ..Default::default()
-        }
-    }
-
-    /// The order for these codes, without a resume file.
-    pub fn for_codes(&self, region: &str, codes: List) -> Order {
-        Order {
-            codes,
-            order: self.body(region),
-            lapses_days: self.lapses_days,
-            // An order has the visibility of the entries with its codes.
-            visibility: default_visibility(EntryKind::StatusChunk),
-            receipt: None,
-        }
-    }
 }
 
 /// How far the approval of an order is. No code changes before the authority goes on.
@@ -211,6 +133,23 @@ impl Task {
         if let Some(file) = list {
             file.move_to(&task.dir(folder).join(LIST))?;
         }
+        Ok(task)
+    }
+
+    /// A task with the region and a copy of the list of this one.
+    pub fn with_same_list(&self, folder: &Folder) -> Result<Task, DeskError> {
+        let task = Task {
+            id: hex::encode(system::random::<8>()),
+            region: self.region.clone(),
+            at_ms: system::now_ms(),
+            has_list: true,
+            reading: self.reading.clone(),
+            ..Task::default()
+        };
+        folder::create(&task.dir(folder))?;
+        let list = self.dir(folder).join(LIST);
+        let content = own_file::read(&list).map_err(|error| file_error(&list, &error))?;
+        folder::write(&task.dir(folder).join(LIST), &content)?;
         Ok(task)
     }
 
@@ -289,6 +228,11 @@ impl Task {
         is_it.then(|| List::of(&self.list(folder)).ok())?
     }
 
+    /// What it continues, if it is the order of a follow-up.
+    pub fn origin(&self) -> Option<&Origin> {
+        self.order.as_ref()?.origin.as_ref()
+    }
+
     /// Whether it corrects a code after this appeal.
     pub fn follows(&self, appeal: &Hash) -> bool {
         let order = self.order.as_ref();
@@ -344,16 +288,8 @@ impl Task {
 
     /// Notes that its order is in effect, and has changed so many codes.
     pub fn finish_order(&mut self, id: &Hash, changed: u32) -> Both {
-        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(|msg| {
-            let left_out = self.reviewed.left_out.len() as u64;
-            let left_out =
-                (left_out > 0).then(|| format!(" {}", msg.were_left_out(count(left_out))));
-            format!(
-                "{}{}",
-                msg.order_is_in_effect(count(changed.into())),
-                left_out.unwrap_or_default()
-            )
-        });
+        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH]
+            .map(|msg| msg.order_is_in_effect(count(changed.into())));
         (self.order_id, self.done) = (id.to_string(), (zh.clone(), en.clone()));
         Both::of(zh, en)
     }
@@ -421,6 +357,10 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     proposal
         .facts
         .extend(people.map(|list| people::named(msg, list)));
+    let headed = |table: Table| table.headed(&[&new.column]);
+    let confirmed_lines =
+        people.and_then(|list| people::confirmed(msg, &list.as_decided(), headed));
+    proposal.facts.extend(confirmed_lines);
     if with_code > 0 {
         let warning = html! { strong.red { (msg.have_a_code(count(with_code))) } };
         proposal.facts.push((msg.remarks(), warning));

@@ -20,6 +20,7 @@ use cairn_proto::v1::{PlaceStatus, RejectReason};
 use ed25519_dalek::SigningKey;
 use maud::{Markup, html};
 
+use super::hand_overs;
 use super::scans::{self, Scan, Stage};
 use crate::counter::Answer;
 use crate::desk::Desk;
@@ -87,7 +88,8 @@ impl Till<'_> {
     pub async fn hand_over(&self, id: &Hash) -> Result<Answer, DeskError> {
         let own = scans::of(self.desk, self.session, &self.lottery.id).await?;
         Ok(match own.iter().find(|scan| scan.id == *id) {
-            Some(scan) if matches!(scan.stage, Stage::Owed | Stage::InDoubt) => {
+            Some(scan) if scan.stage != Stage::Open => {
+                self.desk.counter().offered.remove(id);
                 self.yes(scan.id, scan.serial)
             }
             // A second tab still had the button.
@@ -119,7 +121,7 @@ impl Till<'_> {
         let is_refused = failure.refused_for().is_some();
         let is_twice = failure.refused_for() == Some(reject_reason(RejectReason::RedemptionTwice));
         let Ok(mut own) = scans::of(self.desk, self.session, &self.lottery.id).await else {
-            return Ok(self.unknown(code.serial));
+            return Ok(self.unknown());
         };
         // Only these codes are known to be the holder's. Any text can name a row.
         own.retain(|scan| {
@@ -132,20 +134,21 @@ impl Till<'_> {
                 id,
                 ..
             }) => self.yes(*id, code.serial),
-            Some(Scan {
-                stage: Stage::InDoubt,
-                ..
-            }) => Answer::of("care", &msg.answer_question_below(), &html! {}),
-            Some(_) => {
-                let why =
-                    html! { (self.redeemed(code.serial).await?) p { (msg.was_told_before()) } };
-                Answer::of("no", &msg.do_not_hand_over_twice(), &why)
-            }
-            None if !own.is_empty() => self.unknown(code.serial),
+            Some(_) => Answer::of("care", &msg.answer_question_below(), &html! {}),
+            None if !own.is_empty() => self.unknown(),
             None if is_twice => {
                 let redeemed = self.redeemed(code.serial).await?;
-                let why = html! { (redeemed) p { (msg.first_counter_may_hold_it()) } };
-                Answer::of("no", &msg.do_not_hand_over(), &why)
+                let all = hand_overs::all(self.desk, &self.lottery.id)?;
+                match all.iter().rfind(|it| it.serial == code.serial) {
+                    Some(given) => {
+                        let why = html! { (redeemed) p { (msg.was_told_before()) " " (time(given.at_ms)) } };
+                        Answer::of("no", &msg.do_not_hand_over_twice(), &why)
+                    }
+                    None => {
+                        let why = html! { (redeemed) p { (msg.first_counter_may_hold_it()) } };
+                        Answer::of("no", &msg.do_not_hand_over(), &why)
+                    }
+                }
             }
             None => {
                 let why = DeskError::from(failure).headline();
@@ -196,11 +199,11 @@ impl Till<'_> {
         )
     }
 
-    fn unknown(&self, serial: u64) -> Answer {
+    fn unknown(&self) -> Answer {
         let msg = self.desk.messages();
         let why = html! { p { (msg.outcome_follows()) } };
         Answer {
-            unknown_for: Some(serial),
+            is_unknown: true,
             ..Answer::of("unknown", &msg.not_yet_hand_over(), &why)
         }
     }

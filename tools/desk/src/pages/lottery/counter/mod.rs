@@ -3,46 +3,45 @@
 //! The checks are those of `cairn lottery redeem`. A key with a passphrase is asked for once, and then stays in
 //! memory until the desk ends, because a scanner cannot type it.
 //!
-//! - `answer`: what the counter says to a scan.
-//! - `scans`: its own redemptions, until their goods are handed over.
+//! The desk cannot know who stands at the counter, or what the screen shows. So only a prompt answer is green, and the
+//! page's script reports that it has shown it before anything else was typed. Any other prize waits for the clerk.
+//!
+//! - `answer`: what the counter says to a scan. `page` shows that, and what needs attention.
+//! - `scans`: its own redemptions, until their goods are handed over. `hand_overs` has them from then on.
 
 mod answer;
+mod hand_overs;
+mod page;
 mod scans;
 mod texts;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::places::redeemable_until;
-use cairn_ledger::lottery::rows::number_of;
+use cairn_ledger::lottery::redemption_code::RedemptionCode;
+use cairn_office::lottery::receipt_file::ReceiptFile;
 use cairn_office::lottery::state::Proven;
-use cairn_office::qr::Qr;
-use cairn_office::scanner::text_in;
-use cairn_proto::v1::{self, EntryKind, PlaceStatus};
+use cairn_office::scanner::{redemption_code, text_in};
+use cairn_proto::v1::{self, PlaceStatus};
 use ed25519_dalek::SigningKey;
-use maud::{Markup, PreEscaped, html};
+use maud::html;
 
 use super::roles::Roles;
 use super::view::{Panel, View};
-use crate::counter::Answer;
+use crate::counter::{Answer, PROMPT_MS};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::pages::content::summary::identity_rule;
 use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{
-    self, Tab, fact, field, notice, passphrase, time, untrusted, untrusted_str,
-};
+use crate::ui::widgets::{Tab, time, untrusted};
 use answer::Till;
-use scans::{ANSWER_MS, Scan, Stage};
-
-/// How long the counter waits for the ID that belongs to a paper receipt.
-const PAPER_MS: u64 = 180_000;
 
 /// Until when prizes can be redeemed, if that time is still to come.
 pub fn panel(view: &View<'_>) -> Option<Panel> {
@@ -73,152 +72,126 @@ pub fn panel(view: &View<'_>) -> Option<Panel> {
 /// The page.
 pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
     let reply = async {
-        let (msg, id, session) = (desk.messages(), parse_id(&name)?, desk.session().await?);
-        let lottery = Proven::read(&session, &id).await?;
-        let (rules, shop) = (lottery.rules()?, shop(&desk).await?);
-        let mut own = scans::of(&desk, &session, &id).await?;
-        // Nothing can fail from here on, so the clerk reads what counts as told.
-        let (at_ms, last) = last_answer(&desk, &id).unwrap_or_default();
-        let is_outdated = own
-            .iter()
-            .any(|scan| scan.stage != Stage::Open && last.unknown_for == Some(scan.serial));
-        let is_shown = !is_outdated && system::now_ms() < at_ms.saturating_add(ANSWER_MS);
-        let told = last.hands_over.filter(|_| is_shown);
-        if let Some(scan) = &told {
-            scans::tell(&desk, scan);
-        }
-        own.retain(|scan| scan.stage != Stage::Told && Some(scan.id) != told);
-        let (label, hint) = match &last.paper {
-            None => (msg.scan_code(), msg.scan_code_hint()),
-            Some(paper) => (
-                msg.paper_of(number_of(&lottery.state, paper.receipt.serial)),
-                msg.enter_identity(untrusted_str(&identity_rule(msg, &rules.identity_rule))),
-            ),
-        };
-        let (address, number) = (format!("/lottery/{id}/counter"), hex::encode(&shop.id));
-        let body = html! {
-            div.page {
-                h1 { small { (untrusted(&rules.title)) } (msg.counter()) }
-                div.till {
-                    div.page {
-                        div #answer data-live { @if is_shown { div data-at=(at_ms) { (last.words) } } }
-                        (widgets::form(&address, &html! {
-                            @if unlocked(&desk, &shop).is_none() { (passphrase(msg, &[&shop.key])) }
-                            (field(&label, &hint, &html! {
-                                input name="code" autocomplete="off" spellcheck="false" autofocus required data-scan;
-                            }))
-                            (review::on_page(msg, EntryKind::Redemption))
-                            button { (msg.check_and_redeem()) }
-                        }))
-                        div.page #scans data-live {
-                            @for scan in &own { (unsettled(msg, &address, number_of(&lottery.state, scan.serial), scan)) }
-                        }
-                    }
-                    section.page {
-                        h2 { (msg.counter_number()) }
-                        @if let Some(qr) = Qr::of(&number) { div.qr role="img" aria-label=(msg.counter_number()) { (PreEscaped(qr.svg())) } }
-                        p.hint { (msg.counter_number_hint()) }
-                        details { summary { (msg.counter_number_as_text()) } p.code { (number) } }
-                    }
-                }
-            }
-        };
-        Ok(Reply::Page(msg.counter(), body))
+        let shop = shop(&desk).await?;
+        let is_locked = unlocked(&desk, &shop).is_none();
+        let body = page::of(&desk, &parse_id(&name)?, &shop, is_locked).await?;
+        Ok(Reply::Page(desk.messages().counter(), body))
     };
     desk.show(Tab::Lotteries, reply).await
 }
 
-/// An earlier scan whose goods may be due. It is never green: the person at the counter may be somebody else.
-fn unsettled(msg: Messages, address: &str, number: u64, scan: &Scan) -> Markup {
-    let (key, heading) = match scan.stage {
-        Stage::Owed => ("owed", msg.goods_are_owed(number)),
-        Stage::InDoubt => ("in-doubt", msg.was_it_handed_over(number)),
-        Stage::Open | Stage::Told => ("open", msg.scan_is_open(number)),
-    };
-    let (is_open, is_in_doubt) = (scan.stage == Stage::Open, scan.stage == Stage::InDoubt);
-    let (due, close, confirmation) = match is_in_doubt {
-        true => (
-            msg.still_due_and_here(number),
-            msg.was_handed_over(number),
-            msg.winner_has_the_goods(number),
-        ),
-        false => (
-            msg.winner_is_here(number),
-            msg.give_up_prize(number),
-            msg.winner_loses_prize(number),
-        ),
-    };
-    let form = |fields: Markup| {
-        let fields = html! { input type="hidden" name="scan" value=(scan.id); (fields) };
-        widgets::form(address, &fields)
-    };
-    let body = html! {
-        p { strong { (fact("scan", key, &html! { (heading) })) } }
-        @if is_in_doubt { p { (msg.restarted_meanwhile()) } }
-        p { (msg.scanned_at()) " " (time(scan.sent_ms)) }
-        @if !is_open {
-            p { (msg.keep_for_winner()) }
-            (form(html! { button name="goods" value="due" { (due) } }))
-            details {
-                summary { (close) }
-                (form(html! {
-                    p { (msg.removing_scan_is_final()) }
-                    label.box { input type="checkbox" name="final" value="yes" required; (confirmation) }
-                    button.second name="goods" value="settled" { (msg.remove_scan()) }
-                }))
-            }
-        }
-    };
-    notice(if is_open { "unknown" } else { "care" }, &body)
-}
-
-/// Takes a scan, or the clerk's word about an earlier one. The page shows the answer.
+/// Takes a scan, or the word of the clerk or the page about an earlier one. The page shows the answer.
 pub async fn scan(State(desk): State<Arc<Desk>>, Path(name): Path<String>, sent: Sent) -> Response {
     let reply = async {
         let (id, form) = (parse_id(&name)?, desk.form(sent).await?);
-        let _scanning = desk.scanning.lock().await;
-        let paper = last_answer(&desk, &id).and_then(|(_, last)| last.paper);
-        desk.counter().last = None;
-        let (shop, session) = (shop(&desk).await?, desk.session().await?);
-        let lottery = Proven::read(&session, &id).await?;
-        let till = Till {
-            desk: &desk,
-            session: &session,
-            lottery: &lottery,
-            shop: &shop,
-        };
-        let answer = match (form.text("scan"), form.text("goods")) {
-            ("", _) => {
-                let typed = text_in(form.text("code").as_bytes());
-                till.scan(key(&desk, &shop, &form)?, &typed, paper).await?
-            }
-            (scan, "due") => till.hand_over(&parse_id(scan)?).await?,
-            // This entry is all that lets a winner get goods that the ledger counts as redeemed.
-            (_, "settled") if form.text("final") != "yes" => {
-                let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::scan_is_kept);
-                return Err(DeskError::message(zh, en));
-            }
-            (scan, "settled") => {
-                desk.outbox.forget(&parse_id(scan)?);
-                Answer::default()
-            }
-            _ => return Err(DeskError::unknown_step()),
-        };
-        desk.counter().last = Some((id, system::now_ms(), answer));
+        match (form.text("scan"), form.text("goods")) {
+            ("", _) | (_, "due") => take_turn(&desk, id, form).await?,
+            (scan, goods) => settle(&desk, &id, &parse_id(scan)?, goods, &form)?,
+        }
         Ok(Reply::Redirect(format!("/lottery/{id}/counter")))
     };
     desk.respond(Tab::Lotteries, reply).await
 }
 
-/// The answer to the last scan for this lottery with its time, while any of it counts.
-fn last_answer(desk: &Desk, lottery: &Hash) -> Option<(u64, Answer)> {
+/// Begins to answer, and returns when the answer is there or late. A slow ledger must not hold the clerk's page.
+async fn take_turn(desk: &Arc<Desk>, lottery: Hash, form: Form) -> Result<(), DeskError> {
+    let typed = text_in(form.text("code").as_bytes());
+    let paper = desk.counter().take_paper(&lottery);
+    let serial = match RedemptionCode::from_text(&redemption_code(&typed)) {
+        Ok(code) => Some(code.serial),
+        Err(_) => ReceiptFile::in_link(&typed)
+            .or(paper.clone())
+            .map(|it| it.receipt.serial),
+    };
+    let (ours, at_ms) = (desk.clone(), desk.counter().begin(lottery, serial));
+    let work = tokio::spawn(async move {
+        let answered = answer(&ours, &lottery, &form, &typed, paper).await;
+        let answer = answered.as_ref().cloned().unwrap_or_else(|error| {
+            let (msg, why) = (ours.messages(), error.headline());
+            let why = html! { p { (untrusted(why.told(msg.0))) } };
+            Answer::of("unknown", &msg.not_yet_hand_over(), &why)
+        });
+        ours.counter().end(at_ms, answer);
+        answered
+    });
+    match tokio::time::timeout(Duration::from_millis(PROMPT_MS), work).await {
+        Ok(Ok(Err(error))) => {
+            desk.counter().forget(at_ms);
+            Err(error)
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn answer(
+    desk: &Desk,
+    lottery: &Hash,
+    form: &Form,
+    typed: &str,
+    paper: Option<ReceiptFile>,
+) -> Result<Answer, DeskError> {
+    let (msg, is_scan) = (desk.messages(), !form.is_set("scan"));
+    // If it waited, its prize would be tied to this counter after its winner has left.
+    let turn = is_scan.then(|| desk.scanning.try_lock());
+    if let Some(Err(_)) = turn {
+        let why = html! { p { (msg.counter_is_busy()) } };
+        return Ok(Answer::of("unknown", &msg.scan_is_not_taken(), &why));
+    }
+    let (shop, session) = (shop(desk).await?, desk.session().await?);
+    let lottery = Proven::read(&session, lottery).await?;
+    let till = Till {
+        desk,
+        session: &session,
+        lottery: &lottery,
+        shop: &shop,
+    };
+    match is_scan {
+        true => till.scan(key(desk, &shop, form)?, typed, paper).await,
+        false => till.hand_over(&parse_id(form.text("scan"))?).await,
+    }
+}
+
+/// Notes what became of the goods of a scan. It needs no node, so that it is done before the next scan.
+fn settle(
+    desk: &Desk,
+    lottery: &Hash,
+    scan: &Hash,
+    goods: &str,
+    form: &Form,
+) -> Result<(), DeskError> {
     let mut counter = desk.counter();
-    // A paper receipt has a secret, which the desk needs no longer.
-    counter
-        .last
-        .take_if(|(_, at_ms, _)| system::now_ms() >= at_ms.saturating_add(PAPER_MS));
-    let (of, at_ms, answer) = counter.last.clone()?;
-    (of == *lottery).then_some((at_ms, answer))
+    let offered_ms = counter.offered.get(scan).copied();
+    // A report about an older green answer must not settle a newer one.
+    let reported_ms = offered_ms.filter(|at_ms| form.number("turn") == Some(*at_ms));
+    match (goods, reported_ms) {
+        ("given", Some(at_ms)) => {
+            hand_overs::add(desk, lottery, scan, at_ms)?;
+            if let Some(turn) = counter.turn(at_ms) {
+                turn.is_handed_over = true;
+            }
+        }
+        ("unseen", Some(at_ms)) => {
+            if let Some(turn) = counter.turn(at_ms) {
+                turn.is_late = true;
+            }
+        }
+        ("given" | "unseen", None) => return Ok(()),
+        // This entry is all that lets a winner get goods that the ledger counts as redeemed.
+        ("settled" | "given-up", _) if form.text("final") != "yes" => {
+            let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::scan_is_kept);
+            return Err(DeskError::message(zh, en));
+        }
+        ("settled", _) => hand_overs::add(
+            desk,
+            lottery,
+            scan,
+            offered_ms.unwrap_or_else(system::now_ms),
+        )?,
+        ("given-up", _) => desk.outbox.forget(scan),
+        _ => return Err(DeskError::unknown_step()),
+    }
+    counter.offered.remove(scan);
+    Ok(())
 }
 
 /// The key that signs a scan.

@@ -21,16 +21,26 @@ messages! {
     counter_number_hint() "中签者在凭证的查询页面打开“在柜台领取”，用手机扫这个码，就会显示领取码。" "Winners open \"At the counter\" on the page of their receipt, and scan this. Their phone then shows the redemption code.";
     not_a_redemption_code() "这不是领取码，也不是凭证。请中签者在凭证的查询页面打开“在柜台领取”，或出示纸质凭证，再扫一次。" "This is neither a redemption code nor a receipt. Ask the winner to open \"At the counter\" on the page of the receipt, or for the paper, and scan again.";
     do_not_hand_over_twice() "不要发放第二份" "Do not hand over the goods twice";
-    was_told_before() "本柜台刚才已经提示过可以发放。那一次没有发放的，才可以现在补发。" "This counter said a moment ago to hand them over. Do that now only if it was not done then.";
+    was_told_before() "本柜台提示过可以发放。那一次没有发放的，才可以现在补发。时间：" "This counter said to hand them over. Do that now only if it was not done then, at";
+    goods_are_handed_over() "已经发放" "They are handed over";
+    handed_over_today() "最近 24 小时的发放" "Handed over in the last 24 hours";
+    winner_number(number) "{number} 号" "Number {number}";
 
-    // Scans without an answer.
+    // Scans without an answer, or with a late one.
+    scan_of(number) "{number} 号，扫码时间：" "Number {number}, scanned at";
+    waiting_for_ledger() "先不要发放：正在等待账本" "Do not hand over the goods yet: waiting for the ledger";
+    late_answer_follows() "中签者不会因此失去名额。结果会连同编号显示在本页。" "The winner loses nothing by this. The answer appears on this page, with the winner's number.";
+    answer_came_late(number) "{number} 号：已记入账本，还没有发放。请先确认本人在场，再点下面的按钮" "Number {number}: recorded, and not handed over yet. See that this winner is here, and use the button below";
+    scan_is_not_taken() "不要发放：这次扫码没有记入账本" "Do not hand over the goods: this scan is not recorded";
+    counter_is_busy() "上一次扫码还在等待账本。等它有了结果，请再扫一次；这位中签者也可以去别的柜台。" "An earlier scan still waits for the ledger. Scan again when that one has its answer; this winner can also go to another counter.";
+    scan_was_lost() "请再扫一次；这位中签者也可以去别的柜台。" "Scan again; this winner can also go to another counter.";
     not_yet_hand_over() "先不要发放：结果不明" "Do not hand over the goods yet: the result is unknown";
     outcome_follows() "中签者不会因此失去名额。账本恢复后请再扫一次；如果这次已经记入账本，本页会自动显示。" "The winner loses nothing by this. Scan again when the ledger works. If this scan was recorded, this page says so by itself.";
     scans_to_settle() "柜台：有领取需要确认" "Counter: scans to settle";
     scan_is_open(number) "{number} 号：还不知道有没有记入账本。先不要发放；中签者在场的，请再扫一次。" "Number {number}: it is not known yet whether this was recorded. Hand nothing over yet; if the winner is here, scan again.";
     goods_are_owed(number) "{number} 号：已记入账本，还没有发放。只有本柜台可以发放。" "Number {number}: recorded, and not handed over yet. Only this counter can do that.";
     was_it_handed_over(number) "{number} 号发放过了吗？" "Were the goods for number {number} handed over?";
-    restarted_meanwhile() "本柜台的这次领取已记入账本，之后办事台重新启动过，不知道有没有发放。" "This counter's scan is recorded. The desk was restarted since, and does not know what was done.";
+    outcome_at_counter_is_unknown() "本柜台的这次领取已记入账本，但办事台不知道有没有发放。" "This counter's scan is recorded, but the desk does not know what was done afterwards.";
     scanned_at() "扫码时间：" "Scanned at";
     winner_is_here(number) "{number} 号在场，现在发放" "Number {number} is here: hand over now";
     still_due_and_here(number) "还没有发放，{number} 号在场：现在发放" "Not yet handed over, and number {number} is here: hand over now";

@@ -1,5 +1,7 @@
 //! A shop redeems prizes at its desks.
 
+mod queue;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::system::now_ms;
@@ -82,29 +84,45 @@ impl Shop {
         )
     }
 
-    /// Scans a text, and returns the page that follows.
+    /// Scans a text, and returns the page with its answer. On a slow machine that is late, and takes a click.
     fn scan(&self, desk: &Desk, scanned: &str) -> String {
-        match desk.submit(&self.counter, &[("seen", "yes"), ("code", scanned)], &[]) {
-            Ok(next) => desk.get(&next),
-            Err(page) => page,
+        let fields = [("seen", "yes"), ("code", scanned)];
+        if let Err(page) = desk.submit(&self.counter, &fields, &[]) {
+            return page;
         }
+        let mut page = self.report(desk, desk.settled(&self.counter), "given");
+        while page.contains("请先确认本人在场") {
+            page = self.settle(desk, "due");
+        }
+        page
+    }
+
+    /// Reports a green answer as the page's script does, and returns the page.
+    fn report(&self, desk: &Desk, page: String, goods: &str) -> String {
+        let mut all = forms(&page).into_iter();
+        if let Some(form) = all.find(|form| form.fields.iter().any(|(name, _)| name == "turn")) {
+            let fields = [form.values(), vec![("goods", goods)]].concat();
+            desk.submit(&form.action, &fields, &[]).unwrap();
+        }
+        page
     }
 
     /// Presses a button below the scan that is not settled.
     fn settle(&self, desk: &Desk, goods: &str) -> String {
         let form = forms(&desk.get(&self.counter)).pop().unwrap();
         let fields = [form.values(), vec![("goods", goods), ("final", "yes")]].concat();
-        desk.get(&desk.submit(&form.action, &fields, &[]).unwrap())
+        let next = desk.submit(&form.action, &fields, &[]).unwrap();
+        self.report(desk, desk.settled(&next), "given")
     }
 
     /// Serves a winner who has got nothing yet as the screen says. Returns whether the goods were handed over.
     fn serve(&self, desk: &Desk, rank: usize) -> bool {
         let mut page = String::new();
         for _ in 0..20 {
-            page = match facts(&page, "hand_over")[..] {
-                ["yes"] => return true,
-                ["no"] => return false,
-                ["care"] => self.settle(desk, "due"),
+            page = match answer(&page) {
+                "yes" => return true,
+                "no" => return false,
+                "care" => self.settle(desk, "due"),
                 _ => self.scan(desk, &self.code(rank, SHOP, 0).to_text()),
             };
         }
@@ -115,6 +133,12 @@ impl Shop {
         let kinds = self.live.kinds().into_iter();
         kinds.filter(|kind| *kind == EntryKind::Redemption).count()
     }
+}
+
+/// What the page says to the last scan.
+fn answer(page: &str) -> &str {
+    let top = page.split("id=\"scans\"").next().unwrap();
+    facts(top, "hand_over").pop().unwrap_or_default()
 }
 
 #[test]
@@ -140,7 +164,7 @@ fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_or_the_pap
     };
     let (mut without_key, mut of_other) = (shop.receipt(2), shop.receipt(2));
     (without_key.receipt.holder_secret, of_other.lottery_id) = (None, Hash([9; 32]));
-    for (scanned, answer, words) in [
+    for (scanned, expected, words) in [
         ("hello".to_owned(), "no", "这不是领取码"),
         (code(7, SHOP, 0), "no", "没有中签"),
         (code(0, REGISTRAR, 0), "no", "柜台"),
@@ -164,7 +188,7 @@ fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_or_the_pap
         (paper(of_other), "no", "另一次摇号"),
     ] {
         let shown = shop.scan(&desk, &scanned);
-        assert_eq!(facts(&shown, "hand_over"), [answer], "{}", text(&shown));
+        assert_eq!(answer(&shown), expected, "{}", text(&shown));
         assert!(shown.contains(words), "{}", text(&shown));
     }
     assert_eq!(shop.redemptions(), 2);
@@ -180,7 +204,6 @@ fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over()
         Desk::start(&second, &node.url),
     );
     let faults = Faults::at(node, [&*shop.live, &second], 0);
-    let mut asked = 0;
     for (rank, fault) in FAULTS.into_iter().enumerate() {
         let fresh = || shop.code(rank, SHOP, 0).to_text();
         let (mut page, mut met) = (String::new(), None);
@@ -190,21 +213,21 @@ fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over()
             page = shop.scan(&desk, &fresh());
             met = faults.end(node, &mut desk, &shop.live, &shop.counter);
         }
-        let is_told = facts(&page, "hand_over") == ["yes"];
+        let is_told = answer(&page) == "yes";
         let is_recorded = fault != Fault::ProcessBefore;
         assert!(
             !is_told || matches!(fault, Fault::Answer | Fault::ProcessAfter),
             "{fault:?}"
         );
         let expected: &[&str] = match fault {
-            Fault::Answer if is_told => &[],
+            _ if is_told => &[],
             Fault::Answer | Fault::Quorum => &["owed"],
             Fault::ProcessAfter => &["in-doubt"],
             Fault::ProcessBefore => &["open"],
         };
         if matches!(expected, ["owed" | "in-doubt"]) {
             let page = desk.get(&shop.counter);
-            assert!(!facts(&page, "hand_over").contains(&"unknown"), "{fault:?}");
+            assert_ne!(answer(&page), "unknown", "{fault:?}");
             assert!(page.contains("随时可以回来"), "{}", text(&page));
             assert_eq!(page.contains("还没有发放，"), expected == ["in-doubt"]);
             // Without the confirmation, the scan stays.
@@ -223,9 +246,6 @@ fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over()
         let elsewhere = shop.scan(&other, &fresh());
         assert!(!elsewhere.contains("补发") || !is_recorded);
         assert_eq!(elsewhere.contains("先扫码的柜台"), is_recorded, "{fault:?}");
-        if is_told && fault == Fault::ProcessAfter {
-            shop.settle(&desk, "settled");
-        }
         assert_eq!(
             shop.serve(&desk, rank),
             is_recorded && !is_told,
@@ -236,18 +256,11 @@ fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over()
             "{fault:?}"
         );
 
-        // The desk does not know what the clerk did after its last "hand over".
         desk.kill();
         desk = Desk::impatient(&shop.live, &node.url);
-        if !facts(&desk.get(&shop.counter), "scan").is_empty() {
-            assert_eq!(facts(&desk.get(&shop.counter), "scan"), ["in-doubt"]);
-            assert!(desk.get("/").contains("有领取需要确认"));
-            assert!(facts(&shop.settle(&desk, "settled"), "scan").is_empty());
-            asked += 1;
-        }
+        let again = shop.scan(&desk, &fresh());
+        assert_eq!(again.contains("本柜台提示过"), is_recorded, "{fault:?}");
     }
-    assert!(asked > 0);
     assert_eq!(shop.redemptions(), FAULTS.len());
-    // Only the other counter's last scan is left.
-    assert!(faults.stored() <= 1);
+    assert_eq!(facts(&desk.get(&shop.counter), "handed_over").len(), 3);
 }

@@ -1,0 +1,185 @@
+//! A household in which a contact becomes a case. The clerk accepts every default.
+
+use cairn_client::system::now_ms;
+use cairn_ledger::hash::{self, Hash};
+use cairn_proto::v1::CodeStatus::{self, Green, Red, Yellow};
+use cairn_proto::v1::{self, EntryKind, Role};
+
+use super::html::{lines, text};
+use super::orders::{give, household, offered, review, statuses};
+use super::{Desk, facts, wait_until};
+use crate::fake::genesis::{
+    AUTHORITY, FORMER_AUTHORITY, FREE_REGION, HEALTH, OFFICES, mandate, public,
+};
+use crate::scene::codes::{DAY, GRANTERS, Order, code, complete_order};
+use crate::scene::live::Live;
+
+/// Records an order as another desk would. Each code is given with its present sequence number.
+fn order(live: &Live, status: CodeStatus, lasts_ms: u64, changes: &[(u8, u64)]) -> Hash {
+    live.node.change(|ledger| {
+        let mut body = Order::of(status, changes).body;
+        FREE_REGION.clone_into(&mut body.region);
+        if status != Green {
+            (body.lapses_at_ms, body.on_lapse) = (now_ms() + lasts_ms, Green.into());
+        }
+        ledger.now = now_ms();
+        let (_, entry) = ledger.submit(EntryKind::StatusOrder, &[AUTHORITY], &[], &body);
+        let id = hash::plain(&entry.envelope);
+        complete_order(ledger, &id, changes);
+        id
+    })
+}
+
+fn days_left(live: &Live, n: u8) -> u64 {
+    let state = live.run(&["code", "status", &code(n).to_string()]);
+    (state["lapses_at_ms"].as_u64().unwrap() - now_ms()).div_ceil(DAY)
+}
+
+/// Sends the form of the follow-up that is due as it is, and returns the address of its review.
+fn follow_up(desk: &Desk) -> String {
+    let page = desk.get("/codes");
+    let form = offered(&page, "follow-up").unwrap_or_else(|| panic!("{}", text(&page)));
+    let mut fields = form.values();
+    for name in ["basis", "contact", "operator", "version"] {
+        let value = page
+            .split(&format!("name=\"{name}\" value=\""))
+            .nth(1)
+            .unwrap();
+        fields.push((name, value.split('"').next().unwrap()));
+    }
+    let sent = desk.submit(&form.action, &fields, &[]);
+    sent.unwrap_or_else(|page| panic!("{}", text(&page)))
+}
+
+#[test]
+fn a_contact_who_tests_positive_turns_red_and_the_yellow_days_follow_unless_an_order_or_an_appeal_has_ended_them()
+ {
+    let live = household(FREE_REGION);
+    let yellow = order(&live, Yellow, 14 * DAY, &[(1, 1), (2, 1), (3, 1)]);
+    let desk = Desk::start(&live, &live.node.url);
+    let check = review(&desk, FREE_REGION, (Red, "10"), &[1, 2, 3]);
+    assert_eq!(facts(&desk.get(&check), "stricter"), ["3"]);
+    give(&desk, &check);
+    assert_eq!(statuses(&live), ["red", "red", "red"]);
+    assert_eq!(facts(&desk.get("/codes"), "follow_up"), ["coming"]);
+    assert_eq!(lines(&desk.get("/"), "coming").len(), 1);
+    assert!(offered(&desk.get("/codes"), "follow-up").is_none());
+
+    // Wang's red lapses, Li is cleared, and Zhao wins an appeal against the yellow order.
+    order(&live, Red, 1_500, &[(1, 3), (3, 3)]);
+    order(&live, Green, 0, &[(2, 3)]);
+    live.node.change(|ledger| {
+        let rule = v1::RegionRule {
+            region: FREE_REGION.to_owned(),
+            appeals_role: Role::Notary.into(),
+            ..Default::default()
+        };
+        ledger.submit(EntryKind::RegionRule, &GRANTERS, &[], &rule);
+        let appeal = v1::Appeal {
+            order_id: yellow.to_bytes(),
+            code: code(3).to_bytes(),
+            statement_commitment: Hash([1; 32]).to_bytes(),
+        };
+        let (_, entry) = ledger.submit(EntryKind::Appeal, &[HEALTH], &yellow.0, &appeal);
+        let decision = v1::Decision {
+            appeal_id: hash::plain(&entry.envelope).to_bytes(),
+            granted: true,
+            reasons_commitment: Hash([2; 32]).to_bytes(),
+            ..Default::default()
+        };
+        ledger.submit(
+            EntryKind::Decision,
+            &[OFFICES[0]],
+            &decision.appeal_id,
+            &decision,
+        );
+    });
+    wait_until("the end of red", || statuses(&live) == ["green"; 3]);
+    assert!(
+        lines(&desk.get("/"), "tasks")
+            .iter()
+            .any(|it| it.contains("follow-up"))
+    );
+    let check = follow_up(&desk);
+    let page = desk.get(&check);
+    assert_eq!(facts(&page, "left_out"), ["2"]);
+    assert!(page.contains("Made green by a later order") && page.contains("An appeal was granted"));
+    give(&desk, &check);
+    assert_eq!(statuses(&live), ["yellow", "green", "green"]);
+    assert_eq!(days_left(&live, 1), 14);
+    assert!(facts(&desk.get("/codes"), "follow_up").is_empty());
+}
+
+#[test]
+fn a_case_that_is_left_out_of_a_longer_order_gets_its_remaining_days() {
+    let live = household(FREE_REGION);
+    order(&live, Red, 2 * DAY, &[(1, 1), (2, 1)]);
+    let desk = Desk::start(&live, &live.node.url);
+    give(&desk, &review(&desk, FREE_REGION, (Yellow, "7"), &[1, 2]));
+    assert!(desk.get("/codes").contains("nothing was signed"));
+    assert_eq!(facts(&desk.get("/codes"), "follow_up"), ["coming"]);
+
+    order(&live, Red, 1_500, &[(1, 2)]);
+    wait_until("the end of red", || statuses(&live)[0] == "green");
+    give(&desk, &follow_up(&desk));
+    assert_eq!(statuses(&live), ["yellow", "red", "green"]);
+    assert_eq!(days_left(&live, 1), 7);
+    // Li's days are still to come.
+    let page = desk.get("/codes");
+    assert_eq!(facts(&page, "follow_up"), ["coming"]);
+    let dropped = offered(&page, "drop-follow-up").unwrap();
+    desk.submit(&dropped.action, &dropped.values(), &[])
+        .unwrap();
+    assert!(lines(&desk.get("/"), "coming").is_empty());
+}
+
+#[test]
+fn a_mandate_that_may_not_shorten_gets_an_order_until_the_earlier_end() {
+    let live = household(FREE_REGION);
+    order(&live, Yellow, 14 * DAY, &[(2, 1)]);
+    live.node.change(|ledger| {
+        let mut mandate = mandate(FREE_REGION, Role::Unspecified);
+        mandate.statuses.remove(0);
+        mandate.authority = public(FORMER_AUTHORITY);
+        ledger.submit(
+            EntryKind::MandateGrant,
+            &GRANTERS,
+            &mandate.authority,
+            &mandate,
+        );
+    });
+    let desk = Desk::start(&live, &live.node.url);
+    let check = review(&desk, FREE_REGION, (Red, "10"), &[1, 2]);
+    assert_eq!(facts(&desk.get(&check), "forbidden"), ["1"]);
+    give(&desk, &check);
+    assert_eq!(facts(&desk.get("/codes"), "follow_up"), ["due"]);
+    give(&desk, &follow_up(&desk));
+    assert_eq!(statuses(&live), ["red", "red", "green"]);
+    assert_eq!([1, 2].map(|n| days_left(&live, n)), [10, 14]);
+}
+
+#[test]
+fn a_damaged_list_names_who_is_swallowed_and_its_review_still_warns() {
+    let live = household(FREE_REGION);
+    let desk = Desk::start(&live, &live.node.url);
+    let list = "name,id_card,remark\nWang,E1000001,\"late\nLi,E1000002,\nZhao,E1000003,soon\"\nSun,E1000004,\n";
+    let fields = [("region", FREE_REGION), ("days", "30")];
+    let question = desk.submit(
+        "/codes/issue",
+        &fields,
+        &[("people", "a.csv", list.as_bytes())],
+    );
+    let page = desk.get(&question.unwrap());
+    let (shown, folded) = page.split_once("<details").unwrap();
+    for words in ["Li,E1000002", "Zhao,E1000003", "choose the corrected file"] {
+        assert!(shown.contains(words), "{}", text(&page));
+    }
+    assert!(offered(shown, "issue").is_none());
+    let confirm = offered(folded, "issue").unwrap();
+    let check = desk.get(
+        &desk
+            .submit(&confirm.action, &confirm.values(), &[])
+            .unwrap(),
+    );
+    assert!(facts(&check, "confirmed_lines").len() == 1 && check.contains("Li,E1000002"));
+}

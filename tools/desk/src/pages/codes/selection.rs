@@ -1,0 +1,256 @@
+//! Whom an order includes, and the part of its review that says so.
+//!
+//! It includes everybody whom it makes stricter now, as far as the mandate allows that. Those whom it would make
+//! milder now, or merely shorten, are left out unless the clerk chooses them.
+
+use std::collections::BTreeMap;
+
+use cairn_client::system;
+use cairn_client::text::count;
+use cairn_ledger::edition::Edition;
+use cairn_office::code::codes_file::{List, Listed};
+use cairn_office::code::order::effect::Effect;
+use cairn_office::code::order::overlap::{Easing, Overlap, Rest, RestOf, Term};
+use cairn_office::table::ListSource;
+use cairn_office::terms;
+use cairn_proto::v1;
+use maud::{Markup, html};
+
+use super::people;
+use super::tasks::{FollowUp, Origin, Reviewed};
+use crate::ui::checks::CHOSEN;
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{fact, notice, time};
+
+/// So many people of each group are shown one by one.
+const MAX_SHOWN: usize = 500;
+/// The value of the box that chooses all. Other boxes have a line of the list.
+const ALL: &str = "all";
+
+/// Why the remaining days of an order may no longer be meant for somebody.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Relief {
+    /// Check-ins have released the code.
+    Released,
+    /// An order has made it green.
+    Cleared,
+    /// The holder's appeal was granted.
+    AppealGranted,
+}
+
+/// What decides beside the order and its codes.
+pub struct Circumstances<'a> {
+    /// The authority's mandate for the region.
+    pub mandate: Option<&'a v1::Mandate>,
+    /// The ledger's edition.
+    pub edition: Edition,
+    /// The codes that a follow-up should not restrict again without the clerk's word.
+    pub relieved: BTreeMap<[u8; 32], Relief>,
+    /// The values of the boxes that the clerk has ticked.
+    pub chosen: &'a [String],
+}
+
+/// Somebody whom the order does not simply include.
+struct Person {
+    listed: Listed,
+    overlap: Option<Overlap>,
+    /// The order that the code is under.
+    order_id: bytes::Bytes,
+    relief: Option<Relief>,
+    is_chosen: bool,
+}
+
+impl Person {
+    fn is_stricter(&self) -> bool {
+        let easing = self.overlap.map(|it| it.easing);
+        easing == Some(Easing::StricterButShorter) && self.relief.is_none()
+    }
+
+    fn can_be_chosen(&self) -> bool {
+        !self.is_stricter() && self.overlap.is_none_or(|it| it.is_allowed)
+    }
+
+    fn is_included(&self) -> bool {
+        self.is_chosen || self.is_stricter() && self.overlap.is_some_and(|it| it.is_included())
+    }
+
+    /// Whoever is chosen gets just this order, and whoever is relieved gets none.
+    fn rest(&self) -> Option<Rest> {
+        let overlap = self
+            .overlap
+            .filter(|_| !self.is_chosen && self.relief.is_none());
+        overlap?.rest()
+    }
+}
+
+/// The people of a list whom an order does not simply include, in the order of their lines.
+#[derive(Default)]
+pub struct Selection {
+    people: Vec<Person>,
+    takes_all: bool,
+}
+
+impl Selection {
+    /// For an order with this `effect` on its `list`.
+    pub fn of(
+        order: &v1::StatusOrder,
+        list: &List,
+        effect: &Effect,
+        known: &Circumstances<'_>,
+    ) -> Selection {
+        let eased = effect.eased.iter().map(|it| (it.listed.code, &it.state));
+        let (eased, now_ms) = (BTreeMap::from_iter(eased), system::now_ms());
+        let takes_all = known.chosen.iter().any(|it| it == ALL);
+        let people = list.codes.iter().filter_map(|listed| {
+            let state = eased.get(&listed.code);
+            let overlap =
+                state.and_then(|it| Overlap::of(order, it, known.mandate, now_ms, known.edition));
+            let relief = known.relieved.get(&listed.code).copied();
+            if overlap.is_none() && relief.is_none() {
+                return None;
+            }
+            let mut person = Person {
+                listed: *listed,
+                overlap,
+                order_id: state.map(|it| it.order_id.clone()).unwrap_or_default(),
+                relief,
+                is_chosen: false,
+            };
+            let is_ticked = takes_all || known.chosen.contains(&listed.line.to_string());
+            person.is_chosen = is_ticked && person.can_be_chosen();
+            Some(person)
+        });
+        Selection {
+            people: people.collect(),
+            takes_all,
+        }
+    }
+
+    /// The codes that the order does not have, with their lines.
+    pub fn left_out(&self) -> BTreeMap<[u8; 32], u64> {
+        let people = self.people.iter().filter(|it| !it.is_included());
+        people.map(|it| (it.listed.code, it.listed.line)).collect()
+    }
+
+    /// What the task keeps of it.
+    pub fn reviewed(&self, list: &ListSource) -> Reviewed {
+        let mut groups = BTreeMap::<(RestOf, Term, &[u8]), Vec<(u64, Listed)>>::new();
+        for person in &self.people {
+            if let Some(Rest { of, term, due_ms }) = person.rest() {
+                let earlier = if of == RestOf::Earlier {
+                    &person.order_id[..]
+                } else {
+                    &[]
+                };
+                let group = groups.entry((of, term, earlier)).or_default();
+                group.push((due_ms, person.listed));
+            }
+        }
+        let left_out = self.people.iter().filter(|it| !it.is_included());
+        let left_out = Vec::from_iter(left_out.map(|it| it.listed.line));
+        let all_lines = Vec::from_iter(self.people.iter().map(|it| it.listed.line));
+        let all_names = people::names_in(list.clone(), &all_lines);
+        let names = |lines: &mut dyn Iterator<Item = u64>| -> BTreeMap<u64, String> {
+            let name = |line: u64| (line, all_names.get(&line).cloned().unwrap_or_default());
+            lines.take(people::MAX_NAMED).map(name).collect()
+        };
+        let follow_ups = groups.into_iter().map(|((of, term, earlier), mut group)| {
+            group.sort_by_key(|(due_ms, _)| *due_ms);
+            FollowUp {
+                origin: Origin::new(of, earlier),
+                term,
+                names: names(&mut group.iter().map(|(_, it)| it.line)),
+                people: Vec::from_iter(group.iter().map(|(_, it)| (it.line, hex::encode(it.code)))),
+            }
+        });
+        Reviewed {
+            left_out: self.left_out().keys().map(hex::encode).collect(),
+            root: String::new(),
+            left_out_names: names(&mut left_out.into_iter()),
+            follow_ups: follow_ups.collect(),
+        }
+    }
+
+    /// Says what becomes of each of these people, with a box for those who can be chosen. Empty if there is nobody.
+    pub fn choice(&self, msg: Messages, order: &v1::StatusOrder, list: &ListSource) -> Markup {
+        let (stricter, others): (Vec<&Person>, Vec<&Person>) =
+            self.people.iter().partition(|it| it.is_stricter());
+        let (included, forbidden): (Vec<&Person>, Vec<&Person>) =
+            stricter.into_iter().partition(|it| it.is_included());
+        let table = |people: &[&Person]| table(msg, Term::of_order(order), list, people);
+        let number = |people: &[&Person]| count(people.len() as u64);
+        let chosen = others.iter().filter(|it| it.is_chosen).count();
+        let left_out = others.len() - chosen;
+        let offered = others.iter().filter(|it| it.can_be_chosen()).count();
+        html! {
+            @if !forbidden.is_empty() {
+                (notice("no", &html! {
+                    p { strong { (fact("forbidden", forbidden.len(), &html! { (msg.mandate_forbids_shortening(number(&forbidden))) })) } }
+                    p { (msg.longer_order_is_offered()) }
+                    (table(&forbidden))
+                }))
+            }
+            @if !included.is_empty() {
+                (notice("care", &html! {
+                    p { strong { (fact("stricter", included.len(), &html! { (msg.stricter_are_included(number(&included))) })) } }
+                    (table(&included))
+                }))
+            }
+            @if !others.is_empty() {
+                (notice("care", &html! {
+                    @let heading = match others.iter().any(|it| it.relief.is_some()) {
+                        true => msg.may_need_no_rest(number(&others)),
+                        false => msg.order_eases(number(&others)),
+                    };
+                    p { strong { (fact("eased", others.len(), &html! { (heading) })) } }
+                    p {
+                        @if chosen > 0 { strong.red { (msg.eased_are_included(count(chosen as u64))) } " " }
+                        (fact("left_out", left_out, &html! { @if left_out > 0 { (msg.eased_are_left_out(count(left_out as u64))) } }))
+                    }
+                    @if offered > 0 { p { (msg.choose_eased()) } }
+                    (table(&others))
+                    @if offered > 1 {
+                        label.box { input type="checkbox" name=(CHOSEN) value=(ALL) checked[self.takes_all]; (msg.include_all(count(offered as u64))) }
+                    }
+                }))
+            }
+        }
+    }
+}
+
+/// A status with its end.
+pub fn term(msg: Messages, term: Term) -> Markup {
+    html! {
+        strong { (terms::code_status(term.status()).in_language(msg.0)) }
+        @if term.lapses_at_ms > 0 { " " (msg.status_until()) " " (time(term.lapses_at_ms)) }
+    }
+}
+
+fn table(msg: Messages, ordered: Term, list: &ListSource, people: &[&Person]) -> Markup {
+    let lines = Vec::from_iter(people.iter().take(MAX_SHOWN).map(|it| it.listed.line));
+    let names = people::in_lines(msg, list.clone(), &lines);
+    html! {
+        div.wide tabindex="0" { table {
+            thead { tr { th { (msg.person()) } th { (msg.status_now()) } th { (msg.what_follows()) } } }
+            tbody { @for (one, name) in people.iter().zip(&names) { tr {
+                td {
+                    @if one.can_be_chosen() {
+                        label.box { input type="checkbox" name=(CHOSEN) value=(one.listed.line) checked[one.is_chosen]; (name) }
+                    } @else { (name) }
+                }
+                td { @match (one.relief, one.overlap) {
+                    (Some(Relief::Released), _) => (msg.was_released()),
+                    (Some(Relief::Cleared), _) => (msg.was_cleared()),
+                    (Some(Relief::AppealGranted), _) => (msg.appeal_was_granted()),
+                    (None, overlap) => (term(msg, overlap.map(|it| it.present).unwrap_or_default())),
+                } }
+                td {
+                    @if one.is_included() { (term(msg, ordered)) } @else { (msg.keeps_status()) }
+                    @if let Some(rest) = one.rest() { br; (msg.then_a_task()) " " (term(msg, rest.term.left_at(rest.due_ms))) }
+                    @if !one.is_stricter() && !one.can_be_chosen() { br; (msg.mandate_forbids_easing()) }
+                }
+            } } }
+        } }
+        @if people.len() > lines.len() { p { (msg.only_first_are_shown(count(lines.len() as u64))) } }
+    }
+}
