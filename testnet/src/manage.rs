@@ -15,8 +15,11 @@ use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::harness::variables;
-use crate::steps::count;
+use crate::scene::Scene;
+use crate::steps::{Steps, count};
 
+/// A demo that takes seconds, and leaves its nodes running.
+pub const SMALL_DEMO: &str = "testnet/demo --applicants 2000 --winners 300 --keep";
 /// Unless `--nodes` says otherwise.
 const DEFAULT_NODES: usize = 4;
 /// How long a replica may take for its copy.
@@ -41,9 +44,7 @@ pub async fn up(
     layout: Layout,
     nodes: Option<usize>,
     replicas: u64,
-    granters: Option<u32>,
-    rules_version: Option<u32>,
-    chinese: bool,
+    overrides: Overrides<'_>,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
     let programs = Programs::find()?;
@@ -58,7 +59,10 @@ pub async fn up(
                     name = layout.name(),
                 );
             }
-            if granters.is_some() || rules_version.is_some() || chinese {
+            if overrides.granters.is_some()
+                || overrides.rules_version.is_some()
+                || overrides.chinese
+            {
                 bail!(
                     "the cluster \"{name}\" keeps its genesis; make another one, or delete it: \
                      {} --delete",
@@ -74,12 +78,6 @@ pub async fn up(
             let nodes = nodes.unwrap_or(DEFAULT_NODES);
             eprintln!("making keys and a genesis for {nodes} institutions");
             layout.create_root()?;
-            let overrides = Overrides {
-                granters,
-                rules_version,
-                chinese,
-                ..Overrides::default()
-            };
             let ports = PortBlock::reserve(nodes)?;
             let cluster = create_cluster(&layout, &programs, ports, overrides).await?;
             auditors::enable(&layout, &cluster.plan)?;
@@ -93,17 +91,21 @@ pub async fn up(
         let started = cluster.start_all().await?;
         cluster.form().await?;
         // After a restart there is nothing to read until the newest block is certified again.
-        certified.run(args!["checkpoint", "show"]).await?;
+        let checkpoint = certified.run(args!["checkpoint", "show"]).await?;
+        let offline = Cairn::offline(&programs, &layout);
+        Scene::new(&layout, offline, &cluster.plan, Steps::new())?
+            .register_late_offices()
+            .await?;
         for id in cluster.replica_ids() {
             cluster.replica_caught_up(id, 0, COPY_TIMEOUT).await?;
         }
-        anyhow::Ok(started)
+        anyhow::Ok((started, checkpoint["tree_size"] == 0))
     };
     let started = tokio::select! {
         formed = formed => formed,
         () = interrupted() => Err(anyhow::anyhow!("interrupted")),
     };
-    let started = match started {
+    let (started, is_empty) = match started {
         Ok(started) => started,
         Err(error) => {
             cluster.stop_all().await?;
@@ -128,6 +130,11 @@ pub async fn up(
         );
     }
     print_commands(&layout, &programs, &cluster.plan, None);
+    if is_empty {
+        println!(
+            "\nthis ledger is empty; for one with a lottery, passes and a desk, run:\n  {SMALL_DEMO}"
+        );
+    }
     Ok(())
 }
 

@@ -21,7 +21,7 @@ const bundle = async (entry) => {
     minify: true,
     write: false,
     format: "iife",
-    target: ["chrome97", "firefox102", "safari16"],
+    target: ["chrome86", "firefox102", "safari15"],
     charset: "utf8",
     legalComments: "inline",
     // Where the program would be loaded from if it did not lie in the page.
@@ -47,16 +47,26 @@ const textOf = (bytes) => {
   return [...head, ...Array.from(bytes, (byte) => codes[byte])].map((code) => String.fromCharCode(code)).join("");
 };
 
+/** The selectors of a list, without `:is()`. */
+const expanded = (list) =>
+  list.match(/(?:[^,(]|\((?:[^()]|\([^()]*\))*\))+/g).flatMap((selector) => {
+    const [, before, inner, after] = selector.match(/^(.*?):is\(((?:[^()]|\([^()]*\))*)\)(.*)$/) ?? [];
+    return inner ? expanded(inner).flatMap((one) => expanded(before + one + after)) : [selector];
+  });
+/** Repeats each rule that has `:is()` in a form for Chrome before 88. In other browsers, the rule itself prevails. */
+const withoutIs = (css) => css.replace(/([^{};]*:is\([^{}]*)(\{[^{}]*\})/g, (rule, list, block) => expanded(list).join() + block + rule);
+
 const [script, scan] = [await bundle("main.ts"), await bundle("scan.ts")];
 // Not imports in style.css, which the desk serves as it is.
 const sheets = ["style.css", "frame.css", "hall.css", "explorer/explorer.css", "holder/holder.css"];
-const style = (await Promise.all(sheets.map(bundle))).join("");
+const style = withoutIs((await Promise.all(sheets.map(bundle))).join(""));
 // It stays as old as it is written.
 const { code } = await transform(read("boot.js"), { minify: true, target: "es5", charset: "utf8" });
 const boot = code.trim();
 const policy = [
   "default-src 'none'",
-  `script-src ${hash(boot)} ${hash(script)} ${hash(scan)} 'wasm-unsafe-eval'`,
+  // boot.js takes 'unsafe-eval' away from every browser that runs WebAssembly without it.
+  `script-src ${hash(boot)} ${hash(script)} ${hash(scan)} 'unsafe-eval'`,
   `style-src ${hash(style)}`,
   // The page's icon, where it is installed.
   "img-src 'self' data: blob:",

@@ -26,6 +26,13 @@ export async function keepReader(): Promise<void> {
 
 /** A picture of what the camera sees, and `found` for each code that it reads, until `signal`. */
 export function camera(signal: AbortSignal, found: (text: string) => void): HTMLElement {
+  if (!isSecureContext) {
+    const words = t(
+      "网址不是 HTTPS，浏览器不允许使用摄像头。请改用 HTTPS 的网址，或改用文件或扫描枪。",
+      "Browsers allow the camera only at an HTTPS address. Open the page at one, or use a file or a scanner.",
+    );
+    return notice("unknown", h("p", null, words));
+  }
   const video = h("video", {
     autoplay: true,
     playsinline: true,

@@ -7,6 +7,7 @@ import { camera } from "./camera.js";
 import { type Child, fill, h } from "./dom.js";
 import { strings } from "./message.js";
 import { details, qr, refused } from "./parts.js";
+import { someOffices } from "./registered.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
 import { t } from "./words.js";
@@ -19,12 +20,13 @@ const NAMED = 12;
 /** A receipt with its holder's key, and the time to sign with. */
 export type Holding = { receipt: Receipt; signal: AbortSignal; now: () => number };
 
-/** The rules let every point of sale redeem, and the map cannot list them. So the page knows only those of the genesis. */
+/** The rules let every point of sale redeem, and the map cannot list them. So the page names only some. */
 export function whereToGo(session: Session): HTMLElement {
   const element = h("p", { class: "shops", hidden: true });
-  const first = session.ledger.firstAuthors.filter(({ role }) => role === "point-of-sale").slice(0, NAMED);
-  void Promise.all(first.map(({ id }) => registration(session, id))).then((found) => {
-    const open = first.filter((_, at) => {
+  void someOffices(session, NAMED * 2).then(async (offices) => {
+    const shops = offices.filter(({ role }) => role === "point-of-sale").slice(0, NAMED);
+    const found = await Promise.all(shops.map(({ id }) => registration(session, id)));
+    const open = shops.filter((_, at) => {
       const fields = found[at];
       return fields && !(fields instanceof Unknown) && strings(fields, "public_key").length > 0;
     });

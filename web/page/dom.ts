@@ -33,6 +33,13 @@ export function drawing(markup: string, label = ""): Element {
   return document.importNode(parsed, true);
 }
 
+/** Listens until the signal. Chrome before 90 ignores the option `signal`. */
+export function listen<E extends Event>(target: EventTarget, type: string, listener: (event: E) => unknown, signal: AbortSignal): void {
+  if (signal.aborted) return;
+  target.addEventListener(type, listener as EventListener);
+  signal.addEventListener("abort", () => target.removeEventListener(type, listener as EventListener));
+}
+
 /** Puts other children into an element. */
 export function fill(element: Element, ...children: Child[]): void {
   element.replaceChildren(...nodes(children));

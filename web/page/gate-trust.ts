@@ -4,7 +4,7 @@
 
 import { Gate, Renewal, type ScanResult } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
-import { fill, h } from "./dom.js";
+import { fill, h, listen } from "./dom.js";
 import { details, notice } from "./parts.js";
 import type { Session } from "./session.js";
 import { moment, t } from "./words.js";
@@ -47,8 +47,8 @@ export class Trusted {
       if (Math.abs(Date.now() - this.renewedMs) >= RENEW_MS) this.renewSoon();
     }, TICK_MS);
     signal.addEventListener("abort", () => clearInterval(ticks));
-    addEventListener("online", () => setTimeout(() => this.renewSoon(), URGENT_MS), { signal });
-    addEventListener("storage", ({ key }) => [TRUST, SCANNED, ROLLBACK].includes(key ?? "") && this.load(), { signal });
+    listen(window, "online", () => setTimeout(() => this.renewSoon(), URGENT_MS), signal);
+    listen(window, "storage", ({ key }: StorageEvent) => [TRUST, SCANNED, ROLLBACK].includes(key ?? "") && this.load(), signal);
   }
 
   /** Takes what the device has stored. */
@@ -133,10 +133,13 @@ export class Trusted {
     // Screen readers would read them again.
     if (this.warned === [alarm, end, endsSoon, this.rollback, this.notices].join()) return;
     this.warned = [alarm, end, endsSoon, this.rollback, this.notices].join();
-    this.end.textContent = t(
-      `不联网可用到 ${end}。只放行一小时内更新过的绿码。`,
-      `It works without a network until ${end}. Green passes that are at most an hour old are let through.`,
-    );
+    const offline = isSecureContext
+      ? t(`不联网可用到 ${end}。`, `It works without a network until ${end}. `)
+      : t(
+          `请不要关闭或刷新本页：网址不是 HTTPS，没有网络时无法重新打开。保持打开，可用到 ${end}。`,
+          `Do not close or reload this page: its address is not HTTPS, so it cannot be opened without a network. While it stays open, it works until ${end}. `,
+        );
+    this.end.textContent = offline + t("只放行一小时内更新过的绿码。", "Green passes that are at most an hour old are let through.");
     const conflict = t(
       "扫描到互相矛盾的成员变更：有成员的密钥被滥用，可能有伪造的通行码通过。查验照常进行。请报告，并尽快联网。",
       "Scanned changes of members contradict the ledger or each other: keys were misused, and false passes may get through. The gate stays open. Report it, and go online soon.",

@@ -1,6 +1,6 @@
 // A gate: verifies passes offline, from the camera or from a scanner that acts as a keyboard.
 
-import type { Gate, GateResult, ScanResult } from "../generated/cairn.js";
+import { type Gate, type GateResult, type ScanResult, hasOtherLayout } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
 import { camera, keepReader } from "./camera.js";
 import { type Child, fill, h } from "./dom.js";
@@ -114,7 +114,7 @@ function counter(judge: Gate, trusted: Trusted, signal: AbortSignal): HTMLElemen
     const judged = judge.judge(text, Date.now(), card);
     asked = { to: judged.changesTo ?? 0, isDone: false };
     if (asked.to > 0) trusted.renewSoon();
-    fill(answer, judged.changesFrom === undefined ? told(judged) : request(judged.changesFrom, judged.reason), judged.asksForCard && cardField((number) => show(text, number)));
+    fill(answer, judged.changesFrom === undefined ? told(judged, text) : request(judged.changesFrom, judged.reason), judged.asksForCard && cardField((number) => show(text, number)));
     if (judged.accepted) light = setTimeout(idle, GREEN_MS);
     if ("vibrate" in navigator) navigator.vibrate(judged.accepted ? 80 : [80, 80, 200]);
   };
@@ -197,9 +197,14 @@ const REASONS: { [reason: string]: [string, string] } = {
   CLOCK_BEHIND: ["本设备的时间不对，请校准", "This device's clock is wrong: set it"],
 };
 
+const LAYOUT: [string, string] = [
+  "扫描枪与本设备的键盘布局不同，请都设为美式英语",
+  "The scanner and this device use different keyboard layouts: set both to US English",
+];
+
 /** Read from two metres: a shape, a word, a colour. */
-function told(judged: GateResult): HTMLElement {
-  const [zh, en] = REASONS[judged.reason] ?? [judged.message, judged.message];
+function told(judged: GateResult, text: string): HTMLElement {
+  const [zh, en] = (hasOtherLayout(text) ? LAYOUT : REASONS[judged.reason]) ?? [judged.message, judged.message];
   const colour = judged.accepted ? "green" : judged.status === "yellow" ? "yellow" : "red";
   const kind: Shape = judged.accepted ? "yes" : colour === "yellow" ? "care" : "no";
   return h(

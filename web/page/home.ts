@@ -70,7 +70,7 @@ export function home(place: Place): Child {
         "watch",
         "#/orders",
         t("谁改变了健康码？", "Who changed people's codes?"),
-        t("每个部门的全部赋码决定，一条不漏。", "All that an authority ordered, with nothing left out."),
+        t("每个部门的全部赋码决定，附有证明。", "All that each authority ordered, with its proof."),
       ),
       choice(
         "receipt",

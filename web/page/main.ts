@@ -191,12 +191,13 @@ async function begin(): Promise<void> {
   expire();
   session = start();
   const first = show();
-  // boot.js takes an error before this for that of an old browser.
+  // Without the frame, this browser lacks something, and boot.js says that it is too old.
+  if (!main.isConnected) return first.catch(() => undefined);
   document.documentElement.dataset["started"] = "yes";
   addEventListener("hashchange", () => void show());
   await Promise.all([first, session]);
   document.documentElement.dataset["ready"] = "yes";
-  if (location.protocol === "https:" || location.hostname === "127.0.0.1") {
+  if (isSecureContext && location.protocol !== "file:") {
     await navigator.serviceWorker?.register("sw.js").catch(() => undefined);
   }
 }

@@ -8,13 +8,15 @@ import { type Child, fill, h } from "./dom.js";
 import { receipt } from "./explorer/entry.js";
 import type { Row } from "./files.js";
 import { Spot } from "./kept.js";
+import { reliance } from "./leaves.js";
 import type { Place } from "./place.js";
 import { busy, cautions, figure, notice, page, signed, unknown } from "./parts.js";
+import { subjects } from "./registered.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
 import { type Column, badge, saves, table } from "./table.js";
 import { status } from "./terms.js";
-import { count, moment, named, stamp, t, zone } from "./words.js";
+import { count, listed, moment, named, stamp, t, zone } from "./words.js";
 
 /** What is shown at first. */
 const DAYS = 30;
@@ -34,17 +36,22 @@ export async function orders(place: Place): Promise<Child> {
   const title = t("谁改变了健康码？", "Who changed people's codes?");
   const session = await place.session;
   if (session instanceof Unknown) return page(title, unknown(session, place.again));
-  // A holder's page links to the authority of an order, which the genesis need not name.
+  // Only an authority that has had a mandate can have done anything.
+  const later = await subjects(session, "mandate-grant");
+  const first = session.ledger.firstAuthors.filter(({ role }) => role === "authority").map(({ id }) => id);
   const linked = /^[0-9a-f]{64}$/.test(place.name) ? [place.name] : [];
-  const first = session.ledger.authorities;
-  const authorities = [...new Set([...first, ...linked])];
+  const authorities = [...new Set([...first, ...(later instanceof Unknown ? [] : later.ids.reverse()), ...linked])];
+  const known =
+    later instanceof Unknown
+      ? notice("unknown", h("p", { id: "authorities" }, t("还不知道建账之后有哪些部门获得授权，所以这里可能缺少一些部门。", "Which authorities have got a mandate since the genesis is not known, so some may be missing here.")), unknown(later, place.again))
+      : later.by.length > 0 && h("p", { class: "hint", id: "authorities" }, t("有哪些部门获得过授权：", "Which authorities have had a mandate is not proven. "), reliance(later.by));
   if (authorities.length === 0) {
-    const none = t("这个账本不管理健康码。", "No authority of this ledger orders changes of codes.");
-    return page(title, notice("care", h("p", null, none)));
+    const none = t("没有找到获得过授权的发码部门。", "No authority with a mandate was found on this ledger.");
+    return page(title, !(later instanceof Unknown) && notice("care", h("p", null, none)), known);
   }
   const name = names(session);
   const options = await Promise.all(authorities.map(async (id) => h("option", { value: id, selected: id === place.name }, (await name(id)) ?? id)));
-  const all = first.length > 1 && h("option", { value: "" }, t("建账时的全部部门", "All authorities of the genesis"));
+  const all = authorities.length > 1 && h("option", { value: "" }, t("以下全部部门", "All of these authorities"));
   const who = h("select", { id: "who", "data-kept": "yes" }, all, ...options);
   const since = h("input", {
     id: "since",
@@ -55,8 +62,8 @@ export async function orders(place: Place): Promise<Child> {
   });
   const spot = Spot.in(place, "orders");
   const look = () => {
-    const words = ask(session, who.value ? [who.value] : first, since.valueAsNumber).then((found) =>
-      found instanceof Unknown ? () => unknown(found, look) : acts(session, found),
+    const words = ask(session, who.value ? [who.value] : authorities, since.valueAsNumber).then((found) =>
+      found instanceof Unknown ? () => unknown(found, look) : acts(session, found, since.valueAsNumber),
     );
     void spot.answer(() => busy(), words);
   };
@@ -72,8 +79,8 @@ export async function orders(place: Place): Promise<Child> {
       "p",
       { class: "lead" },
       t(
-        "每个部门的赋码决定都记在账本里。您的设备核对：这里一条不漏。",
-        "Whatever an authority orders stands in the ledger. Your device checks that nothing is left out here.",
+        "每个部门的赋码决定都记在账本里。您的设备核对：所列部门的行为一条不漏。",
+        "Whatever an authority orders stands in the ledger. For each one that is named here, your device checks that no act is left out.",
       ),
     ),
     h(
@@ -83,7 +90,9 @@ export async function orders(place: Place): Promise<Child> {
       h("div", { class: "field" }, h("label", { for: "since" }, t("从哪天起", "Since")), since),
       h("button", { class: "second" }, t("查看", "Show")),
     ),
+    later instanceof Unknown && known,
     spot.element,
+    !(later instanceof Unknown) && known,
   );
 }
 
@@ -91,7 +100,7 @@ export async function orders(place: Place): Promise<Child> {
 async function ask(session: Session, authorities: string[], from: number): Promise<Answer<Found[]>> {
   const found: Found[] = [];
   for (const authority of authorities) {
-    const judge = (answer: Uint8Array) => session.ledger.acts(authority, from, answer);
+    const judge = (answer: Uint8Array) => session.ledger.acts(authority, from, undefined, answer);
     const proven = await session.ask("CodeStatusService/ListOrders", askActs(authority, from), judge);
     if (proven instanceof Unknown) return proven;
     found.push({ authority: await nameOrKey(session, authority), proven });
@@ -100,7 +109,7 @@ async function ask(session: Session, authorities: string[], from: number): Promi
 }
 
 /** What the authorities did. */
-async function acts(session: Session, found: Found[]): Promise<() => Child> {
+async function acts(session: Session, found: Found[], from: number): Promise<() => Child> {
   const lists = found.map(({ proven }) => proven);
   // The list is complete only up to the end of its shortest part.
   const cut = Math.min(...lists.filter(({ more }) => more).map(({ untilMs }) => untilMs));
@@ -133,22 +142,24 @@ async function acts(session: Session, found: Found[]): Promise<() => Child> {
       { class: "page" },
       cautions(session, oldest),
       figure(count(changed), t(`个码被改变，共 ${count(ordered)} 项赋码决定`, `codes changed, by ${count(ordered)} orders`)),
-      h("p", { class: "progress", role: "status" }, shape("tick"), whole(all.length, cut)),
+      h("p", { class: "progress", role: "status" }, shape("tick"), whole(found, all.length, from, cut)),
       all.length > 0 && place,
       signed(oldest),
     );
   };
 }
 
-function whole(acts: number, cut: number): string {
-  const some = count(acts);
-  if (acts === 0) return t("这段时间没有任何行为。", "Nothing was done in this time.");
-  return Number.isFinite(cut)
-    ? t(
-        `到 ${moment(cut)} 为止一条不漏，共 ${some} 条。之后还有：请选更晚的日期。`,
-        `All ${some} acts up to ${moment(cut)}. There are later ones: choose a later day.`,
-      )
-    : t(`一条不漏，共 ${some} 条。`, `All ${some} acts; none is left out.`);
+/** What the proofs cover: whose acts, and which time. */
+function whole(found: Found[], acts: number, from: number, cut: number): string {
+  const [who, since, some] = [listed(found.map(({ authority }) => authority.name)), moment(from), count(acts)];
+  if (Number.isFinite(cut)) {
+    return t(
+      `${who}从 ${since} 到 ${moment(cut)} 的行为一条不漏，共 ${some} 条。之后还有：请选更晚的日期。`,
+      `All ${some} acts of ${who} from ${since} up to ${moment(cut)}. There are later ones: choose a later day.`,
+    );
+  }
+  if (acts === 0) return t(`${who}从 ${since} 起没有任何行为。`, `Nothing was done by ${who} since ${since}.`);
+  return t(`${who}从 ${since} 起的行为一条不漏，共 ${some} 条。`, `All ${some} acts of ${who} since ${since}; none is left out.`);
 }
 
 /** Gives the first rows of the table. It asks for an order until that is known. */

@@ -1,9 +1,9 @@
 // Components that several parts of the page use.
 
 import type { Certificate, Lottery, Preparation } from "../generated/cairn.js";
-import encodeQR from "qr";
 import type { Unknown, Why } from "./answer.js";
-import { type Child, drawing, h } from "./dom.js";
+import { type Child, h } from "./dom.js";
+import { qrCode } from "./qr-code.js";
 import type { Session } from "./session.js";
 import { type Shape, shape } from "./shapes.js";
 import { type Step, TEST } from "./way.js";
@@ -93,7 +93,7 @@ export function terms(rows: [string, Child][]): HTMLElement {
 
 /** A QR code that a camera reads from a few metres. */
 export function qr(text: string, label: string): HTMLElement {
-  return h("div", { class: "qr" }, drawing(encodeQR(text, "svg", { ecc: "medium", border: 2 }), label));
+  return h("div", { class: "qr" }, qrCode(text, label, { ecc: "medium", border: 2 }));
 }
 
 /** While something is looked up. */
@@ -175,7 +175,10 @@ function reason(why: Why): [string, string] {
     case "old":
       return [
         t("这个浏览器太旧，无法核对结果。", "This browser is too old to check results."),
-        t("请更新浏览器，或换一部手机打开本页。", "Update it, or open this page on another phone."),
+        t(
+          "请用别的浏览器或别的手机打开这个链接。也可以向发给您链接的单位询问结果，或索取纸质通行码。",
+          "Open this link in another browser, or on another phone. Or ask the office that gave it to you for your result, or for a pass on paper.",
+        ),
       ];
     case "fault":
       return [

@@ -41,7 +41,7 @@ export class Ranking {
     const page = await session.fetch("LotteryService/ListResults", asked, (answer) => new ResultsPage(answer));
     if (page instanceof Unknown) return page;
     const serials = [...page.serials];
-    const [first, last] = [serials[0], serials.at(-1)];
+    const [first, last] = [serials[0], serials[serials.length - 1]];
     if (first === undefined || last === undefined) {
       session.passOver(session.node);
       return new Unknown("missing", "the node does not have the ranks that are published");

@@ -37,7 +37,10 @@ type Fields = {
 
 /** The file is no receipt, or one of another ledger. The words are shown to the user, in any language. */
 class Unread extends Error {
-  constructor(readonly words: () => string) {
+  constructor(
+    readonly words: () => string,
+    readonly detail = "",
+  ) {
     super(words());
   }
 }
@@ -56,6 +59,8 @@ export function receipt(place: Place): Child {
     // The receipt came in the link; a browser's history should not keep it.
     history.replaceState(history.state, "", "#/receipt");
     void read(new Blob([unlinked(name)]));
+    // If this browser cannot check it, another one needs the link.
+    void place.session.then(() => !place.runs() && !signal.aborted && history.replaceState(history.state, "", `#/receipt/${name}`));
   } else if (answer.isEmpty) {
     const text = carried();
     if (text) void read(new Blob([text]));
@@ -111,7 +116,7 @@ export function receipt(place: Place): Child {
 /** Checks a receipt in any of its forms, and returns what to say about it. */
 export function judgeReceipt(place: Place, given: Blob, again: () => void): Promise<Words> {
   return judge(place, given, again).catch((error: unknown): Words => {
-    if (error instanceof Unread) return () => refused(error.words(), String(error.cause ?? ""));
+    if (error instanceof Unread) return () => refused(error.words(), error.detail);
     const failed = error instanceof CallError ? unanswered(error) : fault(error);
     return () => unknown(failed, again);
   });
@@ -134,12 +139,29 @@ async function textOf(given: Blob): Promise<string> {
   if (!/^\s*<!doctype html/i.test(text)) return text;
   const [code = "", ...others] = await codesOnSheet(text);
   if (others.length === 0) return inCode(code);
-  throw new Unread(() => t("这个文件里有多份凭证。请选择其中一份。", "This file has several receipts. Choose that of one applicant."));
+  throw several();
+}
+
+function several(): Unread {
+  return new Unread(() => t("这个文件里有多份凭证。请选择其中一份。", "This file has several receipts. Choose that of one applicant."));
+}
+
+/** A slip as a receipt's file: the header of the registrar's file, and one of its lines. Any other text stays. */
+function fromSlip(text: string, chain_id: string): string {
+  const [header = "", line = "", ...others] = text.trim().split(/\r?\n/);
+  const [, lottery_id] = /^"?serial in ([0-9a-f]{64})/.exec(header) ?? [];
+  if (!lottery_id) return text;
+  if (others.length > 0) throw several();
+  // An apostrophe marks what a spreadsheet program would change.
+  const field = ([, quoted, plain = ""]: string[]) => (quoted?.replaceAll('""', '"') ?? plain).replace(/^'/, "");
+  const [serial, identity, salt, holder_key, fifth] = [...line.matchAll(/(?:^|,)(?:"((?:[^"]|"")*)"|([^,]*))/g)].map(field);
+  const holder_secret = header.includes(",holder_secret") ? fifth : "";
+  return JSON.stringify({ format: "cairn-receipt-v1", chain_id, lottery_id, serial: Number(serial), identity, salt, holder_key, holder_secret });
 }
 
 async function judge(place: Place, given: Blob, again: () => void): Promise<Words> {
-  const text = await textOf(given);
-  const session = await place.session;
+  const [read, session] = [await textOf(given), await place.session];
+  const text = fromSlip(read, session instanceof Unknown ? "0".repeat(64) : session.ledger.chainId);
   // Without the page's program, nothing can be read.
   if (session instanceof Unknown && !place.runs()) return () => unknown(session, again);
   const began = performance.now();
@@ -246,9 +268,7 @@ function parse(text: string): { receipt: Receipt; fields: Fields } {
     const [key, secret] = [holder_key ?? "", holder_secret ?? ""];
     return { fields, receipt: new Receipt(chain_id, lottery_id, serial, identity, salt, key, secret) };
   } catch (error) {
-    const unread = new Unread(() => t("这个文件不是登记凭证，或者已经损坏。", "This file is no receipt, or it is damaged."));
-    unread.cause = error;
-    throw unread;
+    throw new Unread(() => t("这个文件不是登记凭证，或者已经损坏。", "This file is no receipt, or it is damaged."), String(error));
   }
 }
 

@@ -255,7 +255,8 @@ export class Session {
     return next;
   }
 
-  private async askOne<T>(
+  /** Asks this node, and no other. */
+  async askOne<T>(
     node: string,
     method: string,
     message: Uint8Array,

@@ -2,7 +2,7 @@
 
 use cairn_ledger::canonical;
 use cairn_ledger::code::{ACTS_OF_NAMESPACE, acts};
-use cairn_proto::v1::{self, Role};
+use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
@@ -39,6 +39,9 @@ pub struct Act {
     /// Codes of the order that did not change.
     #[wasm_bindgen(readonly)]
     pub rejected: u32,
+    /// The end of renewed codes, milliseconds since 1970. 0 for most other acts.
+    #[wasm_bindgen(readonly, js_name = untilMs)]
+    pub until_ms: f64,
 }
 
 /// All acts of an authority from some time on.
@@ -61,16 +64,14 @@ pub struct Acts {
 
 #[wasm_bindgen]
 impl Ledger {
-    /// The ids of the authorities that the genesis names.
-    #[wasm_bindgen(getter)]
-    pub fn authorities(&self) -> Vec<String> {
-        let authors = self.chain.genesis.authors.iter();
-        let authorities = authors.filter(|author| author.role() == Role::Authority);
-        authorities.map(|a| hex::encode(&a.public_key)).collect()
-    }
-
-    /// What `authority` did since `from_ms`.
-    pub fn acts(&self, authority: &str, from_ms: f64, response: &[u8]) -> Result<Acts, JsError> {
+    /// What `authority` did since `from_ms`, and before `before_ms` if that is given.
+    pub fn acts(
+        &self,
+        authority: &str,
+        from_ms: f64,
+        before_ms: Option<f64>,
+        response: &[u8],
+    ) -> Result<Acts, JsError> {
         let authority = hash("the authority's id", authority)?;
         let response = v1::ListOrdersResponse::decode(response).map_err(Rejected::new)?;
         let receipt = response.log.unwrap_or_default();
@@ -82,7 +83,9 @@ impl Ledger {
         let range = response.range.unwrap_or_default();
         let as_of_ms = value.checkpoint.header().timestamp_ms;
         // Those of the checkpoint's own block too.
-        let to_ms = as_of_ms.saturating_add(1);
+        let to_ms = as_of_ms
+            .saturating_add(1)
+            .min(before_ms.map_or(u64::MAX, |ms| ms as u64));
         let until_ms = acts::shown_until(&log, to_ms, &range);
         let verified = acts::verify_window(&log, as_of_ms, from_ms as u64, until_ms, &range)?;
         Ok(Acts {
@@ -105,5 +108,6 @@ fn to_act(act: &v1::AuthorityAct) -> Act {
         reason: escape(&act.reason),
         codes: act.codes,
         rejected: act.rejected,
+        until_ms: act.until_ms as f64,
     }
 }

@@ -159,6 +159,12 @@ impl Gate {
     }
 }
 
+/// Whether a scanner has typed this text with another keyboard layout than the device expects.
+#[wasm_bindgen(js_name = hasOtherLayout)]
+pub fn has_other_layout(text: &str) -> bool {
+    cairn_ledger::pass::has_other_layout(text)
+}
+
 /// A trust file of the ledger `pinned`, unless that is empty.
 fn read(trust: &[u8], pinned: &str) -> Result<Trust, JsError> {
     let trust = Trust::read(trust)?;

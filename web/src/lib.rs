@@ -15,8 +15,8 @@
 //!   `winners` (pages of a ranking), `prizes` (who chose which flat) and `draw` (the whole draw, repeated).
 //! - Health codes: `holder` makes a holder's pass, `gate` verifies passes, `trust` renews the gate's file, `acts`
 //!   lists an authority's acts, and `orders` reads an order.
-//! - Audits: `overview` says what the ledger is, `log` proves single entries, `value` any value of the map, and
-//!   `proof_file` verifies files.
+//! - Audits: `overview` says what the ledger is, `log` proves single entries, `value` any value of the map,
+//!   `index` finds entries, and `proof_file` verifies files.
 //! - Shared: `certificate`, `error` and `text`.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -28,6 +28,7 @@ mod error;
 mod facts;
 mod gate;
 mod holder;
+mod index;
 mod ledger;
 mod log;
 mod lottery;

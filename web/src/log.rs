@@ -126,7 +126,6 @@ impl Ledger {
 impl Entry {
     fn of(entry: &VerifiedEntry, body: &[u8]) -> Entry {
         let envelope = &entry.envelope;
-        let kind = envelope.kind().short_name();
         let approvals = entry.signers.iter();
         let approvals = approvals.filter(|(_, purpose)| *purpose == SignaturePurpose::Approval);
         let signers = std::iter::once(&envelope.author).chain(approvals.map(|(key, _)| key));
@@ -135,7 +134,7 @@ impl Entry {
         Entry {
             leaf: entry.leaf_index as f64,
             id: entry.id.to_string(),
-            kind: kind.to_ascii_lowercase().replace('_', "-"),
+            kind: kind_key(envelope.kind()),
             subject: hex::encode(&envelope.subject),
             signers: signers.map(hex::encode).collect(),
             bytes: envelope.body_len as f64,
@@ -146,6 +145,18 @@ impl Entry {
             certificate: Certificate::of(&entry.checkpoint),
         }
     }
+}
+
+/// The name of a kind on the page, such as "roster-chunk".
+pub(crate) fn kind_key(kind: v1::EntryKind) -> String {
+    kind.short_name().to_ascii_lowercase().replace('_', "-")
+}
+
+/// The time of the block in which an entry is, as a node says: where to look for its act.
+#[wasm_bindgen(js_name = timeOf)]
+pub fn time_of(response: &[u8]) -> Result<f64, JsError> {
+    let response = v1::GetEntryResponse::decode(response).map_err(Rejected::new)?;
+    Ok(response.entry.unwrap_or_default().timestamp_ms as f64)
 }
 
 /// The height of the block in which an entry is, as a node says: where to begin to read.

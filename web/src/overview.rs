@@ -58,6 +58,12 @@ fn role_key(role: v1::Role) -> String {
     role.short_name().to_ascii_lowercase().replace('_', "-")
 }
 
+/// The key of the role with this number.
+#[wasm_bindgen(js_name = roleKey)]
+pub fn role_with_number(number: i32) -> String {
+    role_key(v1::Role::try_from(number).unwrap_or_default())
+}
+
 #[wasm_bindgen]
 impl Ledger {
     /// What the ledger is.

@@ -86,13 +86,13 @@ pub fn results(
     Ok(request.encode_to_vec())
 }
 
-/// What an authority did since `from_ms`.
+/// What an authority did since `from_ms`, and before `before_ms` if that is given.
 #[wasm_bindgen(js_name = askActs)]
-pub fn acts(authority: &str, from_ms: f64) -> Result<Vec<u8>, JsError> {
+pub fn acts(authority: &str, from_ms: f64, before_ms: Option<f64>) -> Result<Vec<u8>, JsError> {
     let request = v1::ListOrdersRequest {
         authority: hash("the authority's id", authority)?.to_bytes(),
         from_ms: from_ms as u64,
-        to_ms: 0,
+        to_ms: before_ms.unwrap_or(0.0) as u64,
     };
     Ok(request.encode_to_vec())
 }

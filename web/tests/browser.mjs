@@ -156,6 +156,17 @@ export function scanned(sheet) {
   return decodeQR({ width: width * size, height: width * size, data });
 }
 
+/** Makes the type larger, as a phone's settings do. The usual size is 16. */
+export async function enlarge(page, pixels) {
+  await (await page.context().newCDPSession(page)).send("Page.setFontSizes", { fontSizes: { standard: pixels } });
+}
+
+/** Darkens the page, as browsers do that ignore its wish to stay light. */
+export async function darken(page) {
+  await (await page.context().newCDPSession(page)).send("Emulation.setAutoDarkModeOverride", { enabled: true });
+  await page.evaluate(() => Object.assign(document.documentElement.style, { colorScheme: "normal" }));
+}
+
 /** What a camera reads from this square part of the screen. */
 export async function photograph(page, selector) {
   const png = (await page.locator(selector).screenshot()).toString("base64");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "./time-limit.mjs";
-import { PHONE, barriers, choose, film, launch, open, photograph, shot, visitors } from "./browser.mjs";
+import { PHONE, barriers, choose, darken, film, launch, open, photograph, shot, visitors } from "./browser.mjs";
 import { MINUTE } from "./wait.mjs";
 
 export function counter(world) {
@@ -59,6 +59,7 @@ export function counter(world) {
     assert.equal(await page.locator("video").count(), 0);
     assert.deepEqual(await barriers(page), []);
     await shot(page, "counter-phone-en", true);
+    await darken(page);
     await net.cairn("lottery", "redeem", id, "--shop-key", key("shop"), "--code", await photograph(page, ".redeem .qr svg"));
 
     await reload();

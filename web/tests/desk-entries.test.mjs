@@ -15,7 +15,7 @@ const cairn = resolve("../target/debug/cairn");
 
 before(async () => {
   world.net = new Testnet();
-  await world.net.manage("up", "--granters", "3");
+  await world.net.up("--granters", "3");
   world.browser = await launch();
   const open = (...office) => Office.open(world.net, world.browser, ...office);
   world.authority = await open("authority", ["authority"]);

@@ -210,7 +210,7 @@ export function mistakesAndMasks(world) {
     await organiser.office.go("/lotteries/new?real");
     await organiser.type("名称", title);
     await organiser.type(/^组别 1$/, "全部");
-    await organiser.type("组别 1 的名额", 2);
+    await organiser.type("组别 1 的名额", 3);
     await periodsAndOffices(organiser, { 公示期: 0, 异议期: 0, 领取期限: 2 });
     await organiser.confirms(/没有公示期.*领取期限2 天/s);
     const path = await open(clerks, title);
@@ -269,6 +269,20 @@ export function mistakesAndMasks(world) {
     await scan(winners[1]);
     await shop.sees(`可以发放：${winners[1]} 号`);
     await registrar.sees("已领取 2 份");
+
+    // The answer for the third winner is slow, and the next scan comes first. Neither is green, and neither is lost.
+    let release;
+    const held = new Promise((resume) => (release = resume));
+    await shop.page.route("**/counter", async (route) => route.continue(route.request().method() === "POST" ? await held : undefined));
+    await scan(winners[2]);
+    await scan(winners[0]);
+    release();
+    await shop.sees(`${winners[0]} 号已经在`);
+    await shop.sees(`${winners[2]} 号：已记入账本，还没有发放`);
+    assert.equal(await shop.page.locator(".notice.yes").count(), 0);
+    await shop.press(`${winners[2]} 号在场，现在发放`);
+    await shop.sees(`可以发放：${winners[2]} 号`);
+    await shop.sees(shop.page.locator("#handed-over:has(li:nth-child(3))"));
     assert.doesNotMatch(await registrar.text(), /所有步骤都已完成/);
   });
 }

@@ -18,7 +18,7 @@ const PASSPHRASE = "湖滨 2026";
 
 before(async () => {
   world.net = new Testnet();
-  await world.net.manage("up", "--chinese");
+  await world.net.up("--chinese");
   world.browser = await launch();
   const open = (...office) => Office.open(world.net, world.browser, ...office);
   world.organiser = await open("organiser", ["organiser", "author-2"]);

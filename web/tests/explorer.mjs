@@ -118,7 +118,7 @@ export function explorer(world) {
 
     assert.match(await find(page, "110101199001011237"), /not searched by ID or phone numbers/);
     assert.match(await find(page, "99,999,999"), /no such entry yet/);
-    assert.match(await find(page, "0".repeat(64)), /no document has this hash.*cannot prove/);
+    assert.match(await find(page, "0".repeat(64)), /no document has this hash.*cannot prove.*BLAKE3.*check the file itself/);
     assert.match(await find(page, world.lottery), /Opening of a lottery.*NotaryLakeside Notary Office/);
     assert.deepEqual(await barriers(page), []);
     await shot(page, "entry-phone-en", true);

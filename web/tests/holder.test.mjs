@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { after, before, test } from "./time-limit.mjs";
-import { PHONE, barriers, closeAll, launch, open, photograph, scanned, shot } from "./browser.mjs";
+import { PHONE, barriers, closeAll, darken, launch, open, photograph, scanned, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { stranger } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
@@ -51,7 +51,7 @@ async function setRule(fields) {
 
 before(async () => {
   net = new Testnet();
-  await net.manage("up", "--chinese", "--replicas", "1");
+  await net.up("--chinese", "--replicas", "1");
   replica = net.address(101, "grpc");
   const station = (await net.cairn("key", "show", key("station"))).public_key;
   // The region's day begins twelve hours from now, so that no test sees it change.
@@ -487,11 +487,13 @@ test("a gate without a network asks for a change of members, and scans it from a
   await page.locator("#changes summary").click();
   await page.waitForSelector(".change-code svg");
   const said = [];
+  await darken(page);
   while (said.at(-1) !== "LEARNT" && said.length < 9) {
     await page.locator("#changes button").click();
     said.push(await show(gate, await photograph(page, ".change-code")));
   }
   assert.deepEqual([...new Set(said)], ["PART", "LEARNT"]);
+  await page.evaluate(() => document.documentElement.removeAttribute("style"));
   await isUsable(page, "holder-change");
   await isUsable(gate, "gate-learnt");
   assert.equal(await show(gate, pass), "");

@@ -14,6 +14,7 @@ import { phone as applicantsPhone } from "./phone.mjs";
 import { screens } from "./screens.mjs";
 import { files, liar } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
+import { visit } from "./visit.mjs";
 
 const APPLICANTS = Number(process.env.CAIRN_TEST_APPLICANTS);
 /** A phone that is four times slower than this machine. */
@@ -331,6 +332,7 @@ const world = {
   numbers,
   picture,
 };
+visit(world);
 explorer(world);
 applicantsPhone(world);
 connection(world);

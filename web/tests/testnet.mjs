@@ -57,14 +57,19 @@ export class Testnet {
     return (await run(launcher, words, { env: this.env })).stdout;
   }
 
-  /** Starts the demo, and waits for its nodes. Its lottery goes on until `done`. */
+  /** Starts a ledger as institutions make it: its offices are registered after the genesis, and one has changed its key. */
+  up(...words) {
+    return this.manage("up", "--late-offices", ...words);
+  }
+
+  /** Starts the demo, and waits for its nodes. Its lottery goes on until `done`, which has its output. */
   async startDemo(applicants) {
     const sizes = ["--applicants", String(applicants), "--winners", String(Math.ceil(applicants * 0.15))];
     const told = [];
-    this.demo = spawn(launcher, ["demo", ...sizes, "--keep", "--busy-machine"], { env: this.env });
+    this.demo = spawn(launcher, ["demo", ...sizes, "--keep", "--busy-machine", "--late-offices"], { env: this.env });
     for (const stream of [this.demo.stdout, this.demo.stderr]) stream.on("data", (text) => told.push(text));
     this.done = new Promise((resolve, reject) => {
-      this.demo.on("close", (code) => (code === 0 ? resolve() : reject(failure(told.join("")))));
+      this.demo.on("close", (code) => (code === 0 ? resolve(told.join("")) : reject(failure(told.join("")))));
     });
     this.done.catch(() => undefined);
     const isReady = (node) => fetch(`${node}/readyz`).then((answer) => answer.ok, () => false);

@@ -45,6 +45,23 @@ const OFFICES: [(&str, Purpose); 10] = [
     ("beacon", Purpose::Seed),
 ];
 
+/// The offices that are no members: the file of the key, the name, and the role.
+const AUTHORS: [(&str, &str, &str); 7] = [
+    ("organiser", "Department of Commerce", "organiser"),
+    ("registrar", "Citizen Service Centre", "registrar"),
+    ("shop", "Harbour Street Pharmacy", "point-of-sale"),
+    ("authority", "Epidemic Control Office", "authority"),
+    ("health", "Centre for Public Health", "health"),
+    ("station", "Harbour Street Test Station", "registrar"),
+    (
+        "neighbour",
+        "Riverside Epidemic Control Office",
+        "authority",
+    ),
+];
+/// The longest time that the mandates allow.
+const MANDATE_DAYS: u64 = 30;
+
 /// A rehearsal's genesis bears this time, so that its chain id depends on its seed alone.
 const REHEARSAL_CREATED_MS: u64 = 1_580_601_600_000;
 /// Entries of a rehearsal may live so long: their end is part of their ids and must not depend on
@@ -99,7 +116,7 @@ struct AuthorPlan<'a> {
     role: &'a str,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 struct MandatePlan<'a> {
     authority: String,
     region: &'a str,
@@ -107,6 +124,39 @@ struct MandatePlan<'a> {
     statuses: [&'a str; 3],
     max_duration_days: u64,
     approver_role: &'a str,
+}
+
+impl AuthorPlan<'_> {
+    /// The form of the entry that registers the author.
+    fn form(&self) -> String {
+        let AuthorPlan {
+            public_key,
+            name,
+            role,
+        } = self;
+        format!(
+            "entry = \"author-register\"\npublic_key = {public_key:?}\nname = {name:?}\nrole = {role:?}\n"
+        )
+    }
+}
+
+impl MandatePlan<'_> {
+    /// The form of the entry that grants the mandate.
+    fn form(&self) -> String {
+        let MandatePlan {
+            authority,
+            region,
+            mut reasons,
+            statuses,
+            max_duration_days,
+            approver_role,
+        } = self.clone();
+        reasons.sort_unstable();
+        format!(
+            "entry = \"mandate-grant\"\nauthority = {authority:?}\nregion = {region:?}\nreasons = {reasons:?}\n\
+             statuses = {statuses:?}\nmax_duration_ms = \"{max_duration_days} days\"\napprover_role = {approver_role:?}\n"
+        )
+    }
 }
 
 #[derive(Serialize)]
@@ -128,6 +178,9 @@ pub struct Overrides<'a> {
     pub chinese: bool,
     /// The public keys of further authors, in hex.
     pub more_authors: &'a [String],
+    /// Whether the genesis has only the members, as that of docs/setup.md does. The forms for all other offices and
+    /// their mandates are then kept in a file.
+    pub has_late_offices: bool,
 }
 
 /// Makes keys, genesis and settings of a new cluster with a node for each of the `ports`; starts nothing.
@@ -163,19 +216,8 @@ pub async fn create_cluster(
         let found = found.map(|(_, key)| key.clone());
         found.with_context(|| format!("no key for the {name}"))
     };
-    for (name, institution, role) in [
-        ("organiser", "Department of Commerce", "organiser"),
-        ("registrar", "Citizen Service Centre", "registrar"),
-        ("shop", "Harbour Street Pharmacy", "point-of-sale"),
-        ("authority", "Epidemic Control Office", "authority"),
-        ("health", "Centre for Public Health", "health"),
-        ("station", "Harbour Street Test Station", "registrar"),
-        (
-            "neighbour",
-            "Riverside Epidemic Control Office",
-            "authority",
-        ),
-    ] {
+    let members_offices = authors.len();
+    for (name, institution, role) in AUTHORS {
         authors.push(AuthorPlan {
             public_key: office(name)?,
             name: named(institution),
@@ -187,7 +229,7 @@ pub async fn create_cluster(
         name: key,
         role: "organiser",
     }));
-    let plan = GenesisPlan {
+    let mut plan = GenesisPlan {
         name: named("A Cairn testnet on one machine"),
         created_at_ms: seed.map(|_| REHEARSAL_CREATED_MS),
         rules_version: overrides.rules_version,
@@ -204,7 +246,7 @@ pub async fn create_cluster(
                     region: named(region),
                     reasons: REASONS.map(named),
                     statuses: ["green", "yellow", "red"],
-                    max_duration_days: 30,
+                    max_duration_days: MANDATE_DAYS,
                     approver_role: "health",
                 })
             })
@@ -223,6 +265,12 @@ pub async fn create_cluster(
             period_s: BEACON_PERIOD_S,
         }],
     };
+    if overrides.has_late_offices {
+        let authors = plan.author.drain(members_offices..).map(|it| it.form());
+        let mut forms: Vec<String> = authors.collect();
+        forms.extend(plan.mandate.drain(..).map(|it| it.form()));
+        fs::write(layout.late_offices(), serde_json::to_vec(&forms)?)?;
+    }
     fs::write(layout.plan(), toml::to_string(&plan)?)?;
     let genesis = layout.genesis();
     let made = cairn

@@ -62,6 +62,10 @@ impl Layout {
         self.root.join("cluster.json")
     }
 
+    pub(crate) fn late_offices(&self) -> PathBuf {
+        self.root().join("late-offices.json")
+    }
+
     pub(crate) fn plan(&self) -> PathBuf {
         self.root.join("plan.toml")
     }

@@ -4,6 +4,7 @@
 //! - here: [`Scene`], and the steps of a lottery with their checks
 //! - `commands`: the arguments for these steps, with the right keys
 //! - `periods`: how time passes
+//! - `late_offices`: offices that are registered after the genesis
 //! - `rules`, `applicants`: a lottery's input files
 //! - `health_codes`, `code_files`: steps of authorities, stations and gates, and their input files
 
@@ -11,6 +12,7 @@ pub mod applicants;
 pub mod code_files;
 pub mod commands;
 pub mod health_codes;
+mod late_offices;
 mod periods;
 pub mod restart;
 pub mod rules;

@@ -5,8 +5,14 @@ import { notice } from "../parts.js";
 import { t } from "../words.js";
 import { wantedIn } from "./entry.js";
 
-/** The number of an ID card or a phone. It should get neither to a node nor into the browser's history. */
-const PERSONAL = /^\d{11,18}$|^\d{17}x$/i;
+/** The number of an ID card or a phone, or a pass. It should get neither to a node nor into the browser's history. */
+const PERSONAL = /\d{11}|cairn1:/i;
+/** The beginning of an id, which may have many digits in a row. */
+const HEX = /^(0x)?\d*[a-f][0-9a-f]*$/i;
+/** A link to a pass or a result. The part that it opens removes a secret from the address. */
+const LINK = /(?:#|%23)\/((?:code|receipt|n)\/\S+)/;
+/** The content of a holder's link. */
+const HELD = /^[0-9a-f]{8}(-[0-9a-f]{64}){1,2}$/i;
 
 /** `name` is the rest of the address of `part`. */
 export function bar(part: string, name: string): HTMLElement {
@@ -39,11 +45,12 @@ function box(value: string): HTMLElement {
   const submit = (event: Event) => {
     event.preventDefault();
     const typed = field.value.trim();
-    const isPersonal = PERSONAL.test(typed.normalize("NFKC").replace(/[\s+-]/g, ""));
+    const link = HELD.test(typed) ? `code/${typed}` : LINK.exec(typed)?.[1];
+    const [wanted, plain] = [wantedIn(typed), typed.normalize("NFKC").replace(/[\s+-]/g, "")];
+    const isPersonal = !link && !wanted && PERSONAL.test(plain) && !HEX.test(typed);
     fill(refusal, isPersonal && personal());
     if (isPersonal) return;
-    const wanted = wantedIn(typed);
-    location.hash = wanted ? `#/entry/${wanted}` : typed ? `#/search/${encodeURIComponent(typed)}` : "#/log";
+    location.hash = link ? `#/${link}` : wanted ? `#/entry/${wanted}` : typed ? `#/search/${encodeURIComponent(typed)}` : "#/log";
   };
   return h("form", { role: "search", on: { submit } }, field, h("button", null, t("查找", "Search")), refusal);
 }

@@ -3,7 +3,7 @@
 
 import { DocumentHash } from "../../generated/cairn.js";
 import { Unknown, fault } from "../answer.js";
-import { type Child, h } from "../dom.js";
+import { type Child, h, listen } from "../dom.js";
 import { Spot } from "../kept.js";
 import type { Place } from "../place.js";
 import { busy, cautions, notice, page, progress, signed, terms, unknown, verdict } from "../parts.js";
@@ -54,7 +54,7 @@ function checker(place: Place): HTMLElement {
     event.preventDefault();
     if (event.type === "drop") void take(event.dataTransfer.files[0]);
   };
-  for (const name of ["dragover", "drop"] as const) addEventListener(name, dropped, { signal: place.signal });
+  for (const name of ["dragover", "drop"] as const) listen(window, name, dropped, place.signal);
   return h(
     "div",
     { class: "page" },

@@ -1,6 +1,6 @@
 // A verified entry for people: who signed it, by when it was recorded, and its body with the labels of the forms.
 
-import type { Entry, Lottery } from "../../generated/cairn.js";
+import { DocumentHash, type Entry, type Lottery } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
 import { type Names, author } from "../authors.js";
 import { type Child, h } from "../dom.js";
@@ -121,6 +121,7 @@ function value({ name, type }: Read, value: number | Uint8Array, context: Contex
   if (name === "digits") return value.join(" ");
   const isList = value.length > 32 && (AUTHOR.test(name) || ENTRY.test(name)) && value.length <= 32 * MOST;
   if (value.length > LONGEST && !isList) return t(`${count(value.length)} 字节`, `${count(value.length)} bytes`);
+  if (name === "evidence_commitment" && hex(value) === new DocumentHash().add(new Uint8Array())) return t("没有提供文件", "No document was given");
   const each = hex(value).match(/.{1,64}/g) ?? [];
   if (AUTHOR.test(name)) return joined(each.map((key) => author(context.names, key)));
   return ENTRY.test(name) ? h("div", null, ...each.map(link)) : copyable(hex(value));

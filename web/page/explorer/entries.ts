@@ -1,12 +1,14 @@
-// A list of entries, the newest first. Nodes cannot filter, or they could leave some out, so the page does.
+// A list of entries, the newest first. The indexes of two members find those of a kind or an office. Words stay on the
+// device, so for them the page reads the log.
 
-import type { Certificate, Entry, Lottery } from "../../generated/cairn.js";
+import type { Act, Certificate, Entry, Lottery } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
 import { type Office, officeLinks, officeOf } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { bodies } from "../fields.js";
 import type { Row } from "../files.js";
 import { Spot, keep } from "../kept.js";
+import { type Named, lastLeaves, reliance } from "../leaves.js";
 import { busy, cautions, signed, unknown } from "../parts.js";
 import type { Place } from "../place.js";
 import type { Session } from "../session.js";
@@ -14,6 +16,7 @@ import { shape } from "../shapes.js";
 import { type Column, badge, saves, table } from "../table.js";
 import { kind } from "../terms.js";
 import { count, hasWords, roundedUp, stamp, t, titled, zone } from "../words.js";
+import { aboutAct, actOf, kindOf } from "./act.js";
 import { isOfLottery, provenLottery } from "./content.js";
 import { receipt, withBody } from "./entry.js";
 import { hasSummary, summary } from "./summary.js";
@@ -28,9 +31,9 @@ const ID_DIGITS = 8;
 /** Which entries: those up to a leaf, with some words, or signed by an office. */
 type Wanted = { last?: number; words?: string; office?: string };
 /** An entry with its signers, and the lottery that it belongs to. */
-type Listed = { entry: Entry; signers: Office[]; lottery: Lottery | undefined };
-/** The entries that fit, from the leaf `last` down to the one after `next`. */
-type Found = { rows: Listed[]; last: number; next: number; failed: Unknown | undefined };
+type Listed = { entry: Entry; signers: Office[]; lottery: Lottery | undefined; act: Act | undefined };
+/** The entries that fit, from the leaf `last` down to the one after `next`. `by` has those whose indexes were used. */
+type Found = { rows: Listed[]; last: number; next: number; failed: Unknown | undefined; by: string[] };
 
 export class Entries {
   readonly element: HTMLElement;
@@ -65,7 +68,7 @@ export class Entries {
     if (newest instanceof Unknown) return list.show(() => unknown(newest, () => void this.load(before)));
     if (!before) kept.size = newest.entries;
     const last = Math.min(this.wanted.last ?? newest.entries, newest.entries - 1);
-    const found = await this.scan(before ?? { rows: [], last, next: last, failed: undefined }, () => mine === kept.turn);
+    const found = await this.scan(before ?? { rows: [], last, next: last, failed: undefined, by: [] }, () => mine === kept.turn);
     if (mine === kept.turn) list.show(() => this.view(newest, found));
   }
 
@@ -83,13 +86,25 @@ export class Entries {
   /** Reads on from `before`, until a page of entries fits, enough were read, or one is not proven. */
   private async scan(before: Found, isWanted: () => boolean): Promise<Found> {
     const found: Found = { ...before, rows: [...before.rows], failed: undefined };
-    while (isWanted() && found.next >= 0 && before.next - found.next < SEARCHED && found.rows.length - before.rows.length < SHOWN) {
-      const leaves = Array.from({ length: Math.min(SHOWN, found.next + 1) }, (_, at) => found.next - at);
-      for (const one of await Promise.all(leaves.map((leaf) => this.fitting(leaf)))) {
+    const filter = { kind: this.kept.kind, signer: this.wanted.office ?? "" };
+    let [named, hasIndex, read]: [Named | undefined, boolean, number] = [undefined, Boolean(filter.kind || filter.signer), 0];
+    while (isWanted() && found.next >= 0 && read < SEARCHED && found.rows.length - before.rows.length < SHOWN) {
+      if (hasIndex && !(named && named.first <= found.next)) {
+        const answer = await lastLeaves(this.session, filter, found.next + 1);
+        // Without an index, the log is read.
+        [named, hasIndex] = answer instanceof Unknown ? [undefined, false] : [answer, true];
+        if (named && (found.by.length === 0 || named.by.length < found.by.length)) found.by = named.by;
+      }
+      const left = named?.leaves.filter((leaf) => leaf <= found.next);
+      const leaves = left?.slice(0, SHOWN) ?? Array.from({ length: Math.min(SHOWN, found.next + 1) }, (_, at) => found.next - at);
+      const fitting = await Promise.all(leaves.map((leaf) => this.fitting(leaf)));
+      for (const [at, one] of fitting.entries()) {
         if (one instanceof Unknown) return { ...found, failed: one };
         if (one) found.rows.push(one);
-        found.next -= 1;
+        found.next = (leaves[at] ?? 0) - 1;
       }
+      if (named && left?.length === leaves.length) found.next = named.first - 1;
+      read += leaves.length;
     }
     return found;
   }
@@ -107,13 +122,15 @@ export class Entries {
       signers.push(signer ?? { id: key, name: key.slice(0, 16) });
     }
     if (wanted.office && !signers.some(({ id }) => id === wanted.office)) return undefined;
-    const [entry, lottery] = await Promise.all([hasSummary(found.entry) ? withBody(session, found) : found.entry, provenLottery(session, found.entry)]);
+    const body = hasSummary(found.entry) ? withBody(session, found) : found.entry;
+    const [entry, lottery, done] = await Promise.all([body, provenLottery(session, found.entry), actOf(session, found.entry)]);
     if (entry instanceof Unknown) return entry;
     if (lottery instanceof Unknown) return lottery;
     const words = wanted.words ?? "";
-    const line = [titled(kind, entry.kind), summary(entry, lottery), lottery?.title, ...signers.map(({ name }) => name)].join(" ");
+    const row = { entry, signers, lottery, act: done instanceof Unknown ? undefined : done };
+    const line = [kindOf(entry, row.act), says(row), lottery?.title, ...signers.map(({ name }) => name)].join(" ");
     const isId = words.length >= ID_DIGITS && entry.id.startsWith(words.toLowerCase());
-    return isId || hasWords(line, words) ? { entry, signers, lottery } : undefined;
+    return isId || hasWords(line, words) ? row : undefined;
   }
 
   private view(newest: Certificate, found: Found): Child {
@@ -127,7 +144,10 @@ export class Entries {
     });
     const isFiltered = Boolean(this.kept.kind || this.wanted.words || this.wanted.office);
     const [from, to] = [count(next + 1), count(last)];
-    const checked = isFiltered
+    const indexed = t(`第 ${from} 至 ${to} 条记录中有 ${rows.length} 条符合，每一条都已核对。`, `Of the entries ${from} to ${to}, ${rows.length} fit, and each was checked here. `);
+    const checked = found.by.length > 0
+      ? indexed + reliance(found.by)
+      : isFiltered
       ? t(`已核对第 ${from} 至 ${to} 条记录，其中 ${rows.length} 条符合。`, `Entries ${from} to ${to} were checked here, and ${rows.length} of them fit.`)
       : t(`这 ${rows.length} 条记录都有证明，并已核对。`, "Each of these entries is proven, and was checked here.");
     return h(
@@ -149,6 +169,10 @@ export class Entries {
   }
 }
 
+function says({ entry, lottery, act }: Listed): string {
+  return act ? aboutAct(act) : summary(entry, lottery);
+}
+
 function columns(): Column<Listed>[] {
   const link = ({ entry }: Listed, shown: Child) => h("a", { href: `#/entry/${entry.leaf}` }, shown);
   return [
@@ -156,10 +180,10 @@ function columns(): Column<Listed>[] {
     {
       name: "kind",
       head: t("种类", "Kind"),
-      text: ({ entry }) => titled(kind, entry.kind),
-      show: (row) => link(row, badge(family(row.entry.kind), titled(kind, row.entry.kind))),
+      text: ({ entry, act }) => kindOf(entry, act),
+      show: (row) => link(row, badge(family(row.entry.kind), kindOf(row.entry, row.act))),
     },
-    { name: "says", head: t("内容", "Content"), text: ({ entry, lottery }) => summary(entry, lottery) },
+    { name: "says", head: t("内容", "Content"), text: says },
     {
       name: "of",
       head: t("摇号", "Lottery"),

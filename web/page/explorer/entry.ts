@@ -1,7 +1,7 @@
 // The page of one entry, which is found by its number, by its id, or by the hash of the document that it recorded.
 // The key of an office leads to the office.
 
-import { type Certificate, type Entry, askEntry, askReceipt } from "../../generated/cairn.js";
+import { type Act, type Certificate, type Entry, askEntry, askReceipt } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
 import { names, officeOf } from "../authors.js";
 import { type Child, h } from "../dom.js";
@@ -12,8 +12,8 @@ import { numbers, read } from "../message.js";
 import { busy, cautions, incomplete, notice, page, refused, signed, unknown } from "../parts.js";
 import { type Session, unanswered } from "../session.js";
 import type { Words } from "../standing.js";
-import { kind } from "../terms.js";
-import { count, t, titled } from "../words.js";
+import { count, t } from "../words.js";
+import { aboutAct, actOf, kindOf } from "./act.js";
 import { content, lotteryOf } from "./content.js";
 
 /** An id or a hash. */
@@ -101,7 +101,8 @@ async function withOrder(session: Session, { entry, receipt }: Found): Promise<A
 
 /** Asks for the body, and shows the entry. */
 export async function whole(session: Session, found: Found, again: () => void): Promise<Words> {
-  const [full, lottery] = await Promise.all([withBody(session, found), lotteryOf(session, found.entry)]);
+  const [full, lottery, done] = await Promise.all([withBody(session, found), lotteryOf(session, found.entry), actOf(session, found.entry)]);
+  const act = done instanceof Unknown ? undefined : done;
   const entry = full instanceof Unknown ? found.entry : full;
   const { leaf } = entry;
   const save = () => {
@@ -113,7 +114,8 @@ export async function whole(session: Session, found: Found, again: () => void): 
     h(
       "div",
       { class: "page entry", "data-leaf": leaf },
-      heading(entry),
+      heading(entry, act),
+      act && h("p", { class: "lead" }, aboutAct(act)),
       cautions(session),
       ...content(entry, { names: names(session), lottery }, full instanceof Unknown ? unknown(full, again) : undefined),
       h(
@@ -126,8 +128,8 @@ export async function whole(session: Session, found: Found, again: () => void): 
     );
 }
 
-export function heading(entry: Entry): HTMLElement {
-  const [leaf, what] = [count(entry.leaf), titled(kind, entry.kind)];
+export function heading(entry: Entry, act?: Act): HTMLElement {
+  const [leaf, what] = [count(entry.leaf), kindOf(entry, act)];
   return h("h2", null, t(`第 ${leaf} 条：${what}`, `Entry ${leaf}: ${what}`));
 }
 
@@ -154,6 +156,13 @@ function neither(certificate: Certificate): Child {
           "账本证明：没有这个指纹的文件，也没有这个密钥的单位。服务器还说没有这个 ID 的记录，但这一点无法证明。被拒绝的记录在这里查不到。",
           "The ledger proves that no document has this hash, and no office this key. The servers also say that no entry has this id, which they cannot prove. Rejected entries are not found here.",
         ),
+      ),
+      h(
+        "p",
+        null,
+        t("文件的指纹是 BLAKE3。SHA-256 等其他指纹看起来一样，却查不到：", "Documents are recorded by their BLAKE3 hash. Another kind, such as SHA-256, looks the same and finds nothing: "),
+        h("a", { href: "#/check" }, t("请核对文件本身", "check the file itself")),
+        t("。", "."),
       ),
     ),
     signed(certificate),

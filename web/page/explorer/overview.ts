@@ -1,10 +1,11 @@
 // What a ledger is: its members with their quorum policy, its offices, and whether the nodes agree.
 
-import type { Certificate, FirstAuthor } from "../../generated/cairn.js";
+import type { Certificate } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
 import { officeLink } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { details, notice, terms } from "../parts.js";
+import type { Registered } from "../registered.js";
 import type { Session } from "../session.js";
 import { shape } from "../shapes.js";
 import { role } from "../terms.js";
@@ -48,7 +49,7 @@ export function overview({ ledger }: Session, newest: Certificate, nodes: HTMLEl
   );
 }
 
-export function offices(all: FirstAuthor[]): HTMLElement {
+export function offices(all: Registered[]): HTMLElement {
   return h("ul", { class: "members" }, ...all.map((one) => h("li", null, officeLink(one), h("small", null, named(role, one.role)))));
 }
 

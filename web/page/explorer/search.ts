@@ -6,10 +6,14 @@ import { Spot } from "../kept.js";
 import { lotteries } from "../lotteries.js";
 import { page, unknown } from "../parts.js";
 import type { Place } from "../place.js";
+import { type Registered, someOffices } from "../registered.js";
 import { hasWords, t } from "../words.js";
 import { wordsIn } from "./bar.js";
 import { Entries } from "./entries.js";
 import { offices } from "./overview.js";
+
+/** So many of the offices that were registered last are searched. Each needs two proofs. */
+const SEARCHED_OFFICES = 200;
 
 export async function search(place: Place): Promise<Child> {
   const words = wordsIn(place.name);
@@ -18,11 +22,16 @@ export async function search(place: Place): Promise<Child> {
   if (session instanceof Unknown) return page(title, unknown(session, place.again));
   const list = Spot.in(place, "lotteries");
   if (list.isEmpty && words) void lotteries(session, list, words);
-  const named = session.ledger.firstAuthors.filter(({ name }) => hasWords(name, words));
+  const named = Spot.in(place, "offices");
+  const show = (all: Registered[]) => {
+    const found = all.filter(({ name }) => hasWords(name, words));
+    named.show(() => found.length > 0 && h("section", null, h("h2", null, t("单位", "Offices")), offices(found)));
+  };
+  if (named.isEmpty) void someOffices(session, SEARCHED_OFFICES).then(show);
   return page(
     title,
     list.element,
-    named.length > 0 && h("section", null, h("h2", null, t("单位", "Offices")), offices(named)),
+    named.element,
     new Entries(place, session, { words }).element,
   );
 }

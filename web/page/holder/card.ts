@@ -1,10 +1,10 @@
 // The pass on the screen: its colour, until when it holds, its QR code and its age.
 
-import encodeQR from "qr";
 import { type CodeView, usualPassAgeMs } from "../../generated/cairn.js";
 import { Unknown, type Why } from "../answer.js";
-import { type Child, drawing, fill, h } from "../dom.js";
+import { type Child, fill, h } from "../dom.js";
 import { busy, cautions, refused, signed, unknown } from "../parts.js";
+import { qrCode } from "../qr-code.js";
 import type { Session } from "../session.js";
 import { type Shape, shape } from "../shapes.js";
 import { status } from "../terms.js";
@@ -103,9 +103,7 @@ export class Card {
     if (from === this.drawn) return;
     this.drawn = from;
     this.changes.update(from === "" ? undefined : this.renewal().held);
-    // Less error correction gives larger modules, and a screen does not get dirty.
-    const svg = () => encodeQR(this.renewal().held.pass(this.withSalt.checked), "svg", { ecc: "low", border: 4 });
-    fill(this.code, from !== "" && drawing(svg(), t("通行码", "The pass as a QR code")));
+    fill(this.code, from !== "" && qrCode(this.renewal().held.pass(this.withSalt.checked), t("通行码", "The pass as a QR code")));
   }
 }
 

@@ -1,8 +1,8 @@
 // The changes of members that lead to a pass, as QR codes for a gate without a network that asks for them.
 
-import encodeQR from "qr";
 import type { HeldCode } from "../../generated/cairn.js";
-import { drawing, fill, h } from "../dom.js";
+import { fill, h } from "../dom.js";
+import { qrCode } from "../qr-code.js";
 import { t } from "../words.js";
 
 /** So long each code is shown. A gate takes them in any order, and waits for those that it has missed. */
@@ -61,7 +61,7 @@ export class Changes {
     const at = this.turn++ % parts.length;
     const part = parts[at];
     if (part === undefined) return;
-    fill(this.code, drawing(encodeQR(part, "svg", { ecc: "low", border: 4 }), t("成员变更的二维码", "The change of members as a QR code")));
+    fill(this.code, qrCode(part, t("成员变更的二维码", "The change of members as a QR code")));
     this.caption.textContent = t(
       `第 ${at + 1} 个，共 ${parts.length} 个。请对准查验设备，直到它提示再次出示通行码。这些码不含您的信息。`,
       `Code ${at + 1} of ${parts.length}. Show them until the gate asks for your pass again. They say nothing about you.`,

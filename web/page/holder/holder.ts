@@ -41,7 +41,9 @@ export async function holder(place: Place): Promise<Child> {
   };
   const take = (text: string) => {
     // Programs for messages often take the full stop after a link for a part of it.
-    const held = HeldCode.open(session.ledger, text.replace(/[^0-9a-f]+$/i, ""), new Uint8Array());
+    const link = text.trim().replace(/[^0-9a-f]+$/i, "");
+    // A code alone gives a pass, too, but none that a gate can match with an ID card.
+    const held = HeldCode.open(session.ledger, /^[0-9a-f]{64}$/i.test(link) ? `${session.ledger.chainId.slice(0, 8)}-${link}` : link, new Uint8Array());
     fill(problem, !held?.isOfLedger && refusal(held));
     if (held?.isOfLedger) wallet.add(held.link);
     show(held?.isOfLedger ? held.link : choice.link);

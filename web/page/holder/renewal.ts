@@ -5,6 +5,7 @@
 
 import { HeldCode } from "../../generated/cairn.js";
 import { Unknown, fault } from "../answer.js";
+import { listen } from "../dom.js";
 import type { Session } from "../session.js";
 import { OLD_MS } from "../time.js";
 import { type Decision, decisionAt } from "./decision.js";
@@ -39,9 +40,9 @@ export class Renewal {
   ) {
     this.arrivedMs = stored.arrivedMs;
     signal.addEventListener("abort", () => clearTimeout(this.timer));
-    addEventListener("online", () => this.after(ONLINE_MS), { signal });
-    addEventListener("offline", () => void this.run(), { signal });
-    document.addEventListener("visibilitychange", () => void this.run(), { signal });
+    listen(window, "online", () => this.after(ONLINE_MS), signal);
+    listen(window, "offline", () => void this.run(), signal);
+    listen(document, "visibilitychange", () => void this.run(), signal);
   }
 
   /** The age of the pass. A clock that is slow cannot make it seem younger than the time since it arrived. */

@@ -13,6 +13,7 @@ mod report;
 mod state;
 mod summary;
 mod verify;
+mod visit;
 
 use std::time::Instant;
 
@@ -82,6 +83,9 @@ pub struct Options {
     /// Longer periods of the lottery, for tests that run other programs beside the demo
     #[arg(long, hide = true)]
     pub busy_machine: bool,
+    /// For tests: register the offices after the genesis
+    #[arg(long, hide = true, conflicts_with = "seed")]
+    pub late_offices: bool,
 }
 
 /// Runs the demo in `layout`, whose folder it replaces.
@@ -142,6 +146,7 @@ async fn prepare(
     let ports = PortBlock::reserve(options.nodes)?;
     let overrides = Overrides {
         seed: seed.as_ref(),
+        has_late_offices: options.late_offices,
         ..Default::default()
     };
     let cluster = create_cluster(layout, programs, ports, overrides).await?;
@@ -171,6 +176,7 @@ async fn run_steps(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Rep
     // Fails unless the first checkpoint is certified.
     let show = crate::harness::cairn::args!["checkpoint", "show"];
     demo.scene.cairn.run(show).await?;
+    demo.scene.register_late_offices().await?;
     let leader = cluster.leader().await?;
     let nodes = cluster.plan.nodes.len();
     let detail = format!("{nodes} nodes are running; node {leader} is the leader");
@@ -221,6 +227,7 @@ async fn end(
     if demo.options.keep {
         println!("\nThe nodes keep running.\n");
         manage::print_usage(&layout, programs, &cluster.plan, Some(&report.a_code));
+        visit::print(&demo.scene, programs, &report).await?;
     } else {
         summary::print_next_commands(&report, &layout, programs);
     }

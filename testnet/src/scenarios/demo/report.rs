@@ -42,6 +42,13 @@ pub struct Report {
     pub beacon: String,
     pub beacon_round: u64,
     pub a_code: String,
+    #[serde(skip)]
+    pub green_code: String,
+    #[serde(skip)]
+    pub red_code: String,
+    /// The serial of an applicant who has won, if one was found.
+    #[serde(skip)]
+    pub winner: Option<u64>,
     /// The operator's socket of a member, where restricted bodies are shown.
     pub auditors_node: String,
     pub checkpoint: Value,
@@ -98,6 +105,9 @@ impl Report {
             beacon: drawn.beacon,
             beacon_round: drawn.beacon_round,
             a_code: drawn.issued.yellow,
+            green_code: drawn.issued.green,
+            red_code: drawn.issued.red,
+            winner: verified.winner,
             auditors_node,
             checkpoint,
             cluster_start_to_verified_s: rounded(whole),

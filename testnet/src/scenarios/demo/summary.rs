@@ -6,6 +6,7 @@ use super::report::Report;
 use crate::harness::layout::Layout;
 use crate::harness::programs::Programs;
 use crate::harness::variables;
+use crate::manage::SMALL_DEMO;
 use crate::steps::{count, thousands};
 
 pub fn print(report: &Report, layout: &Layout) {
@@ -34,11 +35,11 @@ pub fn print_next_commands(report: &Report, layout: &Layout, programs: &Programs
     println!("  # Verify offline the status of a health code");
     println!("  {}", verify(&layout.proof("code-red.proof")));
     println!("  # Run a small demo that leaves the nodes running, with a page for browsers");
-    println!("  testnet/demo --applicants 2000 --winners 300 --keep");
+    println!("  {SMALL_DEMO}");
 }
 
 /// A path to paste into a shell: relative if it is below the current folder, and quoted if needed.
-fn shell_path(path: &Path) -> String {
+pub fn shell_path(path: &Path) -> String {
     let current = std::env::current_dir().unwrap_or_default();
     let relative = path.strip_prefix(current).ok();
     // A shell would look for a program without a folder in PATH.

@@ -39,6 +39,8 @@ pub struct Proof {
 #[derive(Debug)]
 pub struct Verified {
     pub proofs: Vec<Proof>,
+    /// The serial of an applicant who has won.
+    pub winner: Option<u64>,
     pub recomputed: Value,
     pub replayed: Value,
 }
@@ -93,6 +95,7 @@ pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::R
     steps.done("log mirrored", detail, mirrored.took);
     Ok(Verified {
         proofs: gathered.proofs,
+        winner: gathered.winner,
         recomputed: recomputed.value,
         replayed: replayed.value,
     })
@@ -106,6 +109,7 @@ pub fn draw_ms(recomputed: &Value) -> f64 {
 /// Proofs, verified.
 struct Gathered {
     proofs: Vec<Proof>,
+    winner: Option<u64>,
     asking: Duration,
     verifying: Duration,
 }
@@ -136,6 +140,7 @@ async fn gather(demo: &Demo, outsider: &Cairn, drawn: &Drawn) -> anyhow::Result<
     let proofs = offline(demo, outsider, &files, &applicants).await?;
     Ok(Gathered {
         proofs,
+        winner: applicants.iter().find(|it| it.won).map(|it| it.serial),
         asking,
         verifying: began.elapsed(),
     })

@@ -1,0 +1,42 @@
+// The offices that a ledger has got after its genesis. On a ledger of institutions, these are all but the members.
+
+import { type FirstAuthor, roleKey } from "../generated/cairn.js";
+import { type Answer, Unknown } from "./answer.js";
+import { registration } from "./authors.js";
+import { receipt } from "./explorer/entry.js";
+import { lastLeaves } from "./leaves.js";
+import { numbers, strings, text } from "./message.js";
+import type { Session } from "./session.js";
+
+export type Registered = Pick<FirstAuthor, "id" | "name" | "role">;
+
+/** The authors that entries of a kind are about, the newest first, and the institutions whose indexes say so. */
+export async function subjects(session: Session, kind: string, most = Number.POSITIVE_INFINITY): Promise<Answer<{ ids: string[]; by: string[] }>> {
+  const newest = await session.checkpoint();
+  if (newest instanceof Unknown) return newest;
+  let [leaves, by]: [number[], string[]] = [[], []];
+  for (let end = newest.entries; end > 0 && leaves.length < most; ) {
+    const named = await lastLeaves(session, { kind, signer: "" }, end);
+    if (named instanceof Unknown) return named;
+    // The weakest part counts.
+    if (by.length === 0 || named.by.length < by.length) by = named.by;
+    [leaves, end] = [[...leaves, ...named.leaves].slice(0, most), named.first];
+  }
+  const ids = new Set<string>();
+  for (const found of await Promise.all(leaves.map((leaf) => receipt(session, String(leaf))))) {
+    if (found instanceof Unknown) return found;
+    if (found.entry.kind === kind) ids.add(found.entry.subject);
+  }
+  return { ids: [...ids], by };
+}
+
+/** The offices of the genesis, and the `most` that were registered last, as far as they are known. */
+export async function someOffices(session: Session, most: number): Promise<Registered[]> {
+  const later = await subjects(session, "author-register", most);
+  const one = async (id: string): Promise<Registered[]> => {
+    const fields = await registration(session, id);
+    if (fields instanceof Unknown) return [];
+    return [{ id, name: text(strings(fields, "name")[0]), role: roleKey(numbers(fields, "role")[0] ?? 0) }];
+  };
+  return [...session.ledger.firstAuthors, ...(later instanceof Unknown ? [] : (await Promise.all(later.ids.map(one))).flat())];
+}
