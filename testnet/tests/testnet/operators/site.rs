@@ -57,8 +57,7 @@ impl Site {
         }
     }
 
-    /// A ledger of `count` members, which runs. Their offices are its granters, by the plan that the
-    /// command prints for a ledger without any.
+    /// A ledger of `count` members, which runs. Their offices are its granters.
     pub fn with_members(count: usize) -> Site {
         Site::with_plan(count, "")
     }
@@ -71,11 +70,10 @@ impl Site {
             .map(|n| format!(" --card {n}/member.card"))
             .collect();
         let first = site.ok(&format!("genesis new --name Trial --out first.bin{cards}"));
-        let (warning, plan) = first.split_once("in the file:").unwrap();
-        assert!(warning.contains("nobody can ever"), "{warning}");
-        fs::write(site.path("plan.toml"), format!("{plan}\n{more}")).unwrap();
+        assert!(first.contains("nobody can ever"), "{first}");
+        fs::write(site.path("plan.toml"), format!("name = 'Trial'\n{more}")).unwrap();
         let second = site.ok(&format!(
-            "genesis new --plan plan.toml --out genesis.bin{cards}"
+            "genesis new --plan plan.toml --office-granters --out genesis.bin{cards}"
         ));
         assert!(!second.contains("no granters"), "{second}");
         for n in 1..=count {

@@ -34,6 +34,20 @@ pub struct Sources {
 /// Creates a genesis in a new file. An existing one is never replaced, because data folders and
 /// pinned chain ids depend on it.
 pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
+    create_adjusted(from, out, |_| Ok(()))
+}
+
+/// Like [`create`], with the members' offices as the granters. As many of them must sign as the quorum policy
+/// requires members.
+pub fn create_with_office_granters(from: Sources, out: &Path) -> Result<Chain, Failure> {
+    create_adjusted(from, out, Plan::make_offices_granters)
+}
+
+fn create_adjusted(
+    from: Sources,
+    out: &Path,
+    adjust: fn(&mut Plan) -> Result<(), String>,
+) -> Result<Chain, Failure> {
     let whose = match &from.plan {
         Some(plan) => plan.display().to_string(),
         None => "the cards".to_owned(),
@@ -49,6 +63,7 @@ pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
     for card in &from.cards {
         plan.add_card(card)?;
     }
+    adjust(&mut plan).map_err(failed)?;
     let bytes = canonical::encode(&plan.genesis().map_err(failed)?);
     let chain = Chain::from_bytes(&bytes).map_err(|error| failed(error.to_string()))?;
     address::check_members(&chain.members.members, &[])
@@ -224,6 +239,26 @@ impl Plan {
         Ok(())
     }
 
+    fn make_offices_granters(&mut self) -> Result<(), String> {
+        if self.mandate_policy.is_some() {
+            let conflict =
+                "[mandate_policy] names the granters: remove it, or leave out --office-granters";
+            return Err(conflict.to_owned());
+        }
+        let office = |member: &Member| match member.office_key.is_empty() {
+            true => Err(format!(
+                "{} has no office_key, so its office cannot be a granter: add that key",
+                member.institution
+            )),
+            false => Ok(member.office_key.clone()),
+        };
+        self.mandate_policy = Some(MandatePolicy {
+            granters: self.member.iter().map(office).collect::<Result<_, _>>()?,
+            required: self.policy.threshold(self.member.len()),
+        });
+        Ok(())
+    }
+
     /// Converts the plan to a genesis.
     fn genesis(self) -> Result<v1::Genesis, String> {
         let mut beacons = public_beacons(self.beacons)?;
@@ -301,11 +336,14 @@ impl PrivateBeacon {
 }
 
 impl Policy {
+    fn threshold(&self, members: usize) -> u32 {
+        self.threshold
+            .unwrap_or_else(|| policy::default_threshold(members))
+    }
+
     fn format(self, members: usize) -> v1::QuorumPolicy {
         v1::QuorumPolicy {
-            threshold: self
-                .threshold
-                .unwrap_or_else(|| policy::default_threshold(members)),
+            threshold: self.threshold(members),
             min_roles: self.min_roles.unwrap_or(2),
             detect_only: self.detect_only,
         }
@@ -440,6 +478,32 @@ mod tests {
         max_duration_days = 2
         approver_role = "health"
     "#;
+
+    #[test]
+    fn the_offices_become_granters_only_if_the_plan_names_none_and_each_has_a_key() {
+        let plan = |office_keys: [&str; 3], more: &str| {
+            let member = |(number, key)| {
+                format!(
+                    "[[member]]\nraft_id = {number}\ninstitution = 'M{number}'\nrole = 'notary'\ncosign_key = 'aa'\n\
+                     peer_id = '12D3KooWGReDV4pXAcGpKu3QUMzA9QtEByfBwQYKCG6fjVgDnyHf'\nseed_key = 'aa'\n\
+                     seed_key_proof = 'aa'\noffice_key = '{key}'\n"
+                )
+            };
+            let members: String = (1..).zip(office_keys).map(member).collect();
+            let mut plan: Plan = toml::from_str(&format!("name = 't'\n{members}{more}")).unwrap();
+            plan.make_offices_granters()?;
+            Ok::<_, String>(plan.genesis()?.mandate_policy.unwrap())
+        };
+        let keys = ["03", "01", "02"];
+        let granted = plan(keys, "").unwrap();
+        assert_eq!(granted.granters, [&[1_u8][..], &[2], &[3]]);
+        assert_eq!(granted.required, 3);
+        assert_eq!(plan(keys, "[policy]\nthreshold = 2").unwrap().required, 2);
+        let own = plan(keys, "[mandate_policy]\ngranters = ['01']\nrequired = 1");
+        assert!(own.unwrap_err().contains("[mandate_policy]"));
+        let without = plan(["01", "", "03"], "").unwrap_err();
+        assert!(without.contains("M2 has no office_key"), "{without}");
+    }
 
     #[test]
     fn lists_are_sorted_and_what_is_left_out_has_defaults() {

@@ -24,7 +24,7 @@ use show::{GenesisView, Policy};
 /// The examples in `cairn genesis new --help`.
 const EXAMPLE: &str = r#"Examples:
   cairn genesis new --name "Suzhou housing" --card notary.card --card housing.card \
-      --card institute.card --out genesis.bin       # written by: cairn key card
+      --card institute.card --office-granters --out genesis.bin
   cairn genesis new --plan plan.toml --card notary.card --out genesis.bin
 
 A plan with all possible keys:
@@ -88,6 +88,10 @@ pub enum Command {
         /// order
         #[arg(long, value_name = "FILE")]
         card: Vec<PathBuf>,
+        /// Make the members' offices the granters, of whom as many must sign as the quorum policy requires. A
+        /// ledger without granters can never have health codes or erase a body
+        #[arg(long)]
+        office_granters: bool,
         /// The new genesis file; an existing file is never overwritten
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
@@ -115,6 +119,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             plan,
             name,
             card,
+            office_granters,
             out,
         } => {
             let sources = Sources {
@@ -122,7 +127,10 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                 name: name.unwrap_or_default(),
                 cards: card,
             };
-            let chain = genesis::create(sources, &out)?;
+            let chain = match office_granters {
+                true => genesis::create_with_office_granters(sources, &out)?,
+                false => genesis::create(sources, &out)?,
+            };
             output::print(global, &Summary::of(&chain, &out), Summary::table);
             Ok(())
         }
@@ -149,31 +157,11 @@ struct Summary {
     private_beacons: Vec<Beacon>,
     /// What a ledger without granters cannot do, and how to name them.
     #[serde(skip_serializing_if = "Option::is_none")]
-    warning: Option<String>,
+    warning: Option<&'static str>,
 }
 
-/// The warning for a genesis without granters, with a plan that makes the members' offices granters.
-fn without_granters(chain: &Chain) -> Option<String> {
-    if chain.genesis.mandate_policy.is_some() {
-        return None;
-    }
-    let offices = chain
-        .members
-        .members
-        .iter()
-        .map(|member| &member.office_key);
-    let offices = offices.filter(|key| !key.is_empty());
-    let granters: String = offices
-        .map(|key| format!("  \"{}\",\n", hex::encode(key)))
-        .collect();
-    let name = serde_json::Value::from(chain.genesis.name.as_str());
-    let required = chain.members.policy.unwrap_or_default().threshold;
-    Some(format!(
-        "this ledger has no granters, so nobody can ever grant a mandate for health codes or erase a body. To \
-         name them, make the genesis again before it is used, with --plan FILE in place of --name, and this in \
-         the file:\nname = {name}\n[mandate_policy]\nrequired = {required}\ngranters = [\n{granters}]"
-    ))
-}
+const WITHOUT_GRANTERS: &str = "this ledger has no granters, so nobody can ever grant a mandate for health codes or \
+    erase a body. To name them, make the genesis again before it is used, with --office-granters";
 
 impl Summary {
     fn of(chain: &Chain, file: &Path) -> Summary {
@@ -186,7 +174,7 @@ impl Summary {
             policy: Policy::of(chain),
             losses: Losses::of(losses::of(&chain.members)),
             private_beacons: private.map(|beacon| Beacon::of(beacon, 0)).collect(),
-            warning: without_granters(chain),
+            warning: (chain.genesis.mandate_policy.is_none()).then_some(WITHOUT_GRANTERS),
         }
     }
 
