@@ -119,8 +119,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let began = Instant::now();
     steps.start("keys, genesis and nodes");
     let offline = Cairn::offline(&programs, &layout);
+    let older = upgrade::Older::of(options.older.as_deref())?;
     let overrides = Overrides {
-        rules_version: (options.scenario == Scenario::Upgrade).then_some(upgrade::OLD_RULES),
+        rules_version: (options.scenario == Scenario::Upgrade).then(|| older.first_edition()),
         ..Default::default()
     };
     let ports = PortBlock::reserve(options.nodes)?;
@@ -135,7 +136,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let mut scene = Scene::new(&layout, offline, &cluster.plan, steps)?;
     scene.cairn = scene.cairn.waiting_for(&scene.members);
     let result = tokio::select! {
-        result = run_steps(scene, &mut cluster, other.as_mut(), &programs, &options) => result,
+        result = run_steps(scene, &mut cluster, other.as_mut(), &programs, &options, &older) => result,
         () = interrupted() => Err(anyhow!("interrupted; the cluster was stopped")),
     };
     if let Some(other) = &mut other {
@@ -204,11 +205,10 @@ async fn run_steps(
     other: Option<&mut Cluster>,
     programs: &Programs,
     options: &Options,
+    older: &upgrade::Older,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
-    if let Some(older) = &options.older {
-        upgrade::begin_with(cluster, older)?;
-    }
+    older.install(cluster)?;
     if options.scenario == Scenario::Xian {
         cluster.serve_replicas()?;
     }
@@ -232,7 +232,7 @@ async fn run_steps(
         (Scenario::Surge, _) => surge::run(&mut scene, cluster).await,
         (Scenario::Xian, _) => xian::run(&mut scene, cluster).await,
         (Scenario::Lost, _) => lost::run(&mut scene, cluster, programs).await,
-        (Scenario::Upgrade, _) => upgrade::run(&mut scene, cluster).await,
+        (Scenario::Upgrade, _) => upgrade::run(&mut scene, cluster, older).await,
         (Scenario::Cities, None) => Err(anyhow!("there is one city")),
     };
     scene.steps.clear_spinner();

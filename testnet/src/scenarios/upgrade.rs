@@ -1,39 +1,89 @@
 //! The nodes are upgraded to this build one after the other, and then the members change to each later
 //! version of the rules at an agreed block. An office records documents all the time.
+//!
+//! From release 0.1.2 on, members, a replica and backups also go back to the older program in between.
 
+use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Stdio;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use cairn_ledger::chain::NEWEST_RULES;
 
 use super::{edition_6, edition_7};
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
+use crate::harness::process;
 use crate::scene::{REJECTED, Scene};
 
-/// The rules that the ledger begins with.
-pub const OLD_RULES: u32 = 1;
+/// The first release to which a node can go back.
+const FIRST_WITH_WAY_BACK: [u32; 3] = [0, 1, 2];
+/// The newest edition that this release knows, and the format of its data folders.
+const ITS_FORMAT: (u32, &str) = (7, "5\n");
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
 const AHEAD: u64 = 40;
 /// The pause between the documents of the office that writes all the time.
 const WRITE_PAUSE: Duration = Duration::from_millis(200);
-/// A title that turns what follows it around. The old rules record it.
+/// The longest wait for the replica.
+const CATCH_UP: Duration = Duration::from_secs(120);
+/// A title that turns what follows it around. Edition 1 records it.
 const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 
-/// All nodes begin with an older program.
-pub fn begin_with(cluster: &mut Cluster, older: &Path) -> anyhow::Result<()> {
-    let ids = cluster.ids();
-    ids.iter()
-        .try_for_each(|id| cluster.set_program(*id, Some(older)))
+/// The program that the nodes begin with.
+#[derive(Debug, Clone, Default)]
+pub struct Older {
+    /// `None`: that of this build.
+    program: Option<PathBuf>,
+    has_way_back: bool,
 }
 
-pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
+impl Older {
+    pub fn of(program: Option<&Path>) -> anyhow::Result<Older> {
+        let Some(program) = program else {
+            return Ok(Older::default());
+        };
+        let output = process::command(program).arg("--version").output();
+        let output = output.with_context(|| format!("cannot run {}", program.display()))?;
+        let text = String::from_utf8_lossy(&output.stdout);
+        let version = text.split_whitespace().nth(1).unwrap_or_default();
+        let numbers: Result<Vec<u32>, _> = version.split('.').map(str::parse).collect();
+        let numbers = numbers.with_context(|| format!("{} names no version", program.display()))?;
+        Ok(Older {
+            program: Some(program.to_owned()),
+            has_way_back: numbers[..] >= FIRST_WITH_WAY_BACK[..],
+        })
+    }
+
+    /// The edition that the ledger begins with. The way back matters most for the last one before the newest.
+    pub fn first_edition(&self) -> u32 {
+        if self.has_way_back {
+            NEWEST_RULES - 1
+        } else {
+            1
+        }
+    }
+
+    /// Call it before the nodes start.
+    pub fn install(&self, cluster: &mut Cluster) -> anyhow::Result<()> {
+        if self.has_way_back {
+            cluster.serve_replicas()?;
+        }
+        let ids = cluster.ids();
+        ids.iter()
+            .try_for_each(|id| cluster.set_program(*id, self.program.as_deref()))
+    }
+}
+
+pub async fn run(scene: &mut Scene, cluster: &mut Cluster, older: &Older) -> anyhow::Result<()> {
     let (cairn, layout) = (scene.cairn.clone(), scene.layout.clone());
     let is_done = AtomicBool::new(false);
     let upgrade = async {
-        upgrade(scene, cluster).await?;
+        let mut document = 0;
+        replace_programs(scene, cluster, older, &mut document).await?;
+        change_editions(scene, cluster, older.first_edition(), &mut document).await?;
         is_done.store(true, Ordering::Relaxed);
         Ok(())
     };
@@ -75,7 +125,7 @@ async fn keep_writing(
     while !is_done.load(Ordering::Relaxed) {
         let name = format!("meanwhile-{}.txt", documents.len());
         let document = layout.root().join(&name);
-        std::fs::write(&document, &name)?;
+        fs::write(&document, &name)?;
         let record = args!["evidence", "record", "--file", document, "--key", key];
         cairn
             .run(record)
@@ -87,40 +137,97 @@ async fn keep_writing(
     Ok(documents)
 }
 
-async fn upgrade(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
-    let began = Instant::now();
-    let ids = cluster.ids();
-    let mut document = 0;
-    record(scene, &mut document, BIDI_TITLE, 0).await?;
-    for &id in &ids {
-        let code = cluster.stop(id).await?;
-        ensure!(code == Some(0), "node {id} ended with {code:?}");
-        cluster.set_program(id, None)?;
-        cluster.start(id).await?;
-        cluster.node_caught_up(id, 0).await?;
-        // With every mixture of the two.
-        record(scene, &mut document, "minutes", 0).await?;
+async fn replace_programs(
+    scene: &mut Scene,
+    cluster: &mut Cluster,
+    older: &Older,
+    document: &mut u32,
+) -> anyhow::Result<()> {
+    let (Some(program), true) = (older.program.as_deref(), older.has_way_back) else {
+        record(scene, document, BIDI_TITLE, 0).await?;
+        return switch(scene, cluster, None, document, "programs replaced").await;
+    };
+    let replica = cluster.add_replica(&cluster.ids())?;
+    cluster.set_program(replica, Some(program))?;
+    cluster.start(replica).await?;
+    switch(scene, cluster, None, document, "programs replaced").await?;
+    let backups = scene.layout.root().join("backups");
+    fs::create_dir(&backups)?;
+    for id in cluster.ids() {
+        // So the older program also meets a snapshot and a shortened log of the newer one.
+        cluster.run_ok(id, "compact", &[] as &[&str]).await?;
     }
-    let what = "one after the other, and a document recorded after each";
-    scene.steps.done_since("programs replaced", what, began);
+    cluster
+        .run_ok(1, "backup", &["--to".as_ref(), backups.as_os_str()])
+        .await?;
+    switch(scene, cluster, Some(program), document, "gone back").await?;
 
     let began = Instant::now();
+    let mut verify = process::command(program);
+    verify.stdout(Stdio::piped()).stderr(Stdio::piped());
+    verify.args(args!["backups", "--verify", "--from", backups]);
+    verify.args(args!["--config", scene.layout.node_config(1)]);
+    let output = process::output(verify).await?;
+    ensure!(
+        output.status.success(),
+        "the older program refuses the backup: {output:?}"
+    );
+    let what = "the older program verifies one that the newer has made";
+    scene.steps.done_since("backup", what, began);
+    switch(scene, cluster, None, document, "forward again").await
+}
+
+/// Gives each member and replica this program in turn, or that of this build. Of those that go back, every other one
+/// is killed, so that the older program has to recover what the newer one was writing.
+async fn switch(
+    scene: &mut Scene,
+    cluster: &mut Cluster,
+    program: Option<&Path>,
+    document: &mut u32,
+    step: &str,
+) -> anyhow::Result<()> {
+    let (began, replicas) = (Instant::now(), cluster.replica_ids());
+    for (id, is_killed) in [cluster.ids(), replicas.clone()]
+        .concat()
+        .into_iter()
+        .zip([true, false].into_iter().cycle())
+    {
+        if is_killed && program.is_some() {
+            cluster.kill(id)?;
+        } else {
+            let code = cluster.stop(id).await?;
+            ensure!(code == Some(0), "node {id} ended with {code:?}");
+        }
+        cluster.set_program(id, program)?;
+        cluster.start(id).await?;
+        let rules = scene.cairn.run(args!["rules", "show"]).await?;
+        let height = Field(&rules, "height").number()?;
+        if replicas.contains(&id) {
+            cluster.replica_caught_up(id, height, CATCH_UP).await?;
+        } else {
+            cluster.node_caught_up(id, height).await?;
+        }
+        // With every mixture of the two.
+        record(scene, document, "minutes", 0).await?;
+    }
+    let what = match program {
+        Some(_) => "one after the other, also after kill -9, and a document recorded after each",
+        None => "one after the other, and a document recorded after each",
+    };
+    scene.steps.done_since(step, what, began);
+    Ok(())
+}
+
+async fn change_editions(
+    scene: &mut Scene,
+    cluster: &Cluster,
+    first: u32,
+    document: &mut u32,
+) -> anyhow::Result<()> {
+    let (began, ids) = (Instant::now(), cluster.ids());
     let rules = scene.cairn.run(args!["rules", "show"]).await?;
-    Field(&rules, "rules_version").is(OLD_RULES)?;
-    let from = agree_on_the_next(scene, &ids).await?;
-    let what = format!("from block {from} on, by {} offices", ids.len());
-    scene.steps.done_since("rules agreed on", what, began);
-
-    let began = Instant::now();
-    record(scene, &mut document, BIDI_TITLE, 0).await?;
-    reach(scene, &mut document, OLD_RULES + 1).await?;
-    record(scene, &mut document, BIDI_TITLE, REJECTED).await?;
-    let what = "a title that hides what it says was recorded before, and is rejected now";
-    scene.steps.done_since("rules changed", what, began);
-
-    let began = Instant::now();
-    let newest = Field(&rules, "known_here").number()?;
-    for version in OLD_RULES + 2..=u32::try_from(newest)? {
+    Field(&rules, "rules_version").is(first)?;
+    for version in first + 1..=NEWEST_RULES {
         let under_way = match version == edition_6::EDITION {
             true => Some(edition_6::before(scene).await?),
             false => None,
@@ -130,21 +237,32 @@ async fn upgrade(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
             false => None,
         };
         agree_on_the_next(scene, &ids).await?;
-        reach(scene, &mut document, version).await?;
+        if version == 2 {
+            record(scene, document, BIDI_TITLE, 0).await?;
+        }
+        reach(scene, document, version).await?;
+        record(scene, document, BIDI_TITLE, REJECTED).await?;
         if let Some(under_way) = under_way {
             edition_6::after(scene, under_way).await?;
         }
         if let Some(left) = left {
             edition_7::after(scene, cluster, left).await?;
         }
+        for &id in ids.iter().filter(|_| version <= ITS_FORMAT.0) {
+            let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
+            ensure!(
+                format == ITS_FORMAT.1,
+                "node {id} has the format {format} under edition {version}, so it cannot go back"
+            );
+        }
     }
-    let what = format!("one version after the other, up to {newest}");
+    let what = format!("one edition after the other, from {first} to {NEWEST_RULES}");
     scene.steps.done_since("newest rules", what, began);
     Ok(())
 }
 
-/// All offices sign the change to the next version of the rules. Returns its first block.
-async fn agree_on_the_next(scene: &Scene, ids: &[u64]) -> anyhow::Result<u64> {
+/// All offices sign the change to the next version of the rules.
+async fn agree_on_the_next(scene: &Scene, ids: &[u64]) -> anyhow::Result<()> {
     let rules = scene.cairn.run(args!["rules", "show"]).await?;
     let from = Field(&rules, "height").number()? + AHEAD;
     let draft = scene.layout.root().join(format!("rules-{from}.draft"));
@@ -157,7 +275,7 @@ async fn agree_on_the_next(scene: &Scene, ids: &[u64]) -> anyhow::Result<u64> {
         scene.cairn.run(sign).await?;
     }
     scene.cairn.run(args!["entry", "submit", draft]).await?;
-    Ok(from)
+    Ok(())
 }
 
 /// Records documents until the ledger goes by this version of the rules.
