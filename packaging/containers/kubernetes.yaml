@@ -1,111 +1,176 @@
-# One institution's node. Enter your image twice, and see docs/containers.md, "In Kubernetes".
+# One institution's node. Enter your image once, and see docs/containers.md, "In Kubernetes".
 #
 # Never restore a snapshot of the volume cairn-data: with an old copy, the node could vote and sign twice, so it stops.
 # Use the backups.
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: { name: cairn }
-spec:
-  # Never more: two nodes must not run with the same keys.
-  replicas: 1
-  serviceName: cairn-members
-  # A node is not ready until enough other members run.
-  podManagementPolicy: Parallel
-  selector: { matchLabels: { app: cairn } }
-  template:
-    metadata: { labels: { app: cairn } }
+#
+# It is a list, so that the pods can share settings: *name repeats what &name marks.
+apiVersion: v1
+kind: List
+items:
+  - apiVersion: apps/v1
+    kind: StatefulSet
+    metadata: { name: cairn }
     spec:
-      automountServiceAccountToken: false
-      # Kubernetes would set a variable CAIRN_… for each service.
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
-      securityContext: { runAsUser: 990, runAsGroup: 990, fsGroup: 990, fsGroupChangePolicy: OnRootMismatch }
-      containers:
-        - name: node
-          image: registry.example/cairn
-          env:
-            - { name: CAIRN_NETWORK_KEY, value: /keys/network.key }
-            - { name: CAIRN_COSIGN_KEY, value: /keys/cosign.key }
-            - { name: CAIRN_METRICS, value: "0.0.0.0:7701" }
-          resources: { limits: { memory: 2Gi } }
-          securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
-          # These ask through the operator's socket, which a surge does not reach. It opens after the databases.
-          startupProbe: { exec: { command: [cairn-node, status, --alive] }, timeoutSeconds: 10, failureThreshold: 360 }
-          livenessProbe: { exec: { command: [cairn-node, status, --alive] }, timeoutSeconds: 10, failureThreshold: 6 }
-          # With [tls] in node.toml, add `scheme: HTTPS`.
-          readinessProbe: { httpGet: { path: /readyz, port: 7401 }, timeoutSeconds: 10 }
-          volumeMounts:
-            - { name: settings, mountPath: /etc/cairn, readOnly: true }
-            - { name: keys, mountPath: /keys, readOnly: true }
-            - { name: data, mountPath: /data }
-      volumes:
-        - { name: settings, configMap: { name: cairn } }
-        - { name: keys, secret: { secretName: cairn, defaultMode: 0440 } }
-        - { name: data, persistentVolumeClaim: { claimName: cairn-data } }
----
-apiVersion: batch/v1
-kind: CronJob
-metadata: { name: cairn-backup }
-spec:
-  schedule: "30 2 * * *"
-  concurrencyPolicy: Forbid
-  jobTemplate:
-    spec:
-      activeDeadlineSeconds: 82800
+      # Never more: two nodes must not run with the same keys.
+      replicas: 1
+      serviceName: cairn-members
+      # A node is not ready until enough other members run.
+      podManagementPolicy: Parallel
+      selector: { matchLabels: { app: cairn } }
       template:
+        metadata: { labels: { app: cairn } }
         spec:
-          restartPolicy: OnFailure
-          automountServiceAccountToken: false
-          enableServiceLinks: false
-          securityContext: { runAsUser: 990, runAsGroup: 990, fsGroup: 990, fsGroupChangePolicy: OnRootMismatch }
-          # It uses the node's volume and socket, so it runs on the same machine.
+          <<: &pod
+            automountServiceAccountToken: false
+            # Kubernetes would set a variable CAIRN_… for each service.
+            enableServiceLinks: false
+            securityContext:
+              runAsUser: 990
+              runAsGroup: 990
+              fsGroup: 990
+              fsGroupChangePolicy: OnRootMismatch
+              # With different levels, SELinux would give the volume to the pod that started last. On OpenShift,
+              # remove this line: the namespace has one level.
+              seLinuxOptions: { level: "s0:c740,c760" }
+          terminationGracePeriodSeconds: 60
+          containers:
+            - <<: &container
+                image: registry.example/cairn
+                securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+              name: node
+              env: &variables
+                - { name: CAIRN_NETWORK_KEY, value: /keys/network.key }
+                - { name: CAIRN_COSIGN_KEY, value: /keys/cosign.key }
+                - { name: CAIRN_METRICS, value: "0.0.0.0:7701" }
+              # Without processor time of its own, a leader on a busy machine misses its heartbeats.
+              resources: { requests: { cpu: "1" }, limits: { memory: 2Gi } }
+              # These ask through the operator's socket, which a surge does not reach. It opens after the databases.
+              startupProbe: { exec: { command: [cairn-node, status, --alive] }, timeoutSeconds: 10, failureThreshold: 360 }
+              livenessProbe: { exec: { command: [cairn-node, status, --alive] }, timeoutSeconds: 10, failureThreshold: 6 }
+              # With [tls] in node.toml, add `scheme: HTTPS`.
+              readinessProbe: { httpGet: { path: /readyz, port: 7401 }, timeoutSeconds: 10 }
+              volumeMounts:
+                - &at-settings { name: settings, mountPath: /etc/cairn, readOnly: true }
+                - &at-keys { name: keys, mountPath: /keys, readOnly: true }
+                - &at-data { name: data, mountPath: /data }
+          volumes:
+            - &settings { name: settings, configMap: { name: cairn } }
+            - &keys
+              name: keys
+              projected:
+                defaultMode: 0440
+                sources:
+                  - secret: { name: cairn }
+                  # It exists only during a rotation.
+                  - secret:
+                      name: cairn-next
+                      optional: true
+                      items: [{ key: network.key, path: next/network.key }, { key: cosign.key, path: next/cosign.key }]
+            - &data { name: data, persistentVolumeClaim: { claimName: cairn-data } }
+
+  - apiVersion: batch/v1
+    kind: CronJob
+    metadata: { name: cairn-backup }
+    spec:
+      <<: &nightly
+        # Enter yours.
+        timeZone: Asia/Shanghai
+        concurrencyPolicy: Forbid
+      schedule: "30 2 * * *"
+      jobTemplate:
+        spec:
+          activeDeadlineSeconds: 82800
+          template:
+            spec:
+              <<: &job
+                <<: *pod
+                restartPolicy: OnFailure
+                # It uses the node's volume and socket, so it runs on the same machine.
+                affinity:
+                  podAffinity:
+                    requiredDuringSchedulingIgnoredDuringExecution:
+                      - &with-node { labelSelector: { matchLabels: { app: cairn } }, topologyKey: kubernetes.io/hostname }
+                volumes:
+                  - *settings
+                  - *data
+                  - &backup { name: backup, persistentVolumeClaim: { claimName: cairn-backup } }
+              containers:
+                - <<: *container
+                  name: backup
+                  args: [backup, --to, /backup, --keep-days, "30"]
+                  volumeMounts: &without-keys [*at-settings, *at-data, &at-backup { name: backup, mountPath: /backup }]
+
+  - apiVersion: batch/v1
+    kind: CronJob
+    metadata: { name: cairn-verify-backup }
+    spec:
+      <<: *nightly
+      # Only one of the two jobs can work in the data folder, so this one leaves the backup some hours.
+      schedule: "30 6 * * 0"
+      jobTemplate:
+        spec:
+          activeDeadlineSeconds: 68400
+          template:
+            spec:
+              <<: *job
+              containers:
+                - { <<: *container, name: verify, args: [backups, --from, /backup, --verify], volumeMounts: *without-keys }
+
+  # A pod with all of the node's volumes, for commands that need a stopped node. It runs only when it is scaled up.
+  - apiVersion: apps/v1
+    kind: StatefulSet
+    metadata: { name: cairn-maintenance }
+    spec:
+      replicas: 0
+      serviceName: cairn-maintenance
+      selector: { matchLabels: { app: cairn-maintenance } }
+      template:
+        metadata: { labels: { app: cairn-maintenance } }
+        spec:
+          <<: *pod
+          # `sleep` ignores the signal.
+          terminationGracePeriodSeconds: 1
           affinity:
             podAffinity:
-              requiredDuringSchedulingIgnoredDuringExecution:
-                - { labelSelector: { matchLabels: { app: cairn } }, topologyKey: kubernetes.io/hostname }
+              preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: *with-node }]
           containers:
-            - name: backup
-              image: registry.example/cairn
-              args: [backup, --to, /backup, --keep-days, "30"]
-              securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
-              volumeMounts:
-                - { name: settings, mountPath: /etc/cairn, readOnly: true }
-                - { name: data, mountPath: /data }
-                - { name: backup, mountPath: /backup }
-          volumes:
-            - { name: settings, configMap: { name: cairn } }
-            - { name: data, persistentVolumeClaim: { claimName: cairn-data } }
-            - { name: backup, persistentVolumeClaim: { claimName: cairn-backup } }
----
-# An SSD that honours fsync.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: { name: cairn-data }
-spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 100Gi } } }
----
-# On other disks, and encrypted: backups have restricted bodies in clear text.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: { name: cairn-backup }
-spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 200Gi } } }
----
-# The address on the institution's card. Members must reach the node before it is ready.
-apiVersion: v1
-kind: Service
-metadata: { name: cairn-members }
-spec:
-  type: LoadBalancer
-  publishNotReadyAddresses: true
-  externalTrafficPolicy: Local
-  selector: { app: cairn }
-  ports: [{ port: 7601 }]
----
-apiVersion: v1
-kind: Service
-metadata: { name: cairn-clients }
-spec:
-  type: LoadBalancer
-  # Keeps the clients' addresses, by which the node limits them.
-  externalTrafficPolicy: Local
-  selector: { app: cairn }
-  ports: [{ port: 7401 }]
+            - <<: *container
+              name: shell
+              command: [sleep, infinity]
+              env: *variables
+              resources: { limits: { memory: 2Gi } }
+              volumeMounts: [*at-settings, *at-keys, *at-data, *at-backup]
+          volumes: [*settings, *keys, *data, *backup]
+
+  # An SSD that honours fsync.
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: { name: cairn-data, labels: { part: data } }
+    spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 100Gi } } }
+
+  # On other disks, and encrypted: backups have restricted bodies in clear text.
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: { name: cairn-backup }
+    spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 200Gi } } }
+
+  # The address on the institution's card. Members must reach the node before it is ready.
+  - apiVersion: v1
+    kind: Service
+    metadata: { name: cairn-members }
+    spec:
+      type: LoadBalancer
+      publishNotReadyAddresses: true
+      externalTrafficPolicy: Local
+      selector: { app: cairn }
+      ports: [{ port: 7601 }]
+
+  - apiVersion: v1
+    kind: Service
+    metadata: { name: cairn-clients }
+    spec:
+      type: LoadBalancer
+      # Keeps the clients' addresses, by which the node limits them.
+      externalTrafficPolicy: Local
+      selector: { app: cairn }
+      ports: [{ port: 7401 }]

@@ -5,6 +5,7 @@
 //! Checks of the machine are in `doctor`.
 
 use std::fmt;
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::anyhow;
@@ -17,7 +18,7 @@ use super::admin_client::AdminClient;
 use super::output::{Output, ledger_line};
 use super::{diagnosis, replica_status};
 use crate::cause::{self, Cause};
-use crate::config::{Config, Flags, Role};
+use crate::config::{Config, ConfigError, Flags, Role};
 use crate::disk;
 use crate::monitoring::deployment::Deployment;
 use crate::monitoring::faults::{self, lost_quorum};
@@ -29,10 +30,11 @@ use crate::server::process;
 /// Prints the node's status. Fails if somebody has to do something or, with `alive`, only if the node
 /// does not answer or its consensus hangs.
 pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
-    let config = Config::load(flags);
-    let asked = match &config {
-        Ok(config) => process::runtime()?.block_on(ask(config, alive)),
-        Err(error) => Err(anyhow!("{error}")),
+    let config = Config::load(flags.clone());
+    let asked = match (&config, flags.socket().filter(|_| alive)) {
+        (Ok(config), _) => process::runtime()?.block_on(ask(config, alive)),
+        (Err(error), Some(socket)) => process::runtime()?.block_on(ask_despite(error, &socket)),
+        (Err(error), None) => Err(anyhow!("{error}")),
     };
     let remedy = |cause| {
         let config = config.as_ref().ok();
@@ -90,8 +92,20 @@ fn why_silent(config: &Config, error: &anyhow::Error) -> (Option<Cause>, String)
     (Some(cause), message)
 }
 
-/// The node's status for people and for programs, and what is wrong.
-async fn ask(config: &Config, alive: bool) -> anyhow::Result<(Vec<String>, Value, Vec<v1::Fault>)> {
+/// A status for people and for programs, and what is wrong.
+type Answer = (Vec<String>, Value, Vec<v1::Fault>);
+
+/// A node that is ended for a mistake in its settings could not start again, so only its socket counts.
+async fn ask_despite(mistake: &ConfigError, socket: &Path) -> anyhow::Result<Answer> {
+    let node = AdminClient::connect(socket, Duration::ZERO).await;
+    let node = node.map_err(|error| anyhow!("{mistake}\n{error:#}"))?;
+    node.check_alive().await?;
+    let text = format!("the node runs, but could not start again with its settings: {mistake}");
+    let json = json!({"healthy": false, "answers": true, "error": text});
+    Ok((vec![text], json, Vec::new()))
+}
+
+async fn ask(config: &Config, alive: bool) -> anyhow::Result<Answer> {
     let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
     // First, because the status may wait for a thread that hangs.
     if alive {

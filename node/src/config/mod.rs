@@ -10,6 +10,7 @@
 //! - `keys`: loads the node's keys; `number` finds the member that has them.
 //! - `next_keys`: the keys that are installed for a rotation.
 //! - `memory`: the memory budget.
+//! - `places`: finds the data folder and the socket in unusable settings.
 //! - `setup`: checks genesis, keys and settings against each other, and `key_refusal` says why they do not fit.
 //! - `unlisted`: looks further for keys that the data folder does not list.
 
@@ -20,6 +21,7 @@ pub mod keys;
 mod memory;
 pub mod next_keys;
 mod number;
+pub mod places;
 mod resolve;
 mod role;
 pub mod setup;

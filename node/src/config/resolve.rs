@@ -20,7 +20,7 @@ const DEFAULT_LOG: &str = "info,openraft=error,openraft::raft::raft_inner=off,li
 /// Where the Debian package puts the page for browsers.
 const WEB: &str = "/usr/share/cairn/web";
 /// The operator's socket in the data folder.
-const SOCKET: &str = "admin.sock";
+pub(super) const SOCKET: &str = "admin.sock";
 /// The maximum length of a socket's path, without the terminating zero: see `unix(7)`.
 const MAX_SOCKET_PATH: usize = 107;
 /// A higher value is probably a typing error, and each thread needs a socket and a stack.

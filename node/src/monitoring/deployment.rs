@@ -4,11 +4,11 @@ use std::os::unix::fs::MetadataExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::{own_file, text_file};
+use cairn_platform::own_file;
 use clap::Args as _;
 use rustix::process::geteuid;
 
-use crate::config::{Config, Flags};
+use crate::config::{Config, Flags, places};
 
 /// What the package's service and the images use.
 const PACKAGED_SETTINGS: &str = "/etc/cairn/node.toml";
@@ -52,7 +52,7 @@ impl Deployment {
             Some(config) => Some(config.data.clone()),
             None => value("data")
                 .map(Path::to_owned)
-                .or_else(|| data_in(value("config")?)),
+                .or_else(|| places::path_in(value("config")?, "data")),
         };
         let is_packaged = value("config") == Some(Path::new(PACKAGED_SETTINGS))
             && [UNIT, SYSTEMD].iter().all(|it| Path::new(it).exists());
@@ -183,12 +183,6 @@ fn given_flags(arguments: impl Iterator<Item = String>) -> Vec<(String, Option<S
         }
     }
     flags
-}
-
-/// The data folder that a file of settings names.
-fn data_in(settings: &Path) -> Option<PathBuf> {
-    let table: toml::Table = text_file::read_toml(settings).ok()?.parse().ok()?;
-    Some(settings.parent()?.join(table.get("data")?.as_str()?))
 }
 
 /// Whether this program is the first process, as it is in the images.

@@ -122,6 +122,11 @@ async fn walk(it: &mut Operator, cause: Cause) -> bool {
             it.refused(cause, &data.join("identity"), other).await
         }
         Cause::Settings => {
+            // A health check must not end a node that could not start again.
+            let intact = fs::read(&settings).unwrap();
+            fs::write(&settings, edited("metrics", "metric\"")).unwrap();
+            it.cluster.run_ok("status", NODE, &["--alive"]).await;
+            fs::write(&settings, intact).unwrap();
             it.refused(cause, &settings, edited("metrics", "metric"))
                 .await
         }
