@@ -5,6 +5,7 @@ use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand};
 
+use crate::harness::genesis::Overrides;
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
 use crate::{bench, chaos, clock_command, manage, scenarios};
@@ -82,6 +83,9 @@ struct Up {
     /// Give the institutions, regions and reasons of a new cluster Chinese names
     #[arg(long)]
     chinese: bool,
+    /// For tests: register the offices of a new cluster after its genesis
+    #[arg(long, hide = true)]
+    late_offices: bool,
 }
 
 #[derive(Debug, Args)]
@@ -149,7 +153,17 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
             granters,
             rules,
             chinese,
-        }) => manage::up(layout(&name)?, nodes, replicas, granters, rules, chinese).await,
+            late_offices,
+        }) => {
+            let overrides = Overrides {
+                granters,
+                rules_version: rules,
+                chinese,
+                has_late_offices: late_offices,
+                ..Overrides::default()
+            };
+            manage::up(layout(&name)?, nodes, replicas, overrides).await
+        }
         Command::Down(Down { name, delete, node }) => match node {
             Some(node) => manage::stop_node(layout(&name)?, node).await,
             None => manage::down(layout(&name)?, delete).await,

@@ -294,8 +294,7 @@ fn commands(steps: Vec<Step>, deployment: &Deployment) -> Vec<String> {
             }
             Start => lines.extend((!is_running).then(|| deployment.start())),
             Node(arguments) => lines.push(deployment.node(arguments)),
-            // After a failure, `systemctl start` would wait for the unit's own next attempt.
-            Unit(unit, _) if is_packaged => lines.push(format!("systemctl restart {unit}")),
+            Unit(unit, _) if is_packaged => lines.push(format!("systemctl start {unit}")),
             WithBackups(arguments) | Unit(_, arguments) => {
                 // First, so that no node is stopped for a command that cannot follow.
                 if let Some(place) = place.take() {

@@ -22,6 +22,14 @@ pub fn check(path: &Path) -> Result<()> {
     Err(Error::new(ErrorKind::PermissionDenied, message))
 }
 
+/// Whether this process runs as root.
+pub fn is_root() -> bool {
+    #[cfg(unix)]
+    return rustix::process::geteuid().is_root();
+    #[cfg(not(unix))]
+    false
+}
+
 /// Gives `new`, which has its final mode, the owner and the group of `old`, if that exists. Fails with
 /// `PermissionDenied` if this process may not, and somebody would lose access.
 pub fn keep(new: &File, old: &Path) -> Result<()> {

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import rust
 import stages
-from needs import CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, SPIN, VENV, Need
+from needs import BROWSERS, CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, SPIN, VENV, Need
 from report import StageResult
 from run import Run, Stage, say
 
@@ -80,9 +80,10 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "api": command("tools/api"),
         "dependencies": command("tools/scripts/dependencies", DENY),
         "install": command("clients/test --install", *stages.WASM),
+        "browsers": command("web/test --browsers", *stages.PAGES, BROWSERS),
         "windows": command("tools/windows --test", *stages.PAGES),
-        "packaging": command("packaging/test", MOUNTS),
-        "containers": command("packaging/containers/test", MOUNTS, NAMESPACES, *stages.WASM),
+        "packaging": command("packaging/test", MOUNTS, NAMESPACES),
+        "containers": command("packaging/containers/test --compile", MOUNTS, NAMESPACES, *stages.WASM),
     }
 
 

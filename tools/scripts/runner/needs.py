@@ -83,6 +83,8 @@ CHROMIUM = debian(
     'for name in "$CAIRN_CHROMIUM" chromium-headless-shell chromium chromium-browser google-chrome; do '
     'command -v "$name" && exit; done',
 )
+BROWSER_PACKAGES = "firefox-esr libwebkit2gtk-4.1-0 python3-pyqt5.qtwebengine xvfb"
+BROWSERS = debian(BROWSER_PACKAGES, f"dpkg-query --status {BROWSER_PACKAGES}")
 WASM32 = Need(
     "Rust's target wasm32-unknown-unknown",
     'test -d "$(rustc --print sysroot)/lib/rustlib/wasm32-unknown-unknown"',

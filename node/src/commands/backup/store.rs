@@ -467,6 +467,14 @@ async fn in_bucket(
 
 /// Opens a backup folder.
 fn folder(location: &str, ledger: &str, writer: Option<u64>) -> anyhow::Result<LocalFileSystem> {
+    // The folder below a mount point may be writable, and would look like a place without backups.
+    let real = std::fs::canonicalize(location).unwrap_or_else(|_| location.into());
+    if let Some(mount_point) = crate::disk::mount::missing(&real) {
+        let mount_point = mount_point.display();
+        anyhow::bail!(
+            "the disk of {location} is not mounted, although /etc/fstab lists it: run mount {mount_point}"
+        );
+    }
     // The folder is not created: if its disk is not mounted, the backup would end up on this node's own disk.
     ensure!(
         FilePath::new(location).is_dir(),

@@ -14,7 +14,10 @@ export PATH="$2:$PATH" TZ=UTC
 NAMES=("" "Notary office" "Housing office" "Institute" "Commerce office")
 ROLES=("" notary government institute government)
 
-# Stand-ins for what needs root, systemd or a terminal.
+# shellcheck source=testnet/tests/testnet/manual/reader.sh
+. "$MANUAL/reader.sh"
+
+# Stand-ins for what needs root or systemd. packaging/test runs procedures without them.
 
 runuser() { "${@:4}"; }
 
@@ -48,22 +51,6 @@ systemctl() {
   esac
 }
 
-cairn() {
-  case "$1 $2" in
-    "entry sign" | "entry draft" | "entry erase") command cairn "$@" --yes ;;
-    *) command cairn "$@" ;;
-  esac
-}
-
-# Repeats a command until it succeeds. It prints nothing, unless the time runs out.
-eventually() {
-  local end=$((SECONDS + ${DRILL_SECONDS:-90}))
-  until "$@" > "$MACHINE/attempt" 2>&1; do
-    ((SECONDS < end)) || { echo "still fails: $*"; cat "$MACHINE/attempt"; return 1; }
-    sleep 0.1
-  done
-}
-
 export -f runuser install journalctl systemctl cairn eventually
 
 # Following the manual.
@@ -72,51 +59,27 @@ export -f runuser install journalctl systemctl cairn eventually
 at() {
   export MACHINE=$SITE/$1
   export CAIRN_CONFIG=$MACHINE/etc/cairn/node.toml
-  mkdir -p "$MACHINE"/{etc/cairn/keys,var/lib/cairn,mnt/backup,media/transfer}
+  mkdir -p "$MACHINE"/{etc/cairn/keys,var/lib/cairn,mnt/backup}
   chmod 0700 "$MACHINE/var/lib/cairn"
   (($# == 1)) || cp -a --parents "${@:2}" "$MACHINE"
   cd "$MACHINE"
 }
 
-section() { SECTION=docs/$1; }
 grpc() { echo "127.0.0.1:$((PORT + $1))"; }
 peer() { echo "127.0.0.1:$((PORT + 200 + $1))"; }
 
-# step WORDS [OLD NEW]: runs the section's first block with WORDS, in which the reader has replaced OLD by NEW.
+# step WORDS [OLD NEW]…: runs what `printed` finds.
 step() {
-  local block script n shown="s|$MACHINE||g" code=0
-  block=$(python3 "$MANUAL/pages.py" commands "$SECTION" "$1") || exit
-  script=${block#*$'\n'}
-  (($# == 1)) || script=${script//"$2"/"$3"}
+  local mark script n shown="s|$MACHINE||g" code=0
+  printed "$@"
   script=$(sed -E "s#([ =])/(etc|var|mnt|srv|media)/#\1$MACHINE/\2/#g
     s/(one|notary).example:7401/$(grpc 1)/; s/two.example:7401/$(grpc 2)/" <<< "$script")
   # These addresses are as long as the real ones, so columns stay aligned.
   for n in 1 2 3 4 5 6; do shown+=";s/$(grpc $n)/192.0.2.1$n:7401/g;s/$(peer $n)/192.0.2.1$n:7601/g"; done
-  echo "@@ ${SECTION%#*} ${block%%$'\n'*}"
+  echo "$mark"
   bash -eo pipefail -c "$script" 2>&1 | sed "$shown" || code=$?
   echo @@
   return $code
-}
-
-# says TEXT COMMAND…: whether the command prints this text, whatever its exit code.
-says() {
-  local output
-  output=$("${@:2}" 2>&1) || true
-  echo "$output"
-  [[ $output == *"$1"* ]]
-}
-
-# Like `eventually`, but prints the last attempt. Only for commands that change nothing.
-await() { eventually "$@" && cat "$MACHINE/attempt"; }
-
-# despite REASON COMMAND…: repeats a change only while it is refused for this reason.
-despite() {
-  local output end=$((SECONDS + 90))
-  until output=$("${@:2}" 2>&1); do
-    [[ $output == *"$1"* && $SECONDS -lt $end ]] || { echo "$output"; return 1; }
-    sleep 0.2
-  done
-  echo "$output"
 }
 
 # signed DRAFT N…: these offices sign with the section's commands, and the last one submits.
@@ -148,13 +111,6 @@ record() {
 }
 DOCUMENTS=0
 
-# Puts lines at the top of this node's settings.
-settings() {
-  local old
-  old=$(grep -vE '^(raft_id|joining) ' "$CAIRN_CONFIG")
-  printf '%s\n' "$@" "$old" > "$CAIRN_CONFIG"
-}
-
 lose_disk() {
   systemctl stop cairn-node
   rm -r "${MACHINE:?}/var/lib/cairn"
@@ -163,7 +119,7 @@ lose_disk() {
 # The flags of `cairn member init` that keep the node of institution N in its folder and on its ports.
 places() { echo "$(peer "$1") --grpc $(grpc "$1") --data /var/lib/cairn"; }
 
-# ledger COUNT [LINE…]: follows docs/setup.md, with these lines in the plan. Any two offices can erase.
+# ledger COUNT [LINE…]: follows docs/setup.md, with these lines in the plan.
 ledger() {
   local n all cards=()
   mapfile -t all < <(seq "$1")
@@ -176,9 +132,8 @@ ledger() {
     cards+=(--card "$MACHINE/member.card")
   done
   at 1
-  printf '%s\n' 'name = "Suzhou housing"' "${@:2}" "[mandate_policy]" "required = 2" \
-    "granters = [$(sed -n 's/^office_key = \(.*\)/\1,/p' "$SITE"/*/member.card)]" > plan.toml
-  cairn genesis new --plan plan.toml "${cards[@]}" --out "$SITE/genesis.bin"
+  printf '%s\n' 'name = "Suzhou housing"' "${@:2}" > plan.toml
+  cairn genesis new --plan plan.toml "${cards[@]}" --office-granters --out "$SITE/genesis.bin"
   CAIRN_NODE=$(grpc 1),$(grpc 2)
   export CAIRN_NODE CAIRN_GENESIS=$SITE/genesis.bin
   for n in "${all[@]}"; do at "$n"; configure; done

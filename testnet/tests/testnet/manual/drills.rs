@@ -46,16 +46,6 @@ fn a_damaged_table_is_repaired_and_a_lost_member_is_replaced() {
 }
 
 #[test]
-fn one_of_three_recovers_from_a_lost_disk() {
-    drill("recover");
-}
-
-#[test]
 fn two_of_three_schedule_an_edition_and_resume() {
     drill("resume");
-}
-
-#[test]
-fn the_ledger_is_restarted_from_a_backup() {
-    drill("restart");
 }

@@ -16,7 +16,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[3]
-TESTS = {"tutorial", "auditing", *(drill.stem for drill in HERE.glob("drills/*.sh"))}
+TESTS = {"tutorial", "auditing", "hosts", *(drill.stem for drill in HERE.glob("drills/*.sh"))}
 BLOCK = re.compile(r"^(?P<indent> *)```(?P<kind>[^\n]*)\n(?P<text>.*?)^ *```$", re.MULTILINE | re.DOTALL)
 #: Clients add these lines if a node is slow or behind.
 WARNING = re.compile(r"^(warning|note): .*\n", re.MULTILINE)

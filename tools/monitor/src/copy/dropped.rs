@@ -60,8 +60,11 @@ pub fn dropped_by(
 
 fn read_dropped(path: &Path, pin: &Hash, restart: &v1::MembershipRestart) -> Result<Dropped> {
     open::check_kind(path)?;
-    // Even a reader creates SQLite's files beside the copy.
-    cairn_platform::owner::check(path)?;
+    // Even a reader creates SQLite's files beside the copy. As root, SQLite gives them to the copy's owner. Only root
+    // reaches the copy of the packaged service, whose user exists only while it runs.
+    if !cairn_platform::owner::is_root() {
+        cairn_platform::owner::check(path)?;
+    }
     let (db, _, _, tip) = open::read_only(path, pin)?;
     let (base, height) = (restart.base_height, tip.height());
     let next = restart.next_members.as_ref();

@@ -62,7 +62,7 @@ pub(super) fn check(format: Format, answer: &Answer) -> Result<(), Rejection> {
     let (cause, pause, advice) = match (format, answer.status.as_u16(), code) {
         (Json, 200..=299, _) => because(Cause::Other, ", but not with success; check its format"),
         (Json, ..) => because(Cause::Other, ""),
-        (DingTalk, _, Some(130_101 | 410_100)) => too_fast(DINGTALK_BLOCK),
+        (DingTalk, _, Some(90_030 | 130_101 | 410_100 | 660_026)) => too_fast(DINGTALK_BLOCK),
         (WeCom, _, Some(45_009)) | (Feishu, _, Some(11_232)) | (_, 429, _) => too_fast(RATE_WINDOW),
         (DingTalk, _, Some(310_000)) | (Feishu, _, Some(19_021 | 19_022 | 19_024)) => because(
             Cause::Other,
@@ -118,6 +118,8 @@ mod tests {
             (DingTalk, r#"{"errcode":0,"errmsg":"ok"}"#, None),
             (DingTalk, r#"{"errcode":310000}"#, Some(Other)),
             (DingTalk, r#"{"errcode":430101}"#, Some(Text)),
+            (DingTalk, r#"{"errcode":660026}"#, Some(Other)),
+            (DingTalk, r#"{"errcode":90030}"#, Some(Other)),
             (DingTalk, r#"{"errcode":-1}"#, Some(Server)),
             (WeCom, "<html>Log in</html>", Some(Text)),
             (WeCom, r#"{"errcode":45009}"#, Some(Other)),

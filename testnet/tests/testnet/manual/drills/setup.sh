@@ -31,7 +31,8 @@ cairn entry submit personal.draft
 sleep 2
 before=$(date +%FT%TZ)
 cairn entry erase --kind evidence --before "$before" --legal-basis "PIPL article 47" --key office.key --out erase.draft
-cairn entry sign erase.draft --key ../2/office.key --submit
+cairn entry sign erase.draft --key ../2/office.key
+cairn entry sign erase.draft --key ../3/office.key --submit
 section erasures.md#remove-erased-bodies-now
 await says "1 pending" step status
 step purge-erased

@@ -5,6 +5,7 @@ use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::members::{self as rules, Shortfall};
+use cairn_ledger::policy;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{differences, in_force, proposed, status};
@@ -61,7 +62,7 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
     // During an outage, the members that run show no new cosignatures either.
     let warning = rules::shortfall(&current, &next, runs).map(|found| match cosigning.is_empty() {
         true => outage(),
-        false => describe(&found),
+        false => describe(&found, needs_a_leaving_member(&current, &next)),
     });
     Ok(Review { changes, warning })
 }
@@ -81,14 +82,23 @@ pub(crate) async fn check_addresses(
 
 fn outage() -> Both {
     Both::of(
-        "这个节点最近没有新的认证，因此无法知道变更后账本会不会停止。请运维人员先恢复缺席的节点：变更要由现有成员机构用现有密钥认证。",
+        "这个节点最近没有新的认证，因此无法知道变更后账本会不会停止。请运维人员先恢复缺席的节点：变更要由现有成员机构用现有密钥认证。丢失了磁盘的节点用 cairn-node recover 恢复。",
         "this node has no recent certificate, so it is unknown whether the ledger would stop.\n\
          The present members have to certify the change, with their present keys.\n\
-         First bring back those that cairn-node status names as absent.",
+         First bring back those that cairn-node status names as absent.\n\
+         One that has lost its disk returns with cairn-node recover.",
     )
 }
 
-fn describe(shortfall: &Shortfall) -> Both {
+/// Whether the change cannot be certified without a member that it removes. That one may have lost its disk just now,
+/// which its cosignatures do not show yet.
+fn needs_a_leaving_member(current: &v1::MemberSet, next: &v1::MemberSet) -> bool {
+    let stays = |member: &&v1::Member| next.members.iter().any(|it| it.raft_id == member.raft_id);
+    let staying: Vec<_> = current.members.iter().filter(stays).collect();
+    !policy::satisfies(current, &staying)
+}
+
+fn describe(shortfall: &Shortfall, needs_a_leaving_member: bool) -> Both {
     let (running, needed) = (shortfall.running, shortfall.needed);
     let (roles, roles_needed) = (shortfall.roles, shortfall.roles_needed);
     let (mut zh, mut en) = match running < needed {
@@ -118,6 +128,11 @@ fn describe(shortfall: &Shortfall) -> Both {
             zh += &format!("{name}（{id}）最近没有签名；请先启动它的节点。");
             en += &format!("\n{name} ({id}) has not cosigned lately: start its node first.");
         }
+    }
+    if needs_a_leaving_member {
+        zh += "退出的成员机构也必须参与认证这项变更及其准备。如果它丢失了磁盘，请改用 cairn-node recover 恢复。";
+        en += "\nThe member that leaves has to certify this change, and a preparation too.\n\
+               If it has lost its disk, bring it back with cairn-node recover instead.";
     }
     Both::of(
         zh + "在此之前，节点会拒绝这项变更。",

@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# A member recovers on a new disk, and then with new keys, because a thief controls its machine.
+recover() {
+  section emergencies.md#recover-a-member
+  step shred
+  step --old-node-is-off
+  office 3; step recovered.txt "Our node" "Node $DOCUMENTS"
+  rm recovered.proof
+  healthy
+}
+
+at 3; replace_disk
+# Replacing the member cannot be certified, so the advice is another.
+office 1; run cairn member rekey ../3/member.card --out other
+says "cairn-node recover" run cairn member propose --remove 3 --card other/member.card --key office.key --out other.draft
+rm -r other other.draft
+section emergencies.md#nothing-is-recorded-or-certified
+at 1; eventually says "nothing listens there" run cairn-node status
+await says "bring back the members" step status
+
+at 3; run systemctl start cairn-node || true
+eventually says "run cairn-node doctor" run systemctl status --no-pager --lines 0 cairn-node
+if says "serves clients" is StatusText ""; then fail "systemd says that a node without its data serves"; fi
+cd "$SITE/4/system/media/spare/3/notary" || exit
+at 3 node genesis.bin
+recover
+
+section emergencies.md#replace-a-nodes-keys
+office 3; step rekey
+decided 1 2
+at 3; replace_disk
+office 3
+cp -a new-node/member.card .
+cp -a new-node/node/keys "$MACHINE/system/media/spare/3/notary/node"
+rm -r new-node
+cd "$MACHINE/system/media/spare/3/notary" || exit
+at 3 node genesis.bin
+recover

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# A member loses its disk and its keys, and the ledger is restarted under the packaged monitor.
+at 3; replace_disk
+rm ../etc/cairn/keys/*.key
+sed -i '1i raft_id = 3' ../etc/cairn/node.toml
+
+section restart.md#1-make-new-keys
+cards=("" notary city institute)
+for n in 1 2 3; do
+  office $n; step rekey
+  cp new/member.card "../2/${cards[n]}.card"
+  cp new/member.card .
+  at $n new; step install
+done
+at 2; run systemctl start cairn-backup
+section restart.md#2-find-the-base
+step backups
+section restart.md#3-draft-the-restart
+office 2; step recover
+section restart.md#4-check-what-is-dropped-and-sign
+at 2 restart.draft; step --verify
+
+office 1 restart.draft
+shows ledger.sqlite step diff
+run systemctl stop cairn-monitor
+shows ledger.sqlite step diff
+[ -z "$(run find /var/lib/cairn-monitor/ -user root)" ] || fail "root has left files that the monitor cannot use"
+run systemctl start cairn-monitor
+# The page shows what the last office sees.
+step "entry sign" > /dev/null
+office 3 restart.draft; step "entry sign"
+
+section restart.md#5-distribute-the-backup
+at 1 restart.draft; run systemctl stop cairn-node
+at 3 restart.draft
+at 2 restart.draft; step uncertified
+section backups.md#give-a-backup-to-another-institution
+step "tar -c"
+for n in 1 3; do
+  cp -a "$SITE"/{2,$n}/system/media/transfer/backup.tar
+  at $n; step "tar -x"; step --from
+done
+
+section restart.md#6-restore-and-start
+sed -i '/^raft_id/d' ../etc/cairn/node.toml
+for n in 1 2 3; do
+  at $n
+  if [ $n = 2 ]; then step restore /srv/received /mnt/backup; else step restore; fi
+  step enable
+done
+await step status
+healthy
+eventually says '"restart"' journal cairn-monitor
