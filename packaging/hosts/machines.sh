@@ -36,13 +36,14 @@ make_host() {
   echo 'APT::Get::Assume-Yes "true";' > "$root/etc/apt/apt.conf.d/yes"
   mkdir -p "$root"/media/{spare,transfer}
   (($1 < 4)) || return 0
-  mkdir -p "$root"/{var/lib/cairn,mnt/backup}
-  printf '/dev/%s %s ext4 nofail 0 0\n' data /var/lib/cairn backup /mnt/backup > "$root/etc/fstab"
+  # In a container, systemd ignores the lines of fstab that name a device below /dev.
+  mkdir -p "$root"/{disks,var/lib/cairn,mnt/backup}
+  printf '/disks/%s %s ext4 nofail 0 0\n' data /var/lib/cairn backup /mnt/backup > "$root/etc/fstab"
   make_disk "$1" data
   make_disk "$1" backup
 }
 
-# make_disk N NAME: a new, empty disk.
+# make_disk N NAME: gives a host a new, empty disk.
 make_disk() {
   local image loop
   image=$(mktemp "$SITE/$1/$2.XXX")
@@ -50,7 +51,7 @@ make_disk() {
   mkfs.ext4 -q -E lazy_journal_init "$image"
   loop=$(losetup --find --show "$image")
   LOOPS+=("$loop")
-  ln -sfn "$loop" "$SITE/$1/$2"
+  cp -a --remove-destination "$loop" "$SITE/$1/system/disks/$2"
 }
 
 # The process id of the host's systemd.
@@ -61,16 +62,12 @@ leader() {
   [[ $(cat "/proc/${children% }/comm") == systemd ]] && echo "${children% }"
 }
 
-# power_on N [DISK…]: starts a host with these disks, by default with all.
 power_on() {
-  local disk binds=() disks=("${@:2}")
-  (($# > 1 || $1 == 4)) || disks=(data backup)
-  for disk in "${disks[@]}"; do binds+=("--bind=$(readlink "$SITE/$1/$disk"):/dev/$disk"); done
   mkdir -p "$GROUP/$1"
   (
     echo 0 > "$GROUP/$1/cgroup.procs"
     exec systemd-nspawn --quiet --register=no --keep-unit --resolv-conf=off --link-journal=no --machine="host$1" \
-      --network-namespace-path="/run/netns/host$1" --directory="$SITE/$1/system" "${binds[@]}" --boot
+      --network-namespace-path="/run/netns/host$1" --directory="$SITE/$1/system" --boot
   ) </dev/null >> "$SITE/$1/console" 2>&1 &
   echo $! > "$SITE/$1/container"
 }
@@ -87,13 +84,6 @@ power_off() {
   kill -s "$1" "$(leader "$2")"
   wait "$(cat "$SITE/$2/container")" || true
   find "$GROUP/$2" -depth -type d -delete
-}
-
-# connect N DISK: a running host gets the disk.
-connect() {
-  local numbers
-  read -ra numbers < <(stat -L -c '%Hr %Lr' "$SITE/$1/$2")
-  on "$1" sh -c "umount -q /dev/$2; rm -f /dev/$2; mknod /dev/$2 b ${numbers[*]}"
 }
 
 # on N COMMAND…: runs a command as root on a host.

@@ -117,8 +117,8 @@ async function acts(session: Session, found: Found[], from: number): Promise<() 
     .flatMap(({ authority, proven }) => proven.acts.map((act) => ({ authority, act })))
     .filter(({ act }) => act.timeMs < cut)
     .sort((a, b) => a.act.leaf - b.act.leaf);
-  const changed = all.filter(({ act }) => act.kind === "took effect").reduce((sum, { act }) => sum + act.codes, 0);
-  const ordered = all.filter(({ act }) => act.kind === "ordered").length;
+  const effective = all.filter(({ act }) => act.kind === "took effect");
+  const [changed, ordered] = [effective.reduce((sum, { act }) => sum + act.codes, 0), effective.length];
   const oldest = lists.map(({ certificate }) => certificate).reduce((a, b) => (b.asOfMs < a.asOfMs ? b : a));
   const file = found.length > 1 ? "orders" : `orders-${found[0]?.authority.id.slice(0, 8)}`;
   const newestFirst = [...all].reverse();

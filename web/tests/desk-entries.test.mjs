@@ -116,7 +116,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
 
   await authority.go("/codes");
   const acts = await page.locator("table").last().locator("tbody tr").allTextContents();
-  assert.equal(acts.length, 3, acts.join("\n"));
+  assert.equal(acts.length, 4, acts.join("\n"));
   assert.match(acts[0], /赋码决定生效.*close contact10$/);
 });
 

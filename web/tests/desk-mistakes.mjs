@@ -283,6 +283,13 @@ export function mistakesAndMasks(world) {
     await shop.press(`${winners[2]} 号在场，现在发放`);
     await shop.sees(`可以发放：${winners[2]} 号`);
     await shop.sees(shop.page.locator("#handed-over:has(li:nth-child(3))"));
+    // Whoever opens the page again must not hand over again.
+    assert.equal(await shop.page.locator(".notice.yes:visible").count(), 1);
+    await shop.page.reload();
+    assert.equal(await shop.page.locator(".notice.yes:visible").count(), 0);
+    await shop.page.route("**/counter", (route) => (route.request().method() === "POST" ? route.abort() : route.continue()));
+    await scan(winners[0]);
+    await shop.sees("办事台没有回应这次扫码");
     assert.doesNotMatch(await registrar.text(), /所有步骤都已完成/);
   });
 }

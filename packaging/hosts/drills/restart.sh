@@ -21,9 +21,9 @@ section restart.md#4-check-what-is-dropped-and-sign
 at 2 restart.draft; step --verify
 
 office 1 restart.draft
-shows ledger.sqlite step diff
+shows "of the monitor's copy" step diff
 run systemctl stop cairn-monitor
-shows ledger.sqlite step diff
+shows "of the monitor's copy" step diff
 [ -z "$(run find /var/lib/cairn-monitor/ -user root)" ] || fail "root has left files that the monitor cannot use"
 run systemctl start cairn-monitor
 # The page shows what the last office sees.

@@ -27,7 +27,7 @@ office 1
 install -D ../2/member.card housing/member.card
 install -D ../3/member.card institute/member.card
 step "genesis new" "--card commerce/member.card" ""
-shows granters step "genesis show"
+shows "mandates granted by" step "genesis show"
 
 for n in 1 2 3; do
   office 1; cp genesis.bin "$MACHINE/system/media/spare/$n/notary"

@@ -35,6 +35,8 @@ let shown = main.innerHTML;
 
 /** The time of the counter's answer that typing has cleared. No update brings it back. */
 let dismissed = "";
+/** The time of the green answer that this page has shown. A reload or another tab must not show it as a new one. */
+let given = "";
 /** How often somebody has typed into the counter's field. */
 let typed = 0;
 /** The counter's requests, which are sent one after the other, so that none is dropped. */
@@ -62,6 +64,7 @@ function takeTurn(form, clicked) {
     if (!isSeen) return read(await (await fetch(form.action, { method: "POST", body: report })).text());
     answer.querySelector("form").remove();
     delete answer.dataset.promptMs;
+    given = answer.dataset.at;
     show(next);
     await fetch(form.action, { method: "POST", body: report, redirect: "manual" });
     return null;
@@ -71,6 +74,7 @@ function takeTurn(form, clicked) {
     waiting += 1;
     main.querySelector("[data-refusal]")?.remove();
     main.querySelector("#answer")?.setAttribute("aria-busy", "true");
+    const givenBefore = given;
     try {
       const answer = await fetch(form.action, { method: "POST", body: data });
       const next = read(await answer.text());
@@ -81,6 +85,9 @@ function takeTurn(form, clicked) {
       if (why) main.querySelector("#answer").after(why);
     } catch {
       gone(document.body.dataset.gone);
+      const place = given === givenBefore && main.querySelector("#answer");
+      if (place) place.replaceChildren(Object.assign(document.createElement("p"), { className: "notice unknown", textContent: place.dataset.unanswered }));
+      shown = "";
     }
     main.querySelector("#answer")?.removeAttribute("aria-busy");
     main.querySelector("[data-scan]")?.focus();
@@ -96,6 +103,7 @@ function show(next) {
   if (count) document.getElementById("to-sign").textContent = count.textContent;
   const fresh = next.getElementById("main");
   if (dismissed) fresh?.querySelector(`#answer [data-at="${dismissed}"]`)?.remove();
+  fresh?.querySelector(`#answer [data-at="${given}"]`)?.removeAttribute("hidden");
   // Only the turn that has asked for a green answer shows it, and reports that.
   fresh?.querySelector("#answer [data-prompt-ms]")?.remove();
   if (!fresh || fresh.innerHTML === shown) return;

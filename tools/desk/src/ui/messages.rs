@@ -489,6 +489,7 @@ messages! {
     interrupted_link() "没有连上或没有参与" "not connected, or takes no part";
 
     // Codes.
+    orders_nothing() "现在不改变任何健康码" "Change no health code now";
     orders_status(number, status) "把 {number} 个健康码改为：{status}" "Set {number} health codes to: {status}";
     region() "地区" "Region";
     issue_codes() "发放健康码" "Issue codes";

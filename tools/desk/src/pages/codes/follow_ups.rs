@@ -3,23 +3,20 @@
 //! A follow-up belongs to the task whose review found it. It is due as soon as the ledger shows a milder status than
 //! its own, also if that is earlier than expected. It ends when an order is drafted for it, or its days are over.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::system;
 use cairn_client::text::count;
-use cairn_ledger::hash::Hash;
-use cairn_office::code::codes_file::List;
 use cairn_office::code::order::overlap::{RestOf, Term};
-use cairn_office::code::{appeal, states};
+use cairn_office::code::states;
 use cairn_office::terms;
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
-use super::selection::{self, Relief};
 use super::tasks::{FollowUp, NewStatus, Origin, Task};
-use super::{ending, forms, orders, people};
+use super::{ending, forms, orders, people, selection};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::ui::form::Form;
@@ -202,52 +199,4 @@ pub fn give_up(desk: &Desk, form: &Form) -> Result<(), DeskError> {
         }
     }
     Ok(())
-}
-
-/// The codes of a follow-up whose restriction has been ended or successfully contested since it was planned.
-pub async fn relieved(
-    desk: &Desk,
-    session: &Session,
-    origin: &Origin,
-    list: &List,
-) -> Result<BTreeMap<[u8; 32], Relief>, DeskError> {
-    let mut relieved = BTreeMap::new();
-    // These people have not had the new order's status yet, so nothing can have ended it.
-    if origin.of == RestOf::Both {
-        return Ok(relieved);
-    }
-    let codes = Vec::from_iter(list.codes.iter().map(|it| it.code));
-    let mut orders = BTreeSet::from_iter(hex::decode(&origin.earlier).ok());
-    for (code, state) in codes.iter().zip(states::proven(session, &codes, 0).await?) {
-        let state = state.unwrap_or_default();
-        orders.insert(state.order_id.to_vec());
-        if state.status() == CodeStatus::Green {
-            let is_released = state.released_at_leaf > 0;
-            relieved.insert(
-                *code,
-                if is_released {
-                    Relief::Released
-                } else {
-                    Relief::Cleared
-                },
-            );
-        }
-    }
-    let mut granted = appeal::all(session, &mut *desk.appeals.lock().await).await?;
-    granted.retain(|it| {
-        it.state
-            .decision
-            .as_ref()
-            .is_some_and(|decision| decision.granted)
-    });
-    orders.retain(|id| granted.iter().any(|it| it.order_id == id[..]));
-    let codes = Vec::from_iter(codes.into_iter().map(Hash));
-    for order in orders {
-        for (appeal, code) in appeal::among(session, &order, &codes).await? {
-            if granted.iter().any(|it| it.id == appeal) {
-                relieved.insert(code.0, Relief::AppealGranted);
-            }
-        }
-    }
-    Ok(relieved)
 }

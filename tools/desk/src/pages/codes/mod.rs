@@ -3,7 +3,7 @@
 //!
 //! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them.
 //! - `orders`: the review of an order. `selection` says whom it includes, and `follow_ups` has what is left to
-//!   order later. `ending`: giving a task up.
+//!   order later. `relief` finds who no longer needs that. `ending`: giving a task up.
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `people`: the names in a list, for its review.
 //! - `handouts`: the codes, links and sheets of a finished issue.
@@ -20,6 +20,7 @@ mod forms;
 mod handouts;
 mod orders;
 mod people;
+mod relief;
 mod renewal_job;
 mod renewals;
 mod selection;

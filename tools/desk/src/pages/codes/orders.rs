@@ -18,7 +18,7 @@ use maud::html;
 
 use super::selection::{Circumstances, Selection};
 use super::tasks::{self, LIST, NewStatus, Reviewed, Task};
-use super::{ending, follow_ups, forms, people};
+use super::{ending, forms, people, relief};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::review::{Proposal, confirmed};
@@ -156,9 +156,7 @@ async fn review(
                 mandate: mandate.as_ref(),
                 edition: edition(&session).await?,
                 relieved: match &new.origin {
-                    Some(origin) => {
-                        follow_ups::relieved(desk, &session, origin, &order.codes).await?
-                    }
+                    Some(origin) => relief::relieved(desk, &session, origin, &order.codes).await?,
                     None => BTreeMap::new(),
                 },
                 chosen: form.all(CHOSEN),

@@ -17,6 +17,7 @@ use cairn_proto::v1;
 use maud::{Markup, html};
 
 use super::people;
+use super::relief::Relief;
 use super::tasks::{FollowUp, Origin, Reviewed};
 use crate::ui::checks::CHOSEN;
 use crate::ui::messages::Messages;
@@ -26,17 +27,6 @@ use crate::ui::widgets::{fact, notice, time};
 const MAX_SHOWN: usize = 500;
 /// The value of the box that chooses all. Other boxes have a line of the list.
 const ALL: &str = "all";
-
-/// Why the remaining days of an order may no longer be meant for somebody.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Relief {
-    /// Check-ins have released the code.
-    Released,
-    /// An order has made it green.
-    Cleared,
-    /// The holder's appeal was granted.
-    AppealGranted,
-}
 
 /// What decides beside the order and its codes.
 pub struct Circumstances<'a> {
@@ -209,6 +199,7 @@ impl Selection {
                     }
                     @if offered > 0 { p { (msg.choose_eased()) } }
                     (table(&others))
+                    @if others.iter().any(|it| it.rest().is_some()) { p { (msg.confirming_makes_task()) } }
                     @if offered > 1 {
                         label.box { input type="checkbox" name=(CHOSEN) value=(ALL) checked[self.takes_all]; (msg.include_all(count(offered as u64))) }
                     }

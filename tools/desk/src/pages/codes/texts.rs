@@ -40,6 +40,7 @@ messages! {
     statuses_now() "名单上的码现在的状态" "Status of the listed codes now";
     line_of_list(line) "第 {line} 行" "line {line}";
     order_eases(people) "这个决定会放宽或缩短名单上 {people} 人现有的限制。" "This order would ease or shorten the present restriction of people on the list: {people}.";
+    confirming_makes_task() "确认之后才会有剩余天数的待办工作，没有人选入时也是如此。" "The task for the remaining days is made when you confirm, also if nobody is included.";
     eased_are_left_out(people) "{people} 人没有选入，保持现在的状态。" "Left out, so that they keep their status: {people}.";
     eased_are_included(people) "您已选入 {people} 人。" "Included by you: {people}.";
     choose_eased() "确实要改变的，请勾选，再点页面下方的按钮。签名之前，会按新的人数再请您核对一次。" "Tick those whose status is to change all the same, and press the button below. You then check the order again before anything is signed.";
@@ -69,7 +70,7 @@ messages! {
     why_longer_order() "本单位的权限不允许缩短他们原有的限制，所以这个决定要持续到原有的限制结束为止。" "Your mandate does not allow shortening their present restriction, so this order lasts until that one ends.";
     why_rest_of_earlier() "更严格的决定取代了他们原有的限制，但结束得更早。不补上的话，他们会提前变为绿码。" "A stricter order has replaced their earlier restriction, but ends sooner. Without this order, they are free too early.";
     why_rest_of_new() "他们当时有更严格的限制，所以没有选入。那项限制比这个决定结束得更早。" "They were left out because they had a stricter restriction, which ends before this order does.";
-    follow_up_is_due_at() "更严格的限制结束时办理，收件箱届时会提示。预计：" "It is due when the stricter status ends, and your inbox says so then. Expected:";
+    follow_up_is_due_at() "他们现在的状态结束时办理，收件箱届时会提示。预计：" "It is due when their present status ends, and your inbox says so then. Expected:";
     follow_up_needs_mandate() "本单位的权限不允许这个状态或这么长的期限。请通知有这项权限的发码部门。" "Your mandate does not have this status, or not for so long. Tell an authority whose mandate does.";
     dropping_follow_up() "这些人不再得到这项限制，这里也不再提醒。" "These people do not get this restriction, and you are not reminded again.";
     follow_up_is_not_due() "这项工作已经办理，或者现在不需要办理。请刷新本页。" "This task is done already, or is not due now. Reload the page.";

@@ -33,7 +33,10 @@ pub async fn complete(
         terms::code_status(order.status()),
     );
     let Some(corrected) = Hash::from_slice(&order.corrects) else {
-        explanation.title = msg.orders_status(codes, status.in_language(msg.0));
+        explanation.title = match order.count {
+            0 => msg.orders_nothing(),
+            _ => msg.orders_status(codes, status.in_language(msg.0)),
+        };
         return Ok(());
     };
     explanation.title = msg.corrects_to(codes, status.in_language(msg.0));

@@ -134,8 +134,12 @@ async fn answer(
     // If it waited, its prize would be tied to this counter after its winner has left.
     let turn = is_scan.then(|| desk.scanning.try_lock());
     if let Some(Err(_)) = turn {
-        let why = html! { p { (msg.counter_is_busy()) } };
-        return Ok(Answer::of("unknown", &msg.scan_is_not_taken(), &why));
+        let why = html! { p { (msg.scan_was_lost()) } };
+        // So it stays on the page until its winner has been scanned again.
+        return Ok(Answer {
+            is_unknown: true,
+            ..Answer::of("unknown", &msg.scan_is_not_taken(), &why)
+        });
     }
     let (shop, session) = (shop(desk).await?, desk.session().await?);
     let lottery = Proven::read(&session, lottery).await?;

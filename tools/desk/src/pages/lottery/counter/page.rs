@@ -70,7 +70,7 @@ pub async fn of(
             h1 { small { (untrusted(&rules.title)) } (msg.counter()) }
             div.till {
                 div.page {
-                    div #answer data-live data-busy[is_waiting] { @if let Some(answer) = answer { (answer) } }
+                    div #answer data-live data-busy[is_waiting] data-unanswered=(msg.desk_has_not_answered()) { @if let Some(answer) = answer { (answer) } }
                     (widgets::form(&page.address, &html! {
                         @if is_locked { (passphrase(msg, &[&shop.key])) }
                         (field(&label, &hint, &html! {
@@ -188,7 +188,9 @@ impl Page<'_> {
             (None, Some((_, Stage::Open, _))) if answer.is_unknown => answer.words,
             (None, _) => return html! {},
         };
-        html! { div data-at=(at_ms) { @if !is_prompt && !turn.is_handed_over { (self.whose(turn)) } (words) } }
+        let is_named = !turn.is_handed_over && (!is_prompt || self.is_lost(turn));
+        // After a hand-over, only the page that has reported it goes on showing its green answer.
+        html! { div data-at=(at_ms) hidden[turn.is_handed_over] { @if is_named { (self.whose(turn)) } (words) } }
     }
 
     /// The prizes of the last 24 hours, the newest first.

@@ -32,8 +32,8 @@ messages! {
     late_answer_follows() "中签者不会因此失去名额。结果会连同编号显示在本页。" "The winner loses nothing by this. The answer appears on this page, with the winner's number.";
     answer_came_late(number) "{number} 号：已记入账本，还没有发放。请先确认本人在场，再点下面的按钮" "Number {number}: recorded, and not handed over yet. See that this winner is here, and use the button below";
     scan_is_not_taken() "不要发放：这次扫码没有记入账本" "Do not hand over the goods: this scan is not recorded";
-    counter_is_busy() "上一次扫码还在等待账本。等它有了结果，请再扫一次；这位中签者也可以去别的柜台。" "An earlier scan still waits for the ledger. Scan again when that one has its answer; this winner can also go to another counter.";
-    scan_was_lost() "请再扫一次；这位中签者也可以去别的柜台。" "Scan again; this winner can also go to another counter.";
+    scan_was_lost() "没有别的扫码在等待账本时，请再扫一次；这位中签者也可以去别的柜台。" "Scan again when no other scan waits for the ledger; this winner can also go to another counter.";
+    desk_has_not_answered() "不要发放：办事台没有回应这次扫码。请重新打开办事台，再扫一次。" "Do not hand over the goods: the desk has not answered this scan. Open the desk again, and repeat the scan.";
     not_yet_hand_over() "先不要发放：结果不明" "Do not hand over the goods yet: the result is unknown";
     outcome_follows() "中签者不会因此失去名额。账本恢复后请再扫一次；如果这次已经记入账本，本页会自动显示。" "The winner loses nothing by this. Scan again when the ledger works. If this scan was recorded, this page says so by itself.";
     scans_to_settle() "柜台：有领取需要确认" "Counter: scans to settle";
