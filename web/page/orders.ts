@@ -5,7 +5,7 @@ import { type Act, type Acts, type Order, askActs, orderIn } from "../generated/
 import { type Answer, Unknown } from "./answer.js";
 import { type Office, names, officeLink, officeLinks } from "./authors.js";
 import { type Child, fill, h } from "./dom.js";
-import { receipt } from "./explorer/entry.js";
+import { receipt } from "./entry-proof.js";
 import type { Row } from "./files.js";
 import { Spot } from "./kept.js";
 import { reliance } from "./leaves.js";

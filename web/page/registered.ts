@@ -3,7 +3,7 @@
 import { type FirstAuthor, roleKey } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";
 import { registration } from "./authors.js";
-import { receipt } from "./explorer/entry.js";
+import { receipt } from "./entry-proof.js";
 import { lastLeaves } from "./leaves.js";
 import { numbers, strings, text } from "./message.js";
 import type { Session } from "./session.js";

@@ -290,6 +290,8 @@ export function mistakesAndMasks(world) {
     await shop.page.route("**/counter", (route) => (route.request().method() === "POST" ? route.abort() : route.continue()));
     await scan(winners[0]);
     await shop.sees("办事台没有回应这次扫码");
+    await shop.page.reload();
+    await shop.sees("办事台没有回应这次扫码");
     assert.doesNotMatch(await registrar.text(), /所有步骤都已完成/);
   });
 }

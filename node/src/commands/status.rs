@@ -102,7 +102,7 @@ async fn ask_despite(mistake: &ConfigError, socket: &Path) -> anyhow::Result<Ans
     node.check_alive().await?;
     let text = format!("the node runs, but could not start again with its settings: {mistake}");
     let json = json!({"healthy": false, "answers": true, "error": text});
-    Ok((vec![text], json, Vec::new()))
+    Ok((text.lines().map(str::to_owned).collect(), json, Vec::new()))
 }
 
 async fn ask(config: &Config, alive: bool) -> anyhow::Result<Answer> {

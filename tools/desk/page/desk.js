@@ -50,10 +50,23 @@ function dismissAnswer() {
   answer.remove();
 }
 
+/** Counts the scans without an answer. A reload ends their requests, so the tab remembers them. */
+function countOpenScans(change) {
+  sessionStorage.openScans = Number(sessionStorage.openScans ?? 0) + change;
+}
+
+function sayUnanswered() {
+  const place = main.querySelector("#answer");
+  const notice = Object.assign(document.createElement("p"), { className: "notice unknown", textContent: place?.dataset.unanswered });
+  notice.dataset.refusal = "";
+  place?.after(notice);
+}
+
 /** Sends a form of the counter. Its field is free for the next scan at once. */
 function takeTurn(form, clicked) {
   const [data, began, typedBefore] = [new FormData(form, clicked), Date.now(), typed];
   form.reset();
+  countOpenScans(1);
   const green = async (next) => {
     const answer = next.querySelector("#answer [data-prompt-ms]");
     if (!answer) return next;
@@ -77,6 +90,7 @@ function takeTurn(form, clicked) {
     const givenBefore = given;
     try {
       const answer = await fetch(form.action, { method: "POST", body: data });
+      countOpenScans(-1);
       const next = read(await answer.text());
       const rest = answer.ok ? await green(next) : null;
       if (rest) show(rest);
@@ -85,9 +99,7 @@ function takeTurn(form, clicked) {
       if (why) main.querySelector("#answer").after(why);
     } catch {
       gone(document.body.dataset.gone);
-      const place = given === givenBefore && main.querySelector("#answer");
-      if (place) place.replaceChildren(Object.assign(document.createElement("p"), { className: "notice unknown", textContent: place.dataset.unanswered }));
-      shown = "";
+      if (given === givenBefore) sayUnanswered();
     }
     main.querySelector("#answer")?.removeAttribute("aria-busy");
     main.querySelector("[data-scan]")?.focus();
@@ -400,6 +412,10 @@ document.addEventListener("change", (event) => {
 
 document.body.classList.add("scripted");
 adopt(main);
+if (main.querySelector("#answer")) {
+  if (Number(sessionStorage.openScans) > 0) sayUnanswered();
+  sessionStorage.openScans = 0;
+}
 const edited = new URLSearchParams(location.search).get("answers");
 if (edited) void restoreAnswers(edited);
 void follow();

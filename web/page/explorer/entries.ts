@@ -18,7 +18,8 @@ import { kind } from "../terms.js";
 import { count, hasWords, roundedUp, stamp, t, titled, zone } from "../words.js";
 import { aboutAct, actOf, kindOf } from "./act.js";
 import { isOfLottery, provenLottery } from "./content.js";
-import { receipt, withBody } from "./entry.js";
+import { receipt } from "../entry-proof.js";
+import { withBody } from "./entry.js";
 import { hasSummary, summary } from "./summary.js";
 
 /** Entries on one page. */

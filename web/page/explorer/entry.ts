@@ -1,10 +1,11 @@
 // The page of one entry, which is found by its number, by its id, or by the hash of the document that it recorded.
 // The key of an office leads to the office.
 
-import { type Act, type Certificate, type Entry, askEntry, askReceipt } from "../../generated/cairn.js";
+import { type Act, type Certificate, type Entry, askEntry } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
 import { names, officeOf } from "../authors.js";
 import { type Child, h } from "../dom.js";
+import { type Found, receipt } from "../entry-proof.js";
 import { download } from "../files.js";
 import { Spot } from "../kept.js";
 import type { Place } from "../place.js";
@@ -20,9 +21,6 @@ import { content, lotteryOf } from "./content.js";
 export const ID = /^[0-9a-f]{64}$/;
 /** The number of an ID card or a phone is longer, and no node should get it. */
 const LEAF = /^\d{1,10}$/;
-
-/** An entry, and the node's receipt of it. */
-export type Found = { entry: Entry; receipt: Uint8Array };
 
 export async function entry(place: Place): Promise<Child> {
   const title = t("账本记录", "An entry of the ledger");
@@ -62,14 +60,6 @@ async function find(session: Session, wanted: string, again: () => void): Promis
     if (!signal.aborted) location.replace(`#/office/${office.id}`);
     return busy();
   };
-}
-
-/** The entry at this leaf, or with this id. */
-export function receipt(session: Session, wanted: string): Promise<Answer<Found>> {
-  return session.fetch("LedgerService/GetReceipt", askReceipt(wanted), (receipt) => ({
-    entry: session.ledger.entry(wanted, receipt),
-    receipt,
-  }));
 }
 
 /** The entry that recorded the document with this hash, or the certificate under which none did. */

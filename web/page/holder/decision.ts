@@ -2,7 +2,7 @@
 
 import { type Answer, Unknown } from "../answer.js";
 import { type Office, officeOf } from "../authors.js";
-import { receipt } from "../explorer/entry.js";
+import { receipt } from "../entry-proof.js";
 import type { Session } from "../session.js";
 
 export type Decision = { leaf: number; office: Office; recordedByMs: number };

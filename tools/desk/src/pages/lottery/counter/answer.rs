@@ -150,6 +150,11 @@ impl Till<'_> {
                     }
                 }
             }
+            None if failure.refused_for()
+                == Some(reject_reason(RejectReason::RedemptionCodeExpired)) =>
+            {
+                self.no(&msg.code_has_expired())
+            }
             None => {
                 let why = DeskError::from(failure).headline();
                 match is_refused {

@@ -70,7 +70,7 @@ pub async fn of(
             h1 { small { (untrusted(&rules.title)) } (msg.counter()) }
             div.till {
                 div.page {
-                    div #answer data-live data-busy[is_waiting] data-unanswered=(msg.desk_has_not_answered()) { @if let Some(answer) = answer { (answer) } }
+                    div #answer data-live data-busy[is_waiting] data-waiting=(msg.waiting_for_ledger()) data-unanswered=(msg.desk_has_not_answered()) { @if let Some(answer) = answer { (answer) } }
                     (widgets::form(&page.address, &html! {
                         @if is_locked { (passphrase(msg, &[&shop.key])) }
                         (field(&label, &hint, &html! {

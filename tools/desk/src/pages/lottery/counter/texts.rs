@@ -20,6 +20,7 @@ messages! {
     scan_code_hint() "用扫描枪扫中签者手机上的领取码，或纸质凭证上的二维码。也可以粘贴后按回车。" "Scan the code on the winner's phone, or on the paper receipt. You can also paste it, and press Enter.";
     counter_number_hint() "中签者在凭证的查询页面打开“在柜台领取”，用手机扫这个码，就会显示领取码。" "Winners open \"At the counter\" on the page of their receipt, and scan this. Their phone then shows the redemption code.";
     not_a_redemption_code() "这不是领取码，也不是凭证。请中签者在凭证的查询页面打开“在柜台领取”，或出示纸质凭证，再扫一次。" "This is neither a redemption code nor a receipt. Ask the winner to open \"At the counter\" on the page of the receipt, or for the paper, and scan again.";
+    code_has_expired() "领取码已过期，名额不受影响。请中签者在手机上重新出示，再扫一次。仍然不行的，请检查手机的时间。" "This code has expired, which does not affect the prize. Ask the winner to show a new one, and scan again. If that fails too, check the phone's clock.";
     do_not_hand_over_twice() "不要发放第二份" "Do not hand over the goods twice";
     was_told_before() "本柜台提示过可以发放。那一次没有发放的，才可以现在补发。时间：" "This counter said to hand them over. Do that now only if it was not done then, at";
     goods_are_handed_over() "已经发放" "They are handed over";
@@ -33,7 +34,7 @@ messages! {
     answer_came_late(number) "{number} 号：已记入账本，还没有发放。请先确认本人在场，再点下面的按钮" "Number {number}: recorded, and not handed over yet. See that this winner is here, and use the button below";
     scan_is_not_taken() "不要发放：这次扫码没有记入账本" "Do not hand over the goods: this scan is not recorded";
     scan_was_lost() "没有别的扫码在等待账本时，请再扫一次；这位中签者也可以去别的柜台。" "Scan again when no other scan waits for the ledger; this winner can also go to another counter.";
-    desk_has_not_answered() "不要发放：办事台没有回应这次扫码。请重新打开办事台，再扫一次。" "Do not hand over the goods: the desk has not answered this scan. Open the desk again, and repeat the scan.";
+    desk_has_not_answered() "不要发放：办事台没有回应这次扫码。下面没有列出这位中签者的，请在办事台运行时再扫一次。" "Do not hand over the goods: the last scan got no answer. If that winner is not listed below, scan again when the desk runs.";
     not_yet_hand_over() "先不要发放：结果不明" "Do not hand over the goods yet: the result is unknown";
     outcome_follows() "中签者不会因此失去名额。账本恢复后请再扫一次；如果这次已经记入账本，本页会自动显示。" "The winner loses nothing by this. Scan again when the ledger works. If this scan was recorded, this page says so by itself.";
     scans_to_settle() "柜台：有领取需要确认" "Counter: scans to settle";
