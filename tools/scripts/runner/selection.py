@@ -86,6 +86,7 @@ STAGES = {
         # These wait for timeouts on real sockets.
         CLI + "failover::",
         CLI + "desk::counter::of_two_counters_",
+        CLI + "desk::counter::queue::",
         CLI + "desk::nodes::",
         CLI + "desk::orders::two_orders_",
         CLI + "gates::a_gate_with_nodes_",
