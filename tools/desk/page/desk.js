@@ -244,6 +244,8 @@ async function follow() {
       wake = resume;
       setTimeout(resume, main.querySelector("[data-busy], [data-soon]") ? BUSY_MS : IDLE_MS);
     });
+    // The desk would count a green answer as sent to this page, although an update never shows one.
+    if (waiting && main.querySelector("#answer")) continue;
     const before = sent;
     try {
       const answer = await fetch(location.href);
