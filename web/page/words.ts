@@ -79,8 +79,13 @@ export function stamp(ms: number): string {
 
 /** The reader's time zone, by a name that holds in summer and in winter. */
 export function zone(): string {
-  const parts = new Intl.DateTimeFormat(t("zh-CN", "en-GB"), { timeZoneName: "shortGeneric" }).formatToParts();
-  return parts.find(({ type }) => type === "timeZoneName")?.value ?? "";
+  try {
+    const parts = new Intl.DateTimeFormat(t("zh-CN", "en-GB"), { timeZoneName: "shortGeneric" }).formatToParts();
+    return parts.find(({ type }) => type === "timeZoneName")?.value ?? "";
+  } catch {
+    // Chrome before 95 and Safari before 15.4 know only names such as Asia/Shanghai.
+    return new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  }
 }
 
 /** An appointment, with its weekday. */

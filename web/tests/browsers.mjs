@@ -16,7 +16,7 @@ import { linksIn } from "./visit.mjs";
 import { until } from "./wait.mjs";
 
 const [WIDTH, HEIGHT] = [800, 1100];
-const FRAME = `<!doctype html><body style="margin:0;background:#121212"><iframe style="border:0;width:600px;height:950px"></iframe><script>
+const FRAME = `<!doctype html><body style="margin:0;background:#121212"><iframe style="border:0;width:460px;height:700px"></iframe><script>
   var frame = document.querySelector("iframe");
   function run(answer) {
     fetch("/next", { method: "POST", body: JSON.stringify(answer === undefined ? null : answer) }).then(function (next) { return next.text(); }).then(function (code) {
