@@ -19,8 +19,13 @@ at 1; eventually says "nothing listens there" run cairn-node status
 await says "bring back the members" step status
 
 at 3; run systemctl start cairn-node || true
-eventually says "run cairn-node doctor" run systemctl status --no-pager --lines 0 cairn-node
-if says "serves clients" is StatusText ""; then fail "systemd says that a node without its data serves"; fi
+# It serves reads until the others have told it what it had signed.
+has_stopped() {
+  local text
+  text=$(run systemctl show --property StatusText --value cairn-node)
+  [[ $text == *"run cairn-node doctor"* && $text != *"serves clients"* ]]
+}
+eventually has_stopped
 cd "$SITE/4/system/media/spare/3/notary" || exit
 at 3 node genesis.bin
 recover
