@@ -17,7 +17,7 @@
 //! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], `disclosure`, [`inbox`], [`chain`], `edition`, [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
 //! | `runtime` | what a rule runs in | `rule`, `ctx`, `rejection`, [`signers`], [`allowance`], [`idempotency`], `roster_tags` |
 //! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
-//! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`spelling`] |
+//! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`kv`]; [`spelling`] |
 //! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`], [`inbox_access`] |
 //! | `verifier` | checks what others present | [`verify`], [`blocks`], `public_rules`, [`facts`], [`pinned`], [`equivocation`], `rollback`, [`foreign`]; health codes: [`pass`], [`trust`] |
 //!
@@ -47,7 +47,7 @@ mod runtime;
 mod verifier;
 
 pub use apps::health_codes::{code, intake};
-pub use apps::{evidence, lottery, spelling};
+pub use apps::{evidence, kv, lottery, spelling};
 pub use crypto::{bls, ed25519, hash};
 pub use data::{
     address, admission, chain, checkpoint, entry, header, inbox, keyspace, log, map, policy, state,

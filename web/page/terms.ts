@@ -155,6 +155,7 @@ export const kind = {
   "membership-change": ["成员变更", "Change of members"],
   "membership-preparation": ["成员变更准备", "Preparation of a change of members"],
   "membership-restart": ["重启账本", "Restart of the ledger"],
+  "named-value": ["登记事项", "Value under a name"],
   "objection": ["异议", "Objection"],
   "order-rejection": ["拒绝赋码决定", "Rejection of an order"],
   "promotion": ["候补递补", "Promotion from the waiting list"],
@@ -216,6 +217,7 @@ export const question = {
 
 export const rejectReason = {
   "allowance-spent": ["该单位本小时可提交的记录数已用完。请稍后再试。", "The author's hourly quota of recorded or rejected entries is used up."],
+  "appeal-by-party": ["对这个健康码和这项赋码决定已经有过申诉。赋码机关和批准单位不能再提出，请到其他单位申诉。", "An authority, or an approver of the order, can file only the first appeal for a code against it. Another office has to file this one."],
   "appeal-decided": ["这项申诉已有处理结果。", "The appeal was decided before."],
   "appeal-open": ["对这项赋码决定的申诉已在处理中。", "An appeal for this code against this order is open already."],
   "appeal-unknown": ["没有这项申诉。", "The ledger has no such appeal."],
@@ -318,6 +320,7 @@ export const rejectReason = {
   "unit-taken": ["这套房源已被另一位中签者选定。", "Another winner has chosen this unit."],
   "unit-unknown": ["房源清单上没有这个房号。", "The unit is not on the list to which the lottery committed."],
   "unspecified": ["没有被拒绝。", "Not rejected."],
+  "version-conflict": ["这个名称已经有了更新的版本。请先查看最新内容。", "The version is not the next one under this name: another entry came first."],
   "void-not-absent": ["被列为缺席的单位没有缺席，或还有时间参与。", "A contributor that the void names as absent is not absent, or still has time to contribute."],
   "void-round-pending": ["公共随机数可能已经公布。请先记入账本，再作废。", "The pinned round may be public already: record it first, so that the ranking is known before the void."],
 } as const;

@@ -8,6 +8,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::code::rules::counted_status;
 use cairn_ledger::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, REGION_RULE_NAMESPACE,
 };
@@ -60,6 +62,12 @@ pub struct CodeView {
     /// The region that issued the code.
     #[wasm_bindgen(readonly)]
     pub region: String,
+    /// The same in hex digits, for keys of the map.
+    #[wasm_bindgen(readonly, js_name = regionKey)]
+    pub region_key: String,
+    /// Whether it is yellow or red, or would be if it had not expired.
+    #[wasm_bindgen(readonly, js_name = isRestricted)]
+    pub is_restricted: bool,
     /// When the status changes by itself; none for an expired code.
     #[wasm_bindgen(readonly, js_name = untilMs)]
     pub until_ms: Option<f64>,
@@ -276,6 +284,12 @@ impl HeldCode {
         let order: Option<v1::OrderState> = self.message(&order_key(state));
         let rule: Option<v1::RegionRuleState> = self.message(&rule_key(state));
         let rule = rule.and_then(|state| state.rule).unwrap_or_default();
+        let edition = self
+            .proof(&self.code())?
+            .value
+            .checkpoint
+            .header()
+            .rules_version;
         let next = facts.until_ms.map(|at_ms| CodeFacts::at(state, at_ms));
         let role = rule.appeals_role().short_name();
         let role = Some(role).filter(|_| rule.appeals_role != 0);
@@ -290,7 +304,9 @@ impl HeldCode {
         };
         Some(CodeView {
             status: facts.status.key().to_owned(),
+            is_restricted: is_restricted(&facts),
             region: escape(&state.region),
+            region_key: hex::encode(&state.region),
             until_ms: facts.until_ms.map(|ms| ms as f64),
             next_status: next.map_or("", |next| next.status.key()).to_owned(),
             authority: order
@@ -299,7 +315,7 @@ impl HeldCode {
                 .unwrap_or_default(),
             order: order.map(Order::of),
             knows_rule: self.proof(&rule_key(state)).is_some(),
-            release: ReleaseFacts::of(&facts, &rule).map(|release| CodeRelease {
+            release: ReleaseFacts::in_edition(&facts, &rule, edition).map(|release| CodeRelease {
                 required: release.required,
                 remaining: release.remaining,
                 consecutive: release.consecutive,
@@ -330,7 +346,7 @@ impl HeldCode {
         let state = &facts.state;
         match (facts.status, &facts.set_by) {
             (_, SetBy::Order(_)) if is_green(&facts) => keys.push(order_key(state)),
-            (EffectiveStatus::Valid(_), _) if !is_green(&facts) => {
+            (EffectiveStatus::Valid(_) | EffectiveStatus::Expired, _) if is_restricted(&facts) => {
                 keys.extend([order_key(state), rule_key(state)]);
                 let order: Option<v1::OrderState> = self.message(&order_key(state));
                 let authority = order.map(|order| order.authority);
@@ -410,6 +426,11 @@ impl CodeProof {
 
 fn is_green(facts: &CodeFacts) -> bool {
     facts.status == EffectiveStatus::Valid(CodeStatus::Green)
+}
+
+/// Whether the code is yellow or red, or would be if it had not expired. A renewal then leaves it out.
+fn is_restricted(facts: &CodeFacts) -> bool {
+    counted_status(&facts.state, facts.at_ms, NEWEST_RULES.into()) > Some(CodeStatus::Green)
 }
 
 fn order_key(state: &v1::CodeState) -> Key {

@@ -16,7 +16,7 @@
 //! - Health codes: `holder` makes a holder's pass, `gate` verifies passes, `trust` renews the gate's file, `acts`
 //!   lists an authority's acts, and `orders` reads an order.
 //! - Audits: `overview` says what the ledger is, `log` proves single entries, `value` any value of the map,
-//!   `index` finds entries, and `proof_file` verifies files.
+//!   `kv` the versions under a name, `index` finds entries, and `proof_file` verifies files.
 //! - Shared: `certificate`, `error` and `text`.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -29,6 +29,7 @@ mod facts;
 mod gate;
 mod holder;
 mod index;
+mod kv;
 mod ledger;
 mod log;
 mod lottery;

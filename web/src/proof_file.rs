@@ -8,6 +8,7 @@ use cairn_proto::v1;
 use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
+use crate::kv::Named;
 use crate::ledger::Ledger;
 use crate::log::Entry;
 use crate::lottery::Lottery;
@@ -60,6 +61,43 @@ impl ProofFile {
     /// The value of the map.
     pub fn value(&self) -> Result<Option<Value>, JsError> {
         Ok(self.verified()?.as_ref().map(Value::of))
+    }
+
+    /// The versions under a name.
+    pub fn named(&self) -> Result<Option<Named>, JsError> {
+        let name = self
+            .file
+            .kv
+            .as_ref()
+            .map(|proof| verify::kv(&self.ledger.chain, proof));
+        Ok(name.transpose().map_err(Rejected::new)?.map(Named))
+    }
+
+    /// For each state of the health code, oldest first: its status, its time, its lapse, the status after that, and its
+    /// end. Empty if the file has no earlier states.
+    #[wasm_bindgen(js_name = codeStates)]
+    pub fn code_states(&self) -> Result<Vec<f64>, JsError> {
+        let earlier = &self.file.earlier_states;
+        let value = self.verified()?.filter(|_| !earlier.is_empty());
+        let states = value.map(|value| verify::code_history(&value, earlier));
+        let states = states
+            .transpose()
+            .map_err(Rejected::new)?
+            .unwrap_or_default();
+        let numbers = |it: &v1::CodeState| {
+            [
+                it.status as u64,
+                it.valid_from_ms,
+                it.lapses_at_ms,
+                it.on_lapse as u64,
+                it.valid_until_ms,
+            ]
+        };
+        Ok(states
+            .iter()
+            .flat_map(numbers)
+            .map(|number| number as f64)
+            .collect())
     }
 
     /// The lottery whose state the value is.

@@ -3,10 +3,11 @@
 import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { type Bytes, id, index, text } from "./given.js";
+import { type Item, type Putting, Register, type Written } from "./kv.js";
 import { type Checkpoint, certified, page } from "./log.js";
 import { type Judge, Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
 import { Known, loading, NextTrust, type Wanted } from "./program.js";
-import { type Entry, type Facts, type Proof, verify } from "./proof.js";
+import { type Entry, type Facts, type NamedValue, type Proof, verify } from "./proof.js";
 import { age, CHECKPOINT, type Dated, Recent, tooOld } from "./recent.js";
 import { completeTrust } from "./trust.js";
 
@@ -118,6 +119,7 @@ export class Ledger {
   readonly #recent: Recent<Checkpoint>;
   readonly #known: Known;
   readonly #maxAgeMs: number;
+  readonly #register: Register;
 
   /** @internal */
   constructor(
@@ -130,6 +132,15 @@ export class Ledger {
     this.#nodes = nodes;
     this.#recent = new Recent(nodes, certified(known));
     this.#known = known;
+    this.#register = new Register({
+      chainId,
+      known,
+      deadline: () => nodes.deadline(),
+      newest: async (question, judge, until) => this.#notTooOld(await this.#recent.newest(question, judge, until)),
+      size: () => this.size(),
+      value: (namespace, key) => this.value(namespace, key),
+      submit: (entry, until) => this.#submit(entry, until),
+    });
   }
 
   /** The ledger's name. */
@@ -327,6 +338,30 @@ export class Ledger {
     const isAsked = (facts: Facts) => [facts["entry_id"], facts["leaf_index"]].includes(asked);
     const question = { path: `/api/v1/entries/${asked}/receipt`, mayBeAbsent: true };
     return this.#recent.lasting(question, this.#proves("receipt", isAsked), until);
+  }
+
+  /**
+   * Puts a value under one of the author's own names, and waits until it is certified. If the latest version has this value,
+   * nothing is recorded. Throws `Refused` with the reason "VERSION_CONFLICT" if another value came first.
+   */
+  async put(name: string, value: string | Bytes, key: Key, options: Putting): Promise<Written> {
+    const [written] = await this.putMany([{ name, value, ifVersion: options?.ifVersion }], key, options);
+    return written as Written;
+  }
+
+  /** Like `put` for many names. Each is decided by itself: after a conflict, the others are recorded. */
+  putMany(values: Item[], key: Key, options: Pick<Putting, "public">): Promise<Written[]> {
+    return this.#register.put(values, key, options);
+  }
+
+  /** Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys. */
+  get(author: string, name: string): Promise<NamedValue> {
+    return this.#register.read(author, name, false);
+  }
+
+  /** Like `get`, with all earlier `versions` and the proof that none is missing. */
+  history(author: string, name: string): Promise<NamedValue> {
+    return this.#register.read(author, name, true);
   }
 
   /** Proves a health code's `effectiveStatus`. `value` is the stored record, or null if the code was never issued. */

@@ -1,7 +1,7 @@
 // Proofs, which anybody can verify offline with the ledger's chain id.
 
 import type { Fields } from "./entry.js";
-import { checked, InvalidProof, Usage } from "./errors.js";
+import { checked, InvalidProof, Refused, Usage } from "./errors.js";
 import { type Bytes, bytes, id, text, time } from "./given.js";
 import * as program from "./program.js";
 
@@ -40,7 +40,7 @@ export type Entry = {
 
 /** What a proof states. The other keys depend on its kind: docs/clients.md lists them. */
 export type Facts = Fields & {
-  kind: "entry" | "map" | "applicant";
+  kind: "entry" | "map" | "applicant" | "kv";
   chain_id: string;
   /** The ledger's name. */
   ledger: string;
@@ -78,6 +78,60 @@ export class Proof {
   }
 }
 
+/** One proven version under a name. */
+export type Version = {
+  /** From 1. */
+  version: number;
+  /** "withheld": it is restricted, and the node has not shown it. */
+  state: "present" | "withheld" | "erased";
+  /** Null unless the state is "present". */
+  value: Uint8Array | null;
+  /** The value, if it is UTF-8. */
+  text: string | null;
+  is_public: boolean;
+  /** The hash of the entry's body. */
+  commitment: string;
+  entry_id: string;
+  leaf_index: number;
+  /** Of the entry's block, in milliseconds since 1970. */
+  timestamp_ms: number;
+};
+
+/** The proof of the latest version under a name, or that there is none. */
+export class NamedValue extends Proof {
+  /** The number of the latest version. 0: the name has none. */
+  get version(): number {
+    return this.facts["version"];
+  }
+
+  /** Whether the proof shows the latest value. */
+  get state(): Version["state"] | "absent" {
+    return this.facts["state"];
+  }
+
+  /** The latest value. Null: it is proven that there is none. Throws `Refused` if it is withheld or erased. */
+  override get value(): Uint8Array | null {
+    const { state, version } = this;
+    if (state === "present" || state === "absent") return unhex(this.facts["value"]);
+    throw new Refused(`version ${version} exists, but its value is ${state}: read state first`, `VALUE_${state.toUpperCase()}`);
+  }
+
+  /** Like `value`, decoded as UTF-8. */
+  get text(): string | null {
+    const { value } = this;
+    return value && new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(value);
+  }
+
+  /** The versions in the proof, oldest first. */
+  get versions(): Version[] {
+    return this.facts["versions"].map((one: Fields) => ({ ...one, value: unhex(one["value"]) }));
+  }
+}
+
+function unhex(digits: string | null): Uint8Array | null {
+  return digits === null ? null : Uint8Array.from(digits.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+}
+
 /**
  * Verifies the content of a proof file. Needs no node. An applicant's proof is about a numbered row: with an `opening`, it is
  * also verified that the row is that of this person. What depends on the time, such as a code's effective status, is stated
@@ -90,7 +144,8 @@ export function verify(file: string | Bytes, chainId: string, opening?: Opening,
   const salt = opening ? id("the salt", opening.salt) : "";
   const { identity = "", holderKey = "" } = opening ?? {};
   const facts = checked(InvalidProof, () => program.verify(content, pinned, salt, identity, holderKey, time(nowMs)));
-  return new Proof(content, JSON.parse(facts));
+  const proven: Facts = JSON.parse(facts);
+  return proven.kind === "kv" ? new NamedValue(content, proven) : new Proof(content, proven);
 }
 
 /** The hash with which a document is recorded as evidence. */

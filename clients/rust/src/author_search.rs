@@ -58,7 +58,7 @@ impl AuthorKey {
     }
 }
 
-/// The author with this name and role, such as a shop. Case, blanks and marks in the name make no
+/// The author with this name and role, such as a shop; `Role::Unspecified` stands for any. Case, blanks and marks in the name make no
 /// difference. Fails with similar names if there is none, and with the ids if there are several.
 ///
 /// The authors of the genesis come first. Only if none of them has the name, all registrations
@@ -67,7 +67,7 @@ pub async fn named(session: &Session, name: &str, role: Role) -> Result<Signer, 
     let genesis = session.chain.genesis.authors.iter();
     let mut authors = Vec::new();
     for id in genesis
-        .filter(|author| author.role() == role)
+        .filter(|author| has_role(author, role))
         .map(|author| &author.public_key)
     {
         authors.extend(current(session, id, role).await?);
@@ -83,10 +83,14 @@ pub async fn named(session: &Session, name: &str, role: Role) -> Result<Signer, 
     choose(authors, name)
 }
 
+fn has_role(author: &v1::Author, role: Role) -> bool {
+    role == Role::Unspecified || author.role() == role
+}
+
 /// The author with this id, if it has the role and can sign.
 async fn current(session: &Session, id: &Bytes, role: Role) -> Result<Option<Signer>, Failure> {
     let author: Option<v1::Author> = session.map_message(NAMESPACE, id).await?;
-    let author = author.filter(|author| author.role() == role && !author.public_key.is_empty());
+    let author = author.filter(|author| has_role(author, role) && !author.public_key.is_empty());
     let id = id.clone();
     Ok(author.map(|author| Signer { id, author }))
 }
@@ -124,9 +128,9 @@ fn choose(authors: Vec<Signer>, name: &str) -> Result<Signer, Failure> {
             )))
         }
         (None, _) => Err(Failure::NotFound(match suggestions(&names, name)[..] {
-            [] => format!("no author of this role is called \"{name}\", or similar"),
+            [] => format!("no author that can be meant here is called \"{name}\", or similar"),
             ref suggestions => format!(
-                "no author of this role is called \"{name}\"; there is: {}",
+                "no author that can be meant here is called \"{name}\"; there is: {}",
                 suggestions.join(", ")
             ),
         })),

@@ -186,6 +186,24 @@ impl KindSearch {
 
     /// Reads the entries that are new, and returns all of the kind, in the order of the log.
     pub async fn update(&mut self, session: &Session) -> Result<&[(Hash, v1::Envelope)], Failure> {
+        self.update_as(session, Needs::One).await
+    }
+
+    /// Like [`KindSearch::update`], so that one institution cannot hide an entry. Unless two indexes answer, it reads and
+    /// verifies the log.
+    #[doc(hidden)]
+    pub async fn update_fully(
+        &mut self,
+        session: &Session,
+    ) -> Result<&[(Hash, v1::Envelope)], Failure> {
+        self.update_as(session, Needs::Two).await
+    }
+
+    async fn update_as(
+        &mut self,
+        session: &Session,
+        needs: Needs,
+    ) -> Result<&[(Hash, v1::Envelope)], Failure> {
         let checkpoint = session.checkpoint().await?;
         loop {
             let request = v1::ListLeavesRequest {
@@ -194,13 +212,32 @@ impl KindSearch {
                 start_leaf: self.last.map_or(0, |(leaf, _)| leaf),
                 ..Default::default()
             };
-            let mut search = IndexSearch::new(session, &checkpoint, request, Needs::One);
+            let mut search = IndexSearch::new(session, &checkpoint, request, needs);
             let Some(entries) = search.entries(false, &()).await else {
-                return self.scan(session).await;
+                return match needs {
+                    Needs::One => self.scan(session).await,
+                    Needs::Two => self.scan_verified(session).await,
+                };
             };
             if self.take(self.last, entries) {
                 return Ok(&self.found);
             }
+        }
+    }
+
+    async fn scan_verified(
+        &mut self,
+        session: &Session,
+    ) -> Result<&[(Hash, v1::Envelope)], Failure> {
+        let (mut overlap, mut start) = (self.last, self.last.map_or(0, |(leaf, _)| leaf));
+        loop {
+            let page = page(session, start, PAGE, false).await?;
+            let is_end = page.entries.is_empty();
+            start = match self.take(overlap.take(), page.entries) {
+                true if is_end => return Ok(&self.found),
+                true => page.next_leaf,
+                false => 0,
+            };
         }
     }
 

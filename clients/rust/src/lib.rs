@@ -13,6 +13,7 @@
 //! |---|---|---|
 //! | writing | `single` | one entry, which is not recorded twice if the program is run again |
 //! | | `keyed` | one entry with an idempotency key, which is never recorded twice |
+//! | | `kv` | values under names: putting them, and their proofs |
 //! | | `in_order` | many entries that the ledger accepts only in one order |
 //! | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 //! | | `inbox` | drafts and other messages that travel through the nodes |
@@ -80,6 +81,8 @@ mod inclusion;
 pub mod index;
 #[doc(alias = "idempotency")]
 pub mod keyed;
+#[doc(alias = "register")]
+pub mod kv;
 mod members_only;
 pub mod nodes;
 mod not_grpc;

@@ -8,8 +8,8 @@
 //! There is no network here, and no clock: the same functions run in nodes, in Python and in browsers.
 //!
 //! - Messages: [`read`] encodes them from JSON, [`write`](mod@write) shows them as JSON.
-//! - Proofs: [`proof`] verifies a proof file and shows what it proves, with the facts of a [`code`] or
-//!   a [`lottery`], and values of the `map` as their messages. [`newer`] tells a later version from an
+//! - Proofs: [`proof`] verifies a proof file and shows what it proves, with the facts of a [`code`],
+//!   a [`lottery`] or a name (`kv`), and values of the `map` as their messages. [`newer`] tells a later version from an
 //!   invalid proof.
 //! - Entries: [`mentions`] finds the authors that a body names.
 //! - Settings that the command and the packages share: [`lottery_rules`], [`gate_policy`].
@@ -22,6 +22,7 @@
 pub mod code;
 pub mod duration;
 pub mod gate_policy;
+mod kv;
 pub mod lottery;
 pub mod lottery_rules;
 mod map;

@@ -1,6 +1,6 @@
 //! Which message the map holds under a key.
 
-use cairn_ledger::{allowance, code, evidence, lottery, members, signers, upgrade};
+use cairn_ledger::{allowance, code, evidence, kv, lottery, members, signers, upgrade};
 use cairn_proto::schema::{Described as _, Schema};
 use cairn_proto::v1;
 
@@ -16,6 +16,7 @@ pub(crate) fn schema_of(namespace: &str, key: &[u8]) -> Option<&'static Schema> 
         upgrade::NAMESPACE => v1::RulesChange::schema(),
         allowance::NAMESPACE => v1::AuthorHour::schema(),
         evidence::NAMESPACE => v1::EvidenceState::schema(),
+        kv::NAMESPACE => v1::KvState::schema(),
         code::ERASED_NAMESPACE => v1::ErasedState::schema(),
         code::erasures::ERASED_KINDS_NAMESPACE => v1::ErasedKinds::schema(),
         lottery::NAMESPACE | lottery::BRIEF_NAMESPACE | lottery::ATTEMPT_NAMESPACE => {

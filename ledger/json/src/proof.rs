@@ -12,13 +12,15 @@ use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, not_shown};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::{Checked, Opening};
 use cairn_ledger::lottery::facts::ApplicantFacts;
-use cairn_ledger::verify::{self, ProofFileError, VerifiedEntry, VerifiedValue, VerifyError};
+use cairn_ledger::verify::{
+    self, ProofFileError, VerifiedEntry, VerifiedName, VerifiedValue, VerifyError,
+};
 use cairn_proto::schema::Described;
 use cairn_proto::v1::{self, SignaturePurpose};
 use serde_json::{Value, json};
 
 use crate::map::schema_of;
-use crate::{code, joined, lottery, newer, words, write};
+use crate::{code, joined, kv, lottery, newer, words, write};
 
 /// How many chains are kept.
 const MAX_CACHED_CHAINS: usize = 8;
@@ -90,7 +92,15 @@ pub fn verify_at(
         return Err(Unproven::NoRow);
     } else if let Some(receipt) = &file.map_receipt {
         let value = verify::map_receipt(&chain, receipt).map_err(Unproven::Proof)?;
-        map_value_at(&chain, &value, now_ms)
+        match &file.earlier_states[..] {
+            [] => map_value_at(&chain, &value, now_ms),
+            earlier => {
+                let states = verify::code_history(&value, earlier).map_err(Unproven::Proof)?;
+                code_history_at(&chain, &value, &states, now_ms)
+            }
+        }
+    } else if let Some(proof) = &file.kv {
+        name(&verify::kv(&chain, proof).map_err(Unproven::Proof)?)
     } else {
         let receipt = file.receipt.unwrap_or_default();
         let shown = (!file.body.is_empty()).then_some(&file.body[..]);
@@ -176,6 +186,25 @@ pub fn listed(listed: &v1::Entry, verified: &VerifiedEntry) -> Value {
 /// A verified value of the map, or its absence, and what it means at `now_ms`.
 pub fn map_value_at(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
     joined(stored(value), map_facts(chain, value, now_ms))
+}
+
+/// Like [`map_value_at`] for a health code, with all its verified `states`.
+pub fn code_history_at(
+    chain: &Chain,
+    value: &VerifiedValue,
+    states: &[v1::CodeState],
+    now_ms: u64,
+) -> Value {
+    let mut shown = map_value_at(chain, value, now_ms);
+    shown["states"] = states.iter().map(to_json).collect();
+    joined(shown, limits(&not_shown::of_code_history()))
+}
+
+/// The verified versions under a name, or their absence.
+pub fn name(name: &VerifiedName) -> Value {
+    let mut shown = kv::facts(name);
+    shown["certificate"] = certificate(&name.checkpoint);
+    joined(shown, limits(&not_shown::of_name(name)))
 }
 
 /// What a verified value of the map means at `now_ms`, without the value itself.

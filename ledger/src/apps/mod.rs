@@ -3,9 +3,11 @@
 //! - `lottery`: rosters, seeds, draws, prizes, and applicants' proofs.
 //! - `health_codes`: the status of codes, and field journals.
 //! - `evidence`: records the hash of a document. It is the smallest example of a rule.
+//! - `kv`: values under an author's names, with their versions.
 //! - `spelling`: normalises names and document numbers, for lotteries and health codes.
 
 pub mod evidence;
 pub(crate) mod health_codes;
+pub mod kv;
 pub mod lottery;
 pub mod spelling;

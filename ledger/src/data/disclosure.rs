@@ -24,6 +24,7 @@ fn repeated(kind: EntryKind) -> Repeated {
         StatusChunk => Only(&["order_id", "first_change"]),
         Appeal => Only(&["order_id"]),
         Evidence => Only(&["hash"]),
+        NamedValue => Only(&["name_hash", "version"]),
         BodyErasure => Only(&["entry_ids", "kind", "through_height"]),
         // The roster has the row, and so its path.
         Redemption => Only(&[

@@ -14,7 +14,7 @@
 use cairn_proto::v1;
 
 /// The newest edition that this program knows.
-pub(crate) const NEWEST: u32 = 7;
+pub(crate) const NEWEST: u32 = 8;
 
 // Edition 2
 
@@ -115,6 +115,17 @@ pub const RECOGNITION_ACTS: Feature = Feature::since(7);
 /// An open appeal that an authority has filed does not keep another office from filing one.
 pub const UNBLOCKED_APPEALS: Feature = Feature::since(7);
 
+// Edition 8. Before it, nodes admit what its rules for codes forbid, and blocks note that for the monitor.
+
+/// Authors can put values under names ([`crate::kv`]).
+pub(crate) const NAMED_VALUES: Feature = Feature::since(8);
+/// Check-ins also count for a code that has expired, so that it can be released and then renewed.
+pub const CHECK_INS_AFTER_EXPIRY: Feature = Feature::since(8);
+/// Neither an authority nor the order's approver can block or displace an appeal with one of its own.
+pub const PROTECTED_APPEALS: Feature = Feature::since(8);
+/// Only a mandate that could have made a rejection or a recognition can end or replace it.
+pub const ENDS_NEED_MANDATE: Feature = Feature::since(8);
+
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]
 pub struct Edition(u32);
@@ -191,8 +202,13 @@ mod tests {
 
     #[test]
     fn a_feature_that_stands_for_a_field_has_the_edition_of_that_field() {
-        for (feature, name) in [(FIRST_NUMBER, "first_number"), (UNIT_LISTS, "units")] {
-            let mut fields = v1::LotteryOpen::schema().fields.iter();
+        for (feature, name) in [
+            (FIRST_NUMBER, "first_number"),
+            (UNIT_LISTS, "units"),
+            (NAMED_VALUES, "name_hash"),
+        ] {
+            let bodies = [v1::LotteryOpen::schema(), v1::NamedValue::schema()];
+            let mut fields = bodies.iter().flat_map(|body| body.fields);
             let since = fields.find(|it| it.name == name).map(|it| it.since);
             assert_eq!(since, Some(feature.first_edition()), "{name}");
         }

@@ -1,13 +1,13 @@
 //! The table of entry kinds. It is the only list of all kinds.
 //!
 //! Before a rule is called, the entry's body is decoded and compared with the envelope's subject.
-//! Each rule is in the module of its row: `lottery::rules`, `code::rules`, `evidence`, `members`,
+//! Each rule is in the module of its row: `lottery::rules`, `code::rules`, `evidence`, `kv`, `members`,
 //! `authors` or `upgrade`.
 
 use cairn_proto::v1::{EntryKind, RejectReason, Visibility};
 
 use crate::apps::health_codes::code;
-use crate::apps::{evidence, lottery};
+use crate::apps::{evidence, kv, lottery};
 use crate::data::edition::Edition;
 use crate::data::state::StateError;
 use crate::governance::{authors, members, upgrade};
@@ -18,9 +18,10 @@ use crate::runtime::rule::AuthenticatedEntry;
 pub use crate::runtime::rule::Explainer;
 pub use crate::runtime::rule::Kind;
 
-static APPS: [&[Kind]; 6] = [
+static APPS: [&[Kind]; 7] = [
     &lottery::rules::KINDS,
     &evidence::KINDS,
+    &kv::KINDS,
     &code::rules::KINDS,
     &members::KINDS,
     &authors::KINDS,
@@ -116,7 +117,9 @@ mod tests {
 
     /// Whether a field of this message, or of one inside it, points to a person.
     fn is_personal(message: &Schema) -> bool {
-        const WORDS: [&str; 6] = ["code", "codes", "blind", "holder", "holders", "identity"];
+        const WORDS: [&str; 7] = [
+            "code", "codes", "blind", "salt", "holder", "holders", "identity",
+        ];
         message.fields.iter().any(|field| match field.kind {
             schema::Kind::Message(inner) => is_personal(inner),
             schema::Kind::Bytes => field.name.split('_').any(|word| WORDS.contains(&word)),

@@ -4,6 +4,9 @@
 //! these kinds run as in a block, on a small state of their own that begins with the genesis. Of other kinds, only the
 //! part of the rule runs that asks who may sign. Nothing here is a second copy of a rule.
 //!
+//! Nothing else depends on recognitions and rejections of orders, so an authority that restricts such a body only
+//! hides the state of that subject. Later entries about it are checked for mandate and approval.
+//!
 //! Not checked: what an entry does to codes, appeals and prizes; who decides an appeal; quotas; and whether a rejected
 //! entry was rightly rejected. [`crate::lottery::replay`] checks the entries of lotteries.
 
@@ -26,11 +29,16 @@ use crate::runtime::{rule, signers};
 /// The state has the map's values without its pages. Without a cache, any root but that of the empty map reads them.
 const ANY_ROOT: Hash = Hash([1; 32]);
 
+/// Only this state has the namespace. Its keys are the subjects of withheld bodies.
+const WITHHELD_NAMESPACE: &str = "withheld";
+
 /// How much of a kind's rule runs.
 #[derive(PartialEq)]
 enum Extent {
     /// All of it. Later entries depend on what it writes.
     Whole,
+    /// All of it, unless a body with its subject was withheld.
+    WholeIfKnown,
     /// Who may make an entry about codes.
     Authorisation,
     /// Only what holds for all entries: that their signers are registered, and that they have not expired.
@@ -44,14 +52,14 @@ fn extent(kind: EntryKind) -> Extent {
         AuthorRegister | AuthorRekey | AuthorRevoke | RulesChange => Extent::Whole,
         MembershipPreparation | MembershipChange | MembershipRestart => Extent::Whole,
         MandateGrant | MandateRevoke | RegionRule | StatusOrder => Extent::Whole,
-        Recognition | RecognitionRevoke | OrderRejection => Extent::Whole,
+        Recognition | RecognitionRevoke | OrderRejection => Extent::WholeIfKnown,
         CodeIssue | StatusChunk | CheckIn | Appeal | Decision | BodyErasure => {
             Extent::Authorisation
         }
         LotteryOpen | RosterChunk | RosterFreeze | RosterCorrection | DiceRoll => Extent::Signers,
         SeedContribution | BeaconRound | BatchResult | LotteryCertify => Extent::Signers,
         LotteryVoid | Objection | Ruling | Promotion | Redemption | UnitChoices => Extent::Signers,
-        Evidence | Unspecified => Extent::Signers,
+        Evidence | NamedValue | Unspecified => Extent::Signers,
     }
 }
 
@@ -63,8 +71,9 @@ pub fn needs_body(kind: EntryKind) -> bool {
 /// The result for one entry.
 #[derive(Debug)]
 pub enum Verdict {
-    /// It passes, and changes the state of the check like this.
-    Passes(Writes),
+    /// It passes, and changes the state of the check like this. The text says why a later edition would reject it, or
+    /// is empty.
+    Passes(Writes, String),
     /// The rules reject it, although the ledger has accepted it.
     Violates(Rejection),
     /// The check [needs its body](needs_body).
@@ -112,10 +121,11 @@ pub fn check(
     if let Err(rejection) = split_outcome(decide(&mut ctx, epochs, header, &entry))? {
         return Ok(Verdict::Violates(rejection));
     }
+    let tolerated = ctx.take_tolerated();
     for (key, value) in ctx.into_map_changes() {
         overlay.put(keyspace::key(keyspace::MAP_VALUE, &[&key.0]), value);
     }
-    Ok(Verdict::Passes(overlay.into_writes()))
+    Ok(Verdict::Passes(overlay.into_writes(), tolerated))
 }
 
 fn decide(
@@ -140,6 +150,16 @@ fn decide(
         Extent::Whole => {
             members::assume_certified(ctx)?;
             Ok(kinds::apply(ctx, &entry)??)
+        }
+        Extent::WholeIfKnown => {
+            let subject = &entry.envelope.subject;
+            if entry.body.is_empty() {
+                ctx.map_put(WITHHELD_NAMESPACE, subject, entry.id.to_bytes());
+            }
+            match ctx.map_get(WITHHELD_NAMESPACE, subject)? {
+                Some(_) => code::rules::authorise(ctx, &entry),
+                None => Ok(kinds::apply(ctx, &entry)??),
+            }
         }
         Extent::Authorisation => code::rules::authorise(ctx, &entry),
         Extent::Signers => Ok(()),

@@ -84,6 +84,10 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.CodeStatusService/GetHistory",          INSIDERS, Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.CodeStatusService/ListOrders",          ALL,      Export, Members, Messages::One,  Responses::One),
 
+    row("/cairn.v1.KvService/GetValue",                    ALL,      Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/ListVersions",                ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/BatchGetVersions",            ALL,      Export, Members, Messages::One,  Responses::One),
+
     // Each request is signed by an author, which the method checks. Reading is `Write` work, too, so that a
     // crowd of readers cannot block offices' access to their drafts.
     row("/cairn.v1.InboxService/SendMessage",              WRITERS,  Write,  Members, Messages::One,  Responses::One),

@@ -37,6 +37,7 @@ use cairn_proto::v1::audit_service_server::AuditServiceServer;
 use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;
 use cairn_proto::v1::inbox_service_server::InboxServiceServer;
 use cairn_proto::v1::index_service_server::IndexServiceServer;
+use cairn_proto::v1::kv_service_server::KvServiceServer;
 use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
 use cairn_proto::v1::lottery_service_server::LotteryServiceServer;
 use cairn_proto::v1::maintenance_service_server::MaintenanceServiceServer;
@@ -214,6 +215,11 @@ impl ApiServer {
             let inbox = InboxServiceServer::new(inbox::InboxApi(member.inbox.clone()));
             let largest = MAX_MESSAGE_BYTES + MAX_REQUEST;
             routes = routes.add_service(inbox.max_decoding_message_size(largest));
+            let kv = KvServiceServer::new(services::kv::KvApi {
+                backend: backend.clone(),
+                restricted: restricted.clone(),
+            });
+            routes = routes.add_service(kv.max_decoding_message_size(MAX_REQUEST));
             let (backend, index) = (backend.clone(), member.index.clone());
             let index = IndexServiceServer::new(services::index::IndexApi {
                 backend,
@@ -221,7 +227,11 @@ impl ApiServer {
                 restricted,
             });
             routes = routes.add_service(index.max_decoding_message_size(MAX_REQUEST));
-            services.extend(["cairn.v1.InboxService", "cairn.v1.IndexService"]);
+            services.extend([
+                "cairn.v1.InboxService",
+                "cairn.v1.IndexService",
+                "cairn.v1.KvService",
+            ]);
         }
         if callers.see_restricted() && self.member.is_some() {
             let audit = AuditServiceServer::new(audit::AuditApi {

@@ -17,7 +17,7 @@ use crate::pins::Pins;
 use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant};
 
 /// Messages that JSON has as the text of a proof file.
-const PROOFS: [&str; 3] = ["Receipt", "MapReceipt", "ApplicantProof"];
+const PROOFS: [&str; 4] = ["Receipt", "MapReceipt", "ApplicantProof", "KvProof"];
 
 /// The description, as text.
 pub fn description(

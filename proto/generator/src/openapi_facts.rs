@@ -10,6 +10,7 @@ pub fn added_properties(answer: &str) -> Map<String, Value> {
         "GetMapProofResponse" => vec![proof(), stored(), code(), lottery()],
         "GetLotteryResponse" => vec![proof(), lottery()],
         "GetApplicantProofResponse" => vec![proof(), lottery(), applicant()],
+        "GetValueResponse" | "ListVersionsResponse" => vec![proof(), version(), kv()],
         "BatchGetStatusResponse" => vec![json!({
             "codes": { "type": "array", "items": named("CodeFacts"), "description": "One for each code, in the order of the request." },
             "certificate": named("CertificateFacts"),
@@ -48,6 +49,7 @@ pub fn added_schemas() -> Map<String, Value> {
         "CertificateFacts": certificate,
         "CodeFacts": object(code()),
         "ApplicantResult": result(),
+        "VersionFacts": object(version()),
     }))
 }
 
@@ -87,6 +89,37 @@ fn code() -> Value {
         "set_by_order": optional("string", "The order that set the status, unless it has ended."),
         "ended_order": optional("string", "The order that lapsed, or from which check-ins released the code."),
         "released_at_leaf": optional("integer", "The check-in that released the code."),
+    })
+}
+
+fn version() -> Value {
+    json!({
+        "version": of("integer", "The number of the version. 0: the name has none."),
+        "state": {
+            "type": "string",
+            "enum": ["present", "withheld", "erased", "absent"],
+            "description": "Withheld: the value is restricted, and is not shown on this listener.",
+        },
+        "value": optional("string", "The value in hex, if it is present."),
+        "text": optional("string", "The same as text, if it is UTF-8."),
+        "is_public": optional("boolean", "Whether everybody may read the value."),
+        "commitment": optional("string", "The hash of the entry's body."),
+        "entry_id": optional("string", "The entry of the version."),
+        "leaf_index": optional("integer", "Its index in the log."),
+        "timestamp_ms": optional("integer", "Timestamp of its block."),
+        "signed_by": optional("string", "The key with which the author signed it."),
+        "erased_at_leaf": optional("integer", "The erasure, if the value is erased."),
+    })
+}
+
+fn kv() -> Value {
+    json!({
+        "kind": { "type": "string", "enum": ["kv"] },
+        "author": of("string", "The author's id."),
+        "author_name": optional("string", "The author's name. Null: no author has this id."),
+        "name": of("string", "The name."),
+        "versions": { "type": "array", "items": named("VersionFacts"), "description": "The proven versions, from the oldest to the latest." },
+        "has_all_versions": of("boolean", "Whether they begin with version 1."),
     })
 }
 

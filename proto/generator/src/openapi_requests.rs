@@ -36,6 +36,7 @@ pub fn with_example(mut schema: Value, name: &str) -> Value {
     let example = match name {
         "namespace" => json!("evidence"),
         "key" => json!(ID),
+        "name" => json!("licence/17"),
         "from_ms" => json!(1_780_272_000_000_u64),
         "to_ms" => json!(1_782_864_000_000_u64),
         "page_size" => json!(20),
@@ -61,6 +62,7 @@ pub fn body_example(request: &str) -> Option<Value> {
     Some(match request {
         "SubmitEntryRequest" | "CheckEntryRequest" => json!({ "entry": entry }),
         "BatchGetStatusRequest" => json!({ "codes": [ID] }),
+        "BatchGetVersionsRequest" => json!({ "name_hashes": [ID] }),
         "ListLeavesRequest" => json!({ "kinds": ["lottery-open"] }),
         "BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => {
             json!({ "leaf_indexes": [0, 17] })

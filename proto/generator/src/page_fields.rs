@@ -16,9 +16,10 @@ use crate::{Docs, ENUMS, VALUES, constant};
 pub const PATH: &str = "web/page/fields.ts";
 
 /// The values of the map that the page reads. They have no labels.
-const STATES: [&str; 4] = [
+const STATES: [&str; 5] = [
     "AuthorKey",
     "EvidenceState",
+    "MandateState",
     "ObjectionState",
     "StandingObjections",
 ];

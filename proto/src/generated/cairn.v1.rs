@@ -109,6 +109,8 @@ pub enum EntryKind {
     UnitChoices = 15,
     /// Body: Evidence.
     Evidence = 20,
+    /// Body: NamedValue. Since edition 8.
+    NamedValue = 21,
     /// Body: CodeIssue.
     CodeIssue = 30,
     /// Body: StatusOrder.
@@ -174,6 +176,7 @@ impl EntryKind {
             Self::RosterCorrection => "ENTRY_KIND_ROSTER_CORRECTION",
             Self::UnitChoices => "ENTRY_KIND_UNIT_CHOICES",
             Self::Evidence => "ENTRY_KIND_EVIDENCE",
+            Self::NamedValue => "ENTRY_KIND_NAMED_VALUE",
             Self::CodeIssue => "ENTRY_KIND_CODE_ISSUE",
             Self::StatusOrder => "ENTRY_KIND_STATUS_ORDER",
             Self::StatusChunk => "ENTRY_KIND_STATUS_CHUNK",
@@ -216,6 +219,7 @@ impl EntryKind {
             "ENTRY_KIND_ROSTER_CORRECTION" => Some(Self::RosterCorrection),
             "ENTRY_KIND_UNIT_CHOICES" => Some(Self::UnitChoices),
             "ENTRY_KIND_EVIDENCE" => Some(Self::Evidence),
+            "ENTRY_KIND_NAMED_VALUE" => Some(Self::NamedValue),
             "ENTRY_KIND_CODE_ISSUE" => Some(Self::CodeIssue),
             "ENTRY_KIND_STATUS_ORDER" => Some(Self::StatusOrder),
             "ENTRY_KIND_STATUS_CHUNK" => Some(Self::StatusChunk),
@@ -500,6 +504,8 @@ pub enum RejectReason {
     OrderNotInEffect = 69,
     /// The document is on the ledger already.
     EvidenceExists = 70,
+    /// The version is not the next one under this name: another entry came first. Since edition 8.
+    VersionConflict = 77,
     /// This region does not recognise this ledger.
     RecognitionUnknown = 71,
     /// This region has rejected this order before.
@@ -587,6 +593,9 @@ pub enum RejectReason {
     HearingRequired = 116,
     /// This region does not reject this order, so there is no rejection to end. Since edition 7.
     OrderRejectionUnknown = 117,
+    /// An authority, or an approver of the order, can file only the first appeal for a code against it. Another office
+    /// has to file this one. Since edition 8.
+    AppealByParty = 118,
 }
 impl RejectReason {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -659,6 +668,7 @@ impl RejectReason {
             Self::DecisionWrongOffice => "REJECT_REASON_DECISION_WRONG_OFFICE",
             Self::OrderNotInEffect => "REJECT_REASON_ORDER_NOT_IN_EFFECT",
             Self::EvidenceExists => "REJECT_REASON_EVIDENCE_EXISTS",
+            Self::VersionConflict => "REJECT_REASON_VERSION_CONFLICT",
             Self::RecognitionUnknown => "REJECT_REASON_RECOGNITION_UNKNOWN",
             Self::OrderRejectionExists => "REJECT_REASON_ORDER_REJECTION_EXISTS",
             Self::ErasureUnknown => "REJECT_REASON_ERASURE_UNKNOWN",
@@ -700,6 +710,7 @@ impl RejectReason {
             Self::UnitUnknown => "REJECT_REASON_UNIT_UNKNOWN",
             Self::HearingRequired => "REJECT_REASON_HEARING_REQUIRED",
             Self::OrderRejectionUnknown => "REJECT_REASON_ORDER_REJECTION_UNKNOWN",
+            Self::AppealByParty => "REJECT_REASON_APPEAL_BY_PARTY",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -771,6 +782,7 @@ impl RejectReason {
             "REJECT_REASON_DECISION_WRONG_OFFICE" => Some(Self::DecisionWrongOffice),
             "REJECT_REASON_ORDER_NOT_IN_EFFECT" => Some(Self::OrderNotInEffect),
             "REJECT_REASON_EVIDENCE_EXISTS" => Some(Self::EvidenceExists),
+            "REJECT_REASON_VERSION_CONFLICT" => Some(Self::VersionConflict),
             "REJECT_REASON_RECOGNITION_UNKNOWN" => Some(Self::RecognitionUnknown),
             "REJECT_REASON_ORDER_REJECTION_EXISTS" => Some(Self::OrderRejectionExists),
             "REJECT_REASON_ERASURE_UNKNOWN" => Some(Self::ErasureUnknown),
@@ -814,6 +826,7 @@ impl RejectReason {
             "REJECT_REASON_UNIT_UNKNOWN" => Some(Self::UnitUnknown),
             "REJECT_REASON_HEARING_REQUIRED" => Some(Self::HearingRequired),
             "REJECT_REASON_ORDER_REJECTION_UNKNOWN" => Some(Self::OrderRejectionUnknown),
+            "REJECT_REASON_APPEAL_BY_PARTY" => Some(Self::AppealByParty),
             _ => None,
         }
     }
@@ -4378,6 +4391,100 @@ pub mod audit_service_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// Puts the next version of a value under one of the author's names. Any author can submit it. cairn kv put fills in
+/// all fields from a name and a value.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NamedValue {
+    /// 32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it.
+    /// Since edition 8.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub name_hash: ::prost::bytes::Bytes,
+    /// The name, of 1 to 200 bytes. Since edition 8.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// 1 for a new name, and otherwise one more than its latest version. Since edition 8.
+    #[prost(uint64, tag = "3")]
+    pub version: u64,
+    /// The value, of 1 to 65,536 bytes. Since edition 8.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub value: ::prost::bytes::Bytes,
+    /// 32 bytes that nobody else can guess. Present exactly if the body is restricted. Since edition 8.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub salt: ::prost::bytes::Bytes,
+    /// Zeros, so that the length of a restricted body does not tell values apart. Since edition 8.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub padding: ::prost::bytes::Bytes,
+}
+/// The map's value under ("kv", name hash) for the latest version, and under ("kv", name hash ‖ version) for an earlier one.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KvState {
+    /// The number of the version, from 1. Since edition 8.
+    #[prost(uint64, tag = "1")]
+    pub version: u64,
+    /// 32 bytes: id of its entry. Since edition 8.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub entry_id: ::prost::bytes::Bytes,
+    /// Index in the log of its entry. Since edition 8.
+    #[prost(uint64, tag = "3")]
+    pub leaf_index: u64,
+    /// Timestamp of its block. Since edition 8.
+    #[prost(uint64, tag = "4")]
+    pub timestamp_ms: u64,
+    /// 32 bytes: body_hash of its entry. Since edition 8.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub commitment: ::prost::bytes::Bytes,
+    /// 32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub previous: ::prost::bytes::Bytes,
+}
+/// Proves offline the latest version under a name and any number of versions before it, or that the name has none.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KvProof {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The Author in the map, or its absence, under the checkpoint of the first page.
+    #[prost(message, optional, tag = "3")]
+    pub author_proof: ::core::option::Option<MapProof>,
+    /// The latest KvState in the map, or its absence, under that checkpoint.
+    #[prost(message, optional, tag = "4")]
+    pub latest: ::core::option::Option<MapProof>,
+    /// At least one. Together they have consecutive versions, from the latest one back.
+    #[prost(message, repeated, tag = "5")]
+    pub pages: ::prost::alloc::vec::Vec<KvPage>,
+}
+/// Consecutive versions under one name.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KvPage {
+    /// The newest first. Empty only if the name has none.
+    #[prost(message, repeated, tag = "1")]
+    pub versions: ::prost::alloc::vec::Vec<KvVersion>,
+    /// The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body.
+    #[prost(message, optional, tag = "2")]
+    pub erased_kinds: ::core::option::Option<MapProof>,
+    /// The certified checkpoint of this page's proofs.
+    #[prost(message, optional, tag = "3")]
+    pub checkpoint: ::core::option::Option<Checkpoint>,
+    /// As in Receipt.
+    #[prost(message, repeated, tag = "4")]
+    pub epoch_changes: ::prost::alloc::vec::Vec<EpochChange>,
+}
+/// One version under a name.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KvVersion {
+    /// Its state in the map.
+    #[prost(message, optional, tag = "1")]
+    pub state: ::core::option::Option<KvState>,
+    /// Its entry. The body is empty if it is withheld or erased.
+    #[prost(message, optional, tag = "2")]
+    pub entry: ::core::option::Option<SignedEntry>,
+    /// The entry's ErasedState in the map, or its absence. Present exactly if the body is empty.
+    #[prost(message, optional, tag = "3")]
+    pub erased: ::core::option::Option<MapProof>,
+}
 /// A member's cosignature of a checkpoint, sent to all other members.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CosignatureNotice {
@@ -4703,7 +4810,7 @@ pub struct ProofFile {
     /// Canonical bytes of the Genesis.
     #[prost(bytes = "bytes", tag = "1")]
     pub genesis: ::prost::bytes::Bytes,
-    /// A proof about an entry. Exactly one of the fields 2 to 4 is present.
+    /// A proof about an entry. Exactly one of the fields 2, 3, 4 and 6 is present.
     #[prost(message, optional, tag = "2")]
     pub receipt: ::core::option::Option<Receipt>,
     /// A proof about the map.
@@ -4715,6 +4822,12 @@ pub struct ProofFile {
     /// The entry's body. Only with a receipt, and optional.
     #[prost(bytes = "bytes", tag = "5")]
     pub body: ::prost::bytes::Bytes,
+    /// A proof about the values under a name.
+    #[prost(message, optional, tag = "6")]
+    pub kv: ::core::option::Option<KvProof>,
+    /// All previous states of a health code, newest first. Only with the map_receipt of that code, and optional.
+    #[prost(message, repeated, tag = "7")]
+    pub earlier_states: ::prost::alloc::vec::Vec<ReplacedState>,
 }
 /// Equivocations with the genesis that they start from: a verifier needs only the chain id. `cairn audit evidence`
 /// writes it as text (RFC 7468) with the label CAIRN EQUIVOCATIONS.
@@ -8879,6 +8992,541 @@ pub struct IntakeSettled {
     /// Why the entry was rejected. Unspecified: it was accepted.
     #[prost(enumeration = "RejectReason", tag = "5")]
     pub reason: i32,
+}
+/// The request of GetValue.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetValueRequest {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+}
+/// The answer of GetValue.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetValueResponse {
+    /// The proof.
+    #[prost(message, optional, tag = "1")]
+    pub proof: ::core::option::Option<KvProof>,
+}
+/// The request of ListVersions.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListVersionsRequest {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// next_from_version of the previous answer. 0: the first page.
+    #[prost(uint64, tag = "3")]
+    pub from_version: u64,
+}
+/// The answer of ListVersions.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListVersionsResponse {
+    /// The proof, with its first page. Only if from_version is 0.
+    #[prost(message, optional, tag = "1")]
+    pub proof: ::core::option::Option<KvProof>,
+    /// Otherwise the next page, which is to be appended to the pages of the proof.
+    #[prost(message, optional, tag = "2")]
+    pub page: ::core::option::Option<KvPage>,
+    /// from_version of the next request. 0: there are no more versions.
+    #[prost(uint64, tag = "3")]
+    pub next_from_version: u64,
+}
+/// The request of BatchGetVersions.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchGetVersionsRequest {
+    /// At most 1,000, 32 bytes each: as name_hash in NamedValue.
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    pub name_hashes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
+/// The answer of BatchGetVersions.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BatchGetVersionsResponse {
+    /// One for each name, in the order of the request.
+    #[prost(message, repeated, tag = "1")]
+    pub proofs: ::prost::alloc::vec::Vec<MapProof>,
+    /// The checkpoint of all proofs.
+    #[prost(message, optional, tag = "2")]
+    pub checkpoint: ::core::option::Option<Checkpoint>,
+}
+/// Generated client implementations.
+#[cfg(feature = "grpc")]
+pub mod kv_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The registers of authors, with proofs. To write to one, submit a NamedValue.
+    #[derive(Debug, Clone)]
+    pub struct KvServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl KvServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> KvServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> KvServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            KvServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns the latest version under a name with proof, or the proof that there is none.
+        /// HTTP: GET /api/v1/kv/{author}
+        pub async fn get_value(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetValueRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetValueResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.KvService/GetValue",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.KvService", "GetValue"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the versions under a name, from the latest one back, with the proof that none is missing.
+        /// HTTP: GET /api/v1/kv/{author}/versions
+        pub async fn list_versions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListVersionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListVersionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.KvService/ListVersions",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.KvService", "ListVersions"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns proofs of the latest KvState of many names under one checkpoint, without the values.
+        /// HTTP: POST /api/v1/kv
+        pub async fn batch_get_versions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BatchGetVersionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetVersionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.KvService/BatchGetVersions",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.KvService", "BatchGetVersions"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+#[cfg(feature = "grpc")]
+pub mod kv_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with KvServiceServer.
+    #[async_trait]
+    pub trait KvService: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns the latest version under a name with proof, or the proof that there is none.
+        /// HTTP: GET /api/v1/kv/{author}
+        async fn get_value(
+            &self,
+            request: tonic::Request<super::GetValueRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetValueResponse>,
+            tonic::Status,
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
+        /// Returns the versions under a name, from the latest one back, with the proof that none is missing.
+        /// HTTP: GET /api/v1/kv/{author}/versions
+        async fn list_versions(
+            &self,
+            request: tonic::Request<super::ListVersionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListVersionsResponse>,
+            tonic::Status,
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
+        /// Returns proofs of the latest KvState of many names under one checkpoint, without the values.
+        /// HTTP: POST /api/v1/kv
+        async fn batch_get_versions(
+            &self,
+            request: tonic::Request<super::BatchGetVersionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetVersionsResponse>,
+            tonic::Status,
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
+    }
+    /// The registers of authors, with proofs. To write to one, submit a NamedValue.
+    #[derive(Debug)]
+    pub struct KvServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> KvServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for KvServiceServer<T>
+    where
+        T: KvService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/cairn.v1.KvService/GetValue" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetValueSvc<T: KvService>(pub Arc<T>);
+                    impl<
+                        T: KvService,
+                    > tonic::server::UnaryService<super::GetValueRequest>
+                    for GetValueSvc<T> {
+                        type Response = super::GetValueResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetValueRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as KvService>::get_value(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetValueSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.KvService/ListVersions" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListVersionsSvc<T: KvService>(pub Arc<T>);
+                    impl<
+                        T: KvService,
+                    > tonic::server::UnaryService<super::ListVersionsRequest>
+                    for ListVersionsSvc<T> {
+                        type Response = super::ListVersionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListVersionsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as KvService>::list_versions(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListVersionsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.KvService/BatchGetVersions" => {
+                    #[allow(non_camel_case_types)]
+                    struct BatchGetVersionsSvc<T: KvService>(pub Arc<T>);
+                    impl<
+                        T: KvService,
+                    > tonic::server::UnaryService<super::BatchGetVersionsRequest>
+                    for BatchGetVersionsSvc<T> {
+                        type Response = super::BatchGetVersionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BatchGetVersionsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as KvService>::batch_get_versions(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BatchGetVersionsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for KvServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "cairn.v1.KvService";
+    impl<T> tonic::server::NamedService for KvServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
 }
 /// A group of rows that is drawn separately.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

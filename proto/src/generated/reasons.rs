@@ -4,6 +4,7 @@
 pub fn reject_reason(reason: RejectReason) -> &'static str {
     match reason {
         RejectReason::AllowanceSpent => "该单位本小时可提交的记录数已用完。请稍后再试。",
+        RejectReason::AppealByParty => "对这个健康码和这项赋码决定已经有过申诉。赋码机关和批准单位不能再提出，请到其他单位申诉。",
         RejectReason::AppealDecided => "这项申诉已有处理结果。",
         RejectReason::AppealOpen => "对这项赋码决定的申诉已在处理中。",
         RejectReason::AppealUnknown => "没有这项申诉。",
@@ -106,6 +107,7 @@ pub fn reject_reason(reason: RejectReason) -> &'static str {
         RejectReason::UnitTaken => "这套房源已被另一位中签者选定。",
         RejectReason::UnitUnknown => "房源清单上没有这个房号。",
         RejectReason::Unspecified => "没有被拒绝。",
+        RejectReason::VersionConflict => "这个名称已经有了更新的版本。请先查看最新内容。",
         RejectReason::VoidNotAbsent => "被列为缺席的单位没有缺席，或还有时间参与。",
         RejectReason::VoidRoundPending => "公共随机数可能已经公布。请先记入账本，再作废。",
     }

@@ -17,6 +17,7 @@ pub static ENTRY_KIND: Enum = Enum { values: &[
     Value { number: 14, name: "ROSTER_CORRECTION", doc: doc!("Body: RosterCorrection. Since edition 4."), label: label!("Correction of the list", "更正名单", ""), since: 4 },
     Value { number: 15, name: "UNIT_CHOICES", doc: doc!("Body: UnitChoices. Since edition 4."), label: label!("Choices of winners", "选房", ""), since: 4 },
     Value { number: 20, name: "EVIDENCE", doc: doc!("Body: Evidence."), label: label!("Record of a document", "文件存证", ""), since: 1 },
+    Value { number: 21, name: "NAMED_VALUE", doc: doc!("Body: NamedValue. Since edition 8."), label: label!("Value under a name", "登记事项", ""), since: 8 },
     Value { number: 30, name: "CODE_ISSUE", doc: doc!("Body: CodeIssue."), label: label!("Issue of health codes", "发放健康码", ""), since: 1 },
     Value { number: 31, name: "STATUS_ORDER", doc: doc!("Body: StatusOrder."), label: label!("Order", "赋码决定", ""), since: 1 },
     Value { number: 32, name: "STATUS_CHUNK", doc: doc!("Body: StatusChunk."), label: label!("Codes of an order", "赋码决定所列的健康码", ""), since: 1 },
@@ -128,6 +129,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 68, name: "DECISION_WRONG_OFFICE", doc: doc!("The author does not have the role that decides appeals in this region."), label: NO_LABEL, since: 1 },
     Value { number: 69, name: "ORDER_NOT_IN_EFFECT", doc: doc!("The order has not taken effect."), label: NO_LABEL, since: 1 },
     Value { number: 70, name: "EVIDENCE_EXISTS", doc: doc!("The document is on the ledger already."), label: NO_LABEL, since: 1 },
+    Value { number: 77, name: "VERSION_CONFLICT", doc: doc!("The version is not the next one under this name: another entry came first. Since edition 8."), label: NO_LABEL, since: 8 },
     Value { number: 71, name: "RECOGNITION_UNKNOWN", doc: doc!("This region does not recognise this ledger."), label: NO_LABEL, since: 1 },
     Value { number: 72, name: "ORDER_REJECTION_EXISTS", doc: doc!("This region has rejected this order before."), label: NO_LABEL, since: 1 },
     Value { number: 73, name: "ERASURE_UNKNOWN", doc: doc!("No earlier block has recorded this entry."), label: NO_LABEL, since: 1 },
@@ -169,6 +171,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 115, name: "UNIT_UNKNOWN", doc: doc!("The unit is not on the list to which the lottery committed. Since edition 5."), label: NO_LABEL, since: 5 },
     Value { number: 116, name: "HEARING_REQUIRED", doc: doc!("Another winner has chosen since. The row can lose its unit only after an objection against it, and the period in which it can answer. Since edition 5."), label: NO_LABEL, since: 5 },
     Value { number: 117, name: "ORDER_REJECTION_UNKNOWN", doc: doc!("This region does not reject this order, so there is no rejection to end. Since edition 7."), label: NO_LABEL, since: 7 },
+    Value { number: 118, name: "APPEAL_BY_PARTY", doc: doc!("An authority, or an approver of the order, can file only the first appeal for a code against it. Another office has to file this one. Since edition 8."), label: NO_LABEL, since: 8 },
 ] };
 pub(crate) static ENVELOPE: Schema = Schema { name: "Envelope", doc: doc!("The part of an entry that is signed. Its plain BLAKE3 is the entry id."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "chain_id", doc: doc!("32 bytes: chain id of the ledger that the entry is for."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -672,6 +675,45 @@ pub(crate) static STREAM_STATE_RESPONSE: Schema = Schema { name: "StreamStateRes
     Field { tag: 2, name: "records", doc: doc!("The next records, in the order of their keys."), label: NO_LABEL, kind: Kind::Message(&STATE_RECORD), repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::StreamStateResponse { fn schema() -> &'static Schema { &STREAM_STATE_RESPONSE } }
+pub(crate) static NAMED_VALUE: Schema = Schema { name: "NamedValue", doc: doc!("Puts the next version of a value under one of the author's names. Any author can submit it. cairn kv put fills in all fields from a name and a value."), label: label!("Value under a name", "登记事项", "在本单位的登记簿中，记下某个名称的最新内容。以前的版本仍然保留。"), fields: &[
+    Field { tag: 1, name: "name_hash", doc: doc!("32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it. Since edition 8."), label: label!("Hash of author and name", "单位和名称的指纹", "由单位编号和名称算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name, of 1 to 200 bytes. Since edition 8."), label: label!("Name", "名称", "名称可能被猜到，请勿写入个人信息。"), kind: Kind::String, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 3, name: "version", doc: doc!("1 for a new name, and otherwise one more than its latest version. Since edition 8."), label: label!("Version", "版本", "新名称是 1，以后每次加 1。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 4, name: "value", doc: doc!("The value, of 1 to 65,536 bytes. Since edition 8."), label: label!("Value", "内容", "这个名称的最新内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 5, name: "salt", doc: doc!("32 bytes that nobody else can guess. Present exactly if the body is restricted. Since edition 8."), label: label!("Salt", "随机数", "使别人无法猜出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 6, name: "padding", doc: doc!("Zeros, so that the length of a restricted body does not tell values apart. Since edition 8."), label: label!("Padding", "填充", "使别人无法从长度看出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+] };
+impl Described for crate::v1::NamedValue { fn schema() -> &'static Schema { &NAMED_VALUE } }
+pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The map's value under (\"kv\", name hash) for the latest version, and under (\"kv\", name hash ‖ version) for an earlier one."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "version", doc: doc!("The number of the version, from 1. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 2, name: "entry_id", doc: doc!("32 bytes: id of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 3, name: "leaf_index", doc: doc!("Index in the log of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 4, name: "timestamp_ms", doc: doc!("Timestamp of its block. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 5, name: "commitment", doc: doc!("32 bytes: body_hash of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 6, name: "previous", doc: doc!("32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvState { fn schema() -> &'static Schema { &KV_STATE } }
+pub(crate) static KV_PROOF: Schema = Schema { name: "KvProof", doc: doc!("Proves offline the latest version under a name and any number of versions before it, or that the name has none."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "author_proof", doc: doc!("The Author in the map, or its absence, under the checkpoint of the first page."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "latest", doc: doc!("The latest KvState in the map, or its absence, under that checkpoint."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "pages", doc: doc!("At least one. Together they have consecutive versions, from the latest one back."), label: NO_LABEL, kind: Kind::Message(&KV_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvProof { fn schema() -> &'static Schema { &KV_PROOF } }
+pub(crate) static KV_PAGE: Schema = Schema { name: "KvPage", doc: doc!("Consecutive versions under one name."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "versions", doc: doc!("The newest first. Empty only if the name has none."), label: NO_LABEL, kind: Kind::Message(&KV_VERSION), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "erased_kinds", doc: doc!("The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "checkpoint", doc: doc!("The certified checkpoint of this page's proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "epoch_changes", doc: doc!("As in Receipt."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvPage { fn schema() -> &'static Schema { &KV_PAGE } }
+pub(crate) static KV_VERSION: Schema = Schema { name: "KvVersion", doc: doc!("One version under a name."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "state", doc: doc!("Its state in the map."), label: NO_LABEL, kind: Kind::Message(&KV_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "entry", doc: doc!("Its entry. The body is empty if it is withheld or erased."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "erased", doc: doc!("The entry's ErasedState in the map, or its absence. Present exactly if the body is empty."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvVersion { fn schema() -> &'static Schema { &KV_VERSION } }
 pub(crate) static COSIGNATURE_NOTICE: Schema = Schema { name: "CosignatureNotice", doc: doc!("A member's cosignature of a checkpoint, sent to all other members."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "height", doc: doc!("Height of the header."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "header_hash", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -814,10 +856,12 @@ pub(crate) static APPLICANT_PROOF: Schema = Schema { name: "ApplicantProof", doc
 impl Described for crate::v1::ApplicantProof { fn schema() -> &'static Schema { &APPLICANT_PROOF } }
 pub(crate) static PROOF_FILE: Schema = Schema { name: "ProofFile", doc: doc!("A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as text (RFC 7468) with the label CAIRN PROOF."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "genesis", doc: doc!("Canonical bytes of the Genesis."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&GENESIS) },
-    Field { tag: 2, name: "receipt", doc: doc!("A proof about an entry. Exactly one of the fields 2 to 4 is present."), label: NO_LABEL, kind: Kind::Message(&RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "receipt", doc: doc!("A proof about an entry. Exactly one of the fields 2, 3, 4 and 6 is present."), label: NO_LABEL, kind: Kind::Message(&RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "map_receipt", doc: doc!("A proof about the map."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "applicant", doc: doc!("A proof about a lottery's row."), label: NO_LABEL, kind: Kind::Message(&APPLICANT_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "body", doc: doc!("The entry's body. Only with a receipt, and optional."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "kv", doc: doc!("A proof about the values under a name."), label: NO_LABEL, kind: Kind::Message(&KV_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "earlier_states", doc: doc!("All previous states of a health code, newest first. Only with the map_receipt of that code, and optional."), label: NO_LABEL, kind: Kind::Message(&REPLACED_STATE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ProofFile { fn schema() -> &'static Schema { &PROOF_FILE } }
 pub(crate) static EQUIVOCATION_FILE: Schema = Schema { name: "EquivocationFile", doc: doc!("Equivocations with the genesis that they start from: a verifier needs only the chain id. `cairn audit evidence` writes it as text (RFC 7468) with the label CAIRN EQUIVOCATIONS."), label: NO_LABEL, fields: &[
@@ -1250,6 +1294,36 @@ pub(crate) static INTAKE_SETTLED: Schema = Schema { name: "IntakeSettled", doc: 
     Field { tag: 5, name: "reason", doc: doc!("Why the entry was rejected. Unspecified: it was accepted."), label: NO_LABEL, kind: Kind::Enum(&REJECT_REASON), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::IntakeSettled { fn schema() -> &'static Schema { &INTAKE_SETTLED } }
+pub(crate) static GET_VALUE_REQUEST: Schema = Schema { name: "GetValueRequest", doc: doc!("The request of GetValue."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetValueRequest { fn schema() -> &'static Schema { &GET_VALUE_REQUEST } }
+pub(crate) static GET_VALUE_RESPONSE: Schema = Schema { name: "GetValueResponse", doc: doc!("The answer of GetValue."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "proof", doc: doc!("The proof."), label: NO_LABEL, kind: Kind::Message(&KV_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetValueResponse { fn schema() -> &'static Schema { &GET_VALUE_RESPONSE } }
+pub(crate) static LIST_VERSIONS_REQUEST: Schema = Schema { name: "ListVersionsRequest", doc: doc!("The request of ListVersions."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "from_version", doc: doc!("next_from_version of the previous answer. 0: the first page."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListVersionsRequest { fn schema() -> &'static Schema { &LIST_VERSIONS_REQUEST } }
+pub(crate) static LIST_VERSIONS_RESPONSE: Schema = Schema { name: "ListVersionsResponse", doc: doc!("The answer of ListVersions."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "proof", doc: doc!("The proof, with its first page. Only if from_version is 0."), label: NO_LABEL, kind: Kind::Message(&KV_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "page", doc: doc!("Otherwise the next page, which is to be appended to the pages of the proof."), label: NO_LABEL, kind: Kind::Message(&KV_PAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "next_from_version", doc: doc!("from_version of the next request. 0: there are no more versions."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListVersionsResponse { fn schema() -> &'static Schema { &LIST_VERSIONS_RESPONSE } }
+pub(crate) static BATCH_GET_VERSIONS_REQUEST: Schema = Schema { name: "BatchGetVersionsRequest", doc: doc!("The request of BatchGetVersions."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "name_hashes", doc: doc!("At most 1,000, 32 bytes each: as name_hash in NamedValue."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetVersionsRequest { fn schema() -> &'static Schema { &BATCH_GET_VERSIONS_REQUEST } }
+pub(crate) static BATCH_GET_VERSIONS_RESPONSE: Schema = Schema { name: "BatchGetVersionsResponse", doc: doc!("The answer of BatchGetVersions."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "proofs", doc: doc!("One for each name, in the order of the request."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "checkpoint", doc: doc!("The checkpoint of all proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetVersionsResponse { fn schema() -> &'static Schema { &BATCH_GET_VERSIONS_RESPONSE } }
 /// `SeedProfile`
 pub static SEED_PROFILE: Enum = Enum { values: &[
     Value { number: 0, name: "BEACON", doc: doc!("The contributions that came in time, and then a beacon's round that nobody could know before."), label: label!("With a public random number", "使用公共随机数", "参与截止后，用之后公布的公共随机数生成种子。逾期没有参与的单位列为缺席，摇号继续进行。"), since: 1 },
@@ -1722,6 +1796,9 @@ static MARKS: &[(&str, &str, Mark)] = &[
     ("Mandate", "max_duration_ms", Mark::Duration),
     ("MembershipRestart", "base_timestamp_ms", Mark::Time),
     ("MembershipRestart", "restarted_at_ms", Mark::Time),
+    ("NamedValue", "name_hash", Mark::Checksum),
+    ("NamedValue", "padding", Mark::Checksum),
+    ("NamedValue", "salt", Mark::Checksum),
     ("Recognition", "not_after_ms", Mark::Time),
     ("Redemption", "signed_at_ms", Mark::Time),
     ("RegionRule", "check_in_delay_ms", Mark::Duration),

@@ -9,8 +9,8 @@ use std::path::PathBuf;
 use clap::{CommandFactory as _, Parser, Subcommand};
 
 use crate::commands::{
-    audit, author, checkpoint, code, desk, entry, evidence, genesis, inbox, intake, key, lottery,
-    member, pass, proof, rules, tlog, trust,
+    audit, author, checkpoint, code, desk, entry, evidence, genesis, inbox, intake, key, kv,
+    lottery, member, pass, proof, rules, tlog, trust,
 };
 use crate::exit::Failure;
 use crate::global::Global;
@@ -143,6 +143,12 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         after_help = "Example:\n  cairn evidence show --file minutes.pdf --genesis genesis.bin"
     )]
     Evidence(evidence::Command),
+    /// Keep your own register: put values under names, and prove the latest one or all of them
+    #[command(
+        subcommand,
+        after_help = "Example:\n  cairn kv put licence/17 valid --public --key office.key --genesis genesis.bin"
+    )]
+    Kv(kv::Command),
     /// Fetch proofs as files, and verify such files offline
     #[command(
         subcommand,
@@ -211,6 +217,7 @@ impl Subject {
             Subject::Pass(command) => pass::run(global, command).await,
             Subject::Trust(command) => trust::run(global, command).await,
             Subject::Evidence(command) => evidence::run(global, command).await,
+            Subject::Kv(command) => kv::run(global, command).await,
             Subject::Proof(command) => proof::run(global, command).await,
             Subject::Checkpoint(command) => checkpoint::run(global, command).await,
             Subject::Tlog(command) => tlog::run(global, command).await,

@@ -5,9 +5,9 @@
 use std::fmt::Write as _;
 
 use cairn_client::form;
-use cairn_ledger::kinds;
+use cairn_ledger::{canonical, kinds};
 use cairn_proto::v1;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::output::{count, ledger_time, timestamp};
 
@@ -20,6 +20,15 @@ const MOMENT_MS: u64 = 100_000_000_000;
 /// What an entry says, as a draft shows it. `None` without its body.
 pub fn of_body(envelope: &v1::Envelope, body: &[u8]) -> Option<String> {
     let kind = kinds::of(envelope.kind()).filter(|_| body.len() as u64 == envelope.body_len)?;
+    if let (v1::EntryKind::NamedValue, Ok(put)) =
+        (kind.kind, canonical::decode::<v1::NamedValue>(body))
+        && let Ok(text) = str::from_utf8(&put.value)
+    {
+        // The form has the value in hex, and the padding.
+        return Some(of_value(
+            &json!({ "name": put.name, "version": put.version, "text": text }),
+        ));
+    }
     let form = form::filled(kind, body);
     Some(shortened(
         &form.unwrap_or_else(|error| format!("unreadable: {error}")),

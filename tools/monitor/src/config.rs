@@ -7,6 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_client::session::parse_hash;
 use cairn_client::{file, text};
 use cairn_json::duration;
+use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::audit::spikes::Unusual;
 use cairn_proto::v1::CodeStatus;
@@ -30,6 +31,8 @@ pub struct Config {
     pub(crate) order_codes: u32,
     pub(crate) order_statuses: Vec<CodeStatus>,
     pub(crate) unusual: Unusual,
+    /// After this time, an appeal is overdue. Without it, appeals cause no events.
+    pub(crate) appeal_overdue_ms: Option<u64>,
     /// The console comes first.
     pub(crate) outputs: Vec<Output>,
 }
@@ -64,6 +67,7 @@ struct ConfigFile {
     watch_keys: Vec<String>,
     orders: Orders,
     unusual_days: UnusualDays,
+    appeals: Option<Appeals>,
     file: Vec<FileOutput>,
     hook: Vec<HookOutput>,
     webhook: Vec<WebhookOutput>,
@@ -99,6 +103,12 @@ impl Default for UnusualDays {
             least: 100,
         }
     }
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Appeals {
+    overdue_days: u16,
 }
 
 #[derive(Deserialize)]
@@ -170,6 +180,10 @@ impl Config {
                 times: given.unusual_days.times.into(),
                 least: given.unusual_days.least,
             },
+            appeal_overdue_ms: given
+                .appeals
+                .as_ref()
+                .map(|it| u64::from(it.overdue_days) * DAY_MS),
             outputs: outputs(given, folder)?,
         })
     }

@@ -100,6 +100,12 @@ event_types! {
     OrderNotRecognised "order-not-recognised" Warning "A region rejected an order of another region or ledger, or ended that."
     RecognitionChanged "recognition-changed" Notice "A region recognised another ledger, or ended that."
     CodesRenewed "codes-renewed" Notice "An authority began to renew codes up to another time."
+    CodesExpired "codes-expired" Notice "Green codes expired, and had not been renewed."
+    AppealFiled "appeal-filed" Notice "An appeal was recorded."
+    AppealDecided "appeal-decided" Notice "An appeal was granted or rejected."
+    AppealOverdue "appeal-overdue" Warning "An appeal is not decided in time, or was granted and no correction has followed."
+    OpenCaseErased "open-case-erased" Warning "An erasure covers an appeal that is not decided, or the list of an order in force."
+    CheckStopped "check-stopped" Warning "A body is withheld, so signers, approvals and mandates of later entries are not checked."
 }
 
 /// Something that the monitor reports. Events contain no restricted data.

@@ -10,10 +10,12 @@ use crate::context::Context;
 use crate::copy::erased;
 use crate::event::EventType;
 use crate::peer::Peer;
-use crate::{compare, draws, resume, sync, unreplayed};
+use crate::{compare, draws, overdue, resume, sync, unreplayed};
 
 /// How often each node is asked for its certificate, and health is checked.
 pub(crate) const POLL_EVERY: Duration = Duration::from_secs(1);
+/// Each check reads all appeals.
+const APPEALS_EVERY: Duration = Duration::from_secs(10);
 /// How long the first blocks wait for the answers of all nodes. The quickest one may be left over from a restart.
 const FIRST_ANSWERS_WITHIN: Duration = Duration::from_secs(3);
 /// How often each node is asked for proofs of equivocation.
@@ -79,6 +81,14 @@ pub(crate) async fn keep_checking_unreplayed(context: &Context<'_>) -> Result<()
     loop {
         unreplayed::check(context).await?;
         sleep(POLL_EVERY).await;
+    }
+}
+
+pub(crate) async fn keep_checking_appeals(context: &Context<'_>) -> Result<(), Failure> {
+    caught_up(context).await;
+    loop {
+        overdue::check(context).await?;
+        sleep(APPEALS_EVERY).await;
     }
 }
 

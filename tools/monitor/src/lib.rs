@@ -21,6 +21,7 @@
 //! | | `rollback` | a lower block that was cosigned after a higher one |
 //! | | `draws` | draws lotteries again if the copy is not replayed |
 //! | | `unreplayed` | signers, approvals and mandates if the copy is not replayed |
+//! | | `overdue` | appeals that wait too long |
 //! | | `health` | silence, nodes that are away, a copy that stands still |
 //! | | `deliver` | events to files, hooks and webhooks |
 //! | | `context` | what the tasks share |
@@ -51,6 +52,7 @@ mod follow;
 mod health;
 mod metrics;
 mod monitor;
+mod overdue;
 mod peer;
 mod resume;
 mod rollback;

@@ -26,7 +26,7 @@ use crate::health::Health;
 use crate::metrics::Metrics;
 use crate::peer::{Peer, View};
 use crate::worker::Worker;
-use crate::{compare, deliver, draws, resume, sync, unreplayed};
+use crate::{compare, deliver, draws, overdue, resume, sync, unreplayed};
 
 /// The longest wait for one step of a node's turn, in timeouts of a call. With the usual timeout, it is enough for the
 /// 64 MiB that may lie between two certificates, at 2 Mbit/s.
@@ -218,6 +218,7 @@ impl<'a> Monitor<'a> {
             follow::keep_syncing(context).boxed_local(),
             follow::keep_resuming(context).boxed_local(),
             follow::keep_checking_unreplayed(context).boxed_local(),
+            follow::keep_checking_appeals(context).boxed_local(),
             follow::keep_drawing(context).boxed_local(),
             follow::keep_purging(context).boxed_local(),
         ];
@@ -263,6 +264,7 @@ impl<'a> Monitor<'a> {
         };
         let undrawn = draws::check_all(context, &reach).await?;
         unreplayed::check(context).await?;
+        overdue::check(context).await?;
         follow::vacuum(context).await;
         if !context.copy.with(erased::replace_pages).await? {
             context.console.note(ERASED_IN_USE);

@@ -16,8 +16,12 @@ pub(crate) async fn check(context: &Context<'_>) -> Result<(), Failure> {
     };
     let mut progress = context.public_check.borrow().clone();
     while progress.stopped.is_none() && progress.next_leaf < end {
-        let (chain, tip) = (context.copy.chain.clone(), tip.clone());
-        let step = move |db: &_| public_check::step(db, &chain, &tip, end);
+        let (chain, tip, since_ms) = (
+            context.copy.chain.clone(),
+            tip.clone(),
+            context.config.since_ms,
+        );
+        let step = move |db: &_| public_check::step(db, &chain, &tip, end, since_ms);
         progress = context.copy.with(step).await?;
         context.public_check.replace(progress.clone());
         context.recorded.notify_waiters();

@@ -118,6 +118,7 @@ function value({ name, type }: Read, value: number | Uint8Array, context: Contex
   if (typeof value === "number") return number(name, type, value, context);
   if (type in messages) return message(type, value, context);
   if (type === "text") return text(value);
+  if (name === "value") return shownValue(value);
   if (name === "digits") return value.join(" ");
   const isList = value.length > 32 && (AUTHOR.test(name) || ENTRY.test(name)) && value.length <= 32 * MOST;
   if (value.length > LONGEST && !isList) return t(`${count(value.length)} 字节`, `${count(value.length)} bytes`);
@@ -125,6 +126,16 @@ function value({ name, type }: Read, value: number | Uint8Array, context: Contex
   const each = hex(value).match(/.{1,64}/g) ?? [];
   if (AUTHOR.test(name)) return joined(each.map((key) => author(context.names, key)));
   return ENTRY.test(name) ? h("div", null, ...each.map(link)) : copyable(hex(value));
+}
+
+/** A value under a name. A text is in quotes, so that it cannot pass for a withheld one. */
+export function shownValue(value: Uint8Array): string {
+  try {
+    new TextDecoder("utf-8", { fatal: true }).decode(value);
+    return `“${text(value)}”`;
+  } catch {
+    return t(`${count(value.length)} 字节`, `${count(value.length)} bytes`);
+  }
 }
 
 function number(name: string, type: string, value: number, { lottery }: Context): string {

@@ -1,17 +1,18 @@
-// Verifies a proof file without a node, and says what it proves: an entry, a value of the map, an applicant's result, or
-// that members signed two ledgers.
+// Verifies a proof file without a node, and says what it proves: an entry, a value of the map, the values under a name, an
+// applicant's result, or that members signed two ledgers.
 
-import { Equivocations, ProofFile, type Value } from "../../generated/cairn.js";
+import { Equivocations, type Named, ProofFile, type Value } from "../../generated/cairn.js";
 import { type Names, names } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { attempts, influence, limits } from "../facts.js";
+import { enums } from "../fields.js";
 import { hex, numbers, read } from "../message.js";
 import { compare, notice, refused, shows, signed, terms, verdict } from "../parts.js";
 import { type Session, unanswered } from "../session.js";
 import { type Words, told, written } from "../standing.js";
 import { status } from "../terms.js";
 import { count, moment, stageName, t, titled } from "../words.js";
-import { content, lotteryOf, message } from "./content.js";
+import { content, lotteryOf, message, shownValue } from "./content.js";
 import { heading } from "./entry.js";
 import { detectOnly } from "./overview.js";
 
@@ -32,10 +33,11 @@ export async function proof(session: Session | null, bytes: Uint8Array): Promise
     }
     const same = session?.ledger.chainId === file.chainId ? session : null;
     const named: Names = same ? names(same) : async (key) => file.firstAuthor(key);
-    const [entry, value] = [file.entry(), file.value()];
+    const [entry, value, name] = [file.entry(), file.value(), file.named()];
+    const states = file.codeStates();
     const lottery = entry && same ? await lotteryOf(same, entry) : undefined;
     const proven = () =>
-      entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, named) : [];
+      entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, states, named) : name ? versions(name) : [];
     return () => h("div", { class: "result", "data-verdict": "verified" }, verified(file.codeStatus(Date.now())), which(), ...proven());
   } catch (error) {
     return failed(error);
@@ -88,7 +90,7 @@ function verified(code: string | undefined): HTMLElement {
 }
 
 /** A value of the map, as of the time of the proof. */
-function stored(file: ProofFile, value: Value, names: Names): Child[] {
+function stored(file: ProofFile, value: Value, states: Float64Array, names: Names): Child[] {
   const { certificate } = value;
   const when = moment(certificate.asOfMs);
   const facts = file.lottery()?.facts;
@@ -96,13 +98,49 @@ function stored(file: ProofFile, value: Value, names: Names): Child[] {
     ? t(`${when}，账本里有这一项。`, `The ledger had this on ${when}.`)
     : t(`${when}，账本里没有这一项。`, `The ledger did not have this on ${when}.`);
   return [
-    notice("care", h("p", null, h("strong", null, what), t("之后的变化不在这个文件里。", " Later changes are not in this file."))),
+    asOf(what),
     ...meaning(file, value, names),
+    states.length > 0 && history(states),
     ...(facts ? [attempts(facts), influence(facts)] : []),
     detectOnly(certificate),
-    shows([what], limits([...value.notShown, ...(facts?.notShown ?? [])])),
+    shows([what], limits([...value.notShown, ...(states.length > 0 ? ["renewals"] : []), ...(facts?.notShown ?? [])])),
     signed(certificate),
   ];
+}
+
+/** All states of a health code. Each has five numbers. */
+function history(states: Float64Array): HTMLElement {
+  const rows: [string, Child][] = [];
+  const colour = (number: number) => t(...(enums["CodeStatus"]?.[number] ?? ["", ""]));
+  for (let at = 0; at < states.length; at += 5) {
+    const [first = 0, from = 0, lapse = 0, then = 0, end = 0] = states.subarray(at);
+    const lapses = lapse > 0 && `${moment(lapse)} → ${colour(then)}`;
+    rows.push([moment(from), [colour(first), lapses, t(`有效至 ${moment(end)}`, `valid until ${moment(end)}`)].filter(Boolean).join(" · ")]);
+  }
+  return h("section", { class: "states" }, h("h3", null, t("全部状态", "All its states")), terms(rows));
+}
+
+/** The values under a name, the latest first. */
+function versions(named: Named): Child[] {
+  const [certificate, numbers, name] = [named.certificate(), named.numbers(), named.name()];
+  const [when, who] = [moment(certificate.asOfMs), named.author() ?? t("一个未登记的单位", "An office that is not registered")];
+  const rows: [string, Child][] = [];
+  for (let at = numbers.length / 3 - 1; at >= 0; at--) {
+    const [number = 0, leaf = 0, time = 0] = numbers.subarray(3 * at);
+    const [state, value] = [named.state(at), named.value(at)];
+    const said = value ? shownValue(value) : h("em", null, state === "erased" ? t("已清除", "erased") : t("不公开", "withheld"));
+    const recorded = h("a", { href: `#/entry/${leaf}` }, moment(time));
+    rows.push([t(`第 ${number} 版`, `Version ${number}`), h("div", { "data-state": state }, said, " · ", recorded)]);
+  }
+  const latest = numbers[numbers.length - 3];
+  const what = latest
+    ? t(`${when}，${who}在“${name}”下的最新内容是第 ${latest} 版。`, `On ${when}, the latest version of ${who} under “${name}” was number ${latest}.`)
+    : t(`${when}，${who}在“${name}”下没有内容。`, `On ${when}, ${who} had no value under “${name}”.`);
+  return [asOf(what), terms(rows), detectOnly(certificate), shows([what], limits(named.notShown())), signed(certificate)];
+}
+
+function asOf(what: string): HTMLElement {
+  return notice("care", h("p", null, h("strong", null, what), t("之后的变化不在这个文件里。", " Later changes are not in this file.")));
 }
 
 function meaning(file: ProofFile, { namespace, key, bytes, certificate }: Value, names: Names): Child[] {

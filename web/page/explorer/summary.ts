@@ -46,6 +46,8 @@ export function summary({ body, kind, subject, public: isPublic }: Entry, lotter
       return value("RulingDecision", number("decision"));
     case "status-order":
       return [value("CodeStatus", number("status")), t(`${count(number("count"))} 个码`, `codes: ${count(number("count"))}`), words("region"), words("reason")].join(" · ");
+    case "named-value":
+      return `${words("name")} · ${t(`第 ${number("version")} 版`, `version ${number("version")}`)}`;
     case "evidence":
       return words("title") || t(`指纹 ${subject.slice(0, 8)}…`, `hash ${subject.slice(0, 8)}…`);
     default:

@@ -11,7 +11,7 @@ import { status } from "../terms.js";
 import { age, language, moment, t, titled } from "../words.js";
 import { Changes } from "./changes.js";
 import type { Renewal } from "./renewal.js";
-import { released, restriction } from "./restriction.js";
+import { expired, released, restriction } from "./restriction.js";
 
 /** A pass that is older is shown with its age, also while the first renewal runs. */
 const FRESH_MS = 60_000;
@@ -79,11 +79,10 @@ export class Card {
     this.colour.show(heading(view));
     this.freshness.show(isLive ? live(certificate.asOfMs, held.label) : last(renewal, isTooOld));
     this.draw(hasPass ? `${certificate.hash} ${certificate.asOfMs} ${this.withSalt.checked}` : "");
-    const isRestricted = view.status === "yellow" || view.status === "red";
     this.below.show(
-      isRestricted && restriction(view, isRunning, this.session.ledger.overview, renewal.decision),
+      view.status === "expired" && expired(view, renewal.offices),
+      view.isRestricted && restriction(view, isRunning, this.session.ledger.overview, renewal.offices),
       released(view),
-      view.status === "expired" && h("p", null, t("请向发码部门申请续期或新码。", "Ask the issuing authority for a renewal or a new code.")),
     );
     this.proof.show(cautions(this.session), signed(certificate));
   }

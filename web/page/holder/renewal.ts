@@ -8,7 +8,7 @@ import { Unknown, fault } from "../answer.js";
 import { listen } from "../dom.js";
 import type { Session } from "../session.js";
 import { OLD_MS } from "../time.js";
-import { type Decision, decisionAt } from "./decision.js";
+import { learn, type Offices } from "./offices.js";
 import * as wallet from "./wallet.js";
 
 /** The mean time between renewals. */
@@ -24,8 +24,7 @@ export class Renewal {
   /** Why the last renewal brought no recent state; undefined if it did. */
   failure: Unknown | undefined;
   isRunning = false;
-  /** Who rejected the holder's appeal, if that is known. */
-  decision: Decision | undefined;
+  readonly offices: Offices = {};
   private arrivedMs: number;
   private failures = 0;
   private timer = 0;
@@ -98,16 +97,9 @@ export class Renewal {
       if (!this.signal.aborted) wallet.update(held.link, held.save(), this.arrivedMs);
       this.changed();
     }
-    await this.learnDecision();
-    return undefined;
-  }
-
-  /** A failure does not count: the pass is renewed, and a member that does not answer must not make that rarer. */
-  private async learnDecision(): Promise<void> {
+    // The pass is renewed, and a member that does not answer this must not make that rarer.
     const view = this.held.view(this.nowMs);
-    const leaf = view?.appeal === "rejected" ? view.decisionLeaf : undefined;
-    if (leaf === undefined || leaf === this.decision?.leaf || this.signal.aborted) return;
-    const found = await decisionAt(this.session, leaf);
-    if (!(found instanceof Unknown)) this.decision = found;
+    if (view && !this.signal.aborted) await learn(this.session, view, this.offices);
+    return undefined;
   }
 }

@@ -1,18 +1,18 @@
 // Why a code is yellow or red, how its holder is released, and whom to ask; and what has made it green again.
 
 import type { CodeRelease, CodeView, Order, Overview } from "../../generated/cairn.js";
-import { officeLink } from "../authors.js";
+import { officeLink, officeLinks } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { busy, notice, terms } from "../parts.js";
 import { role, status } from "../terms.js";
 import { listed, moment, named, t } from "../words.js";
-import type { Decision } from "./decision.js";
+import type { Offices } from "./offices.js";
 
 /** A telephone number within a text: at least five digits, as in the hotline 12345. */
 const TELEPHONE = /(\+?\d(?:[ -]?\d){4,})/;
 
 /** `isLoading`: what is missing may still come. */
-export function restriction(view: CodeView, isLoading: boolean, ledger: Overview, decision: Decision | undefined): Child {
+export function restriction(view: CodeView, isLoading: boolean, ledger: Overview, offices: Offices): Child {
   const { order } = view;
   const missing = () =>
     isLoading ? busy() : notice("unknown", h("p", null, t("这部分还不知道。请联网后更新。", "This is not known yet. Renew with a connection.")));
@@ -22,7 +22,18 @@ export function restriction(view: CodeView, isLoading: boolean, ledger: Overview
     h("section", null, h("h2", null, t("为什么？", "Why?")), order ? reasons(view, order) : missing()),
     h("section", null, h("h2", null, t("怎样解除？", "How am I released?")), release(view), !view.knowsRule && missing()),
     order &&
-      h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view, decision), howToAppeal(view, ledger)),
+      h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view, offices), howToAppeal(view, ledger)),
+  );
+}
+
+/** Whom to ask for a renewal. */
+export function expired({ isRestricted }: CodeView, { renewers = [] }: Offices): HTMLElement {
+  return h(
+    "div",
+    { "data-renewers": renewers.length },
+    h("p", null, t("请向发码部门申请续期或新码。", "Ask the issuing authority for a renewal or a new code.")),
+    renewers.length > 0 && terms([[t("可以续期的部门", "Who can renew it"), officeLinks(renewers)]]),
+    isRestricted && h("p", null, t("这个码仍受限制，解除之后才能续期。", "This code is still restricted. It can be renewed once it is released.")),
   );
 }
 
@@ -53,11 +64,12 @@ function reasons({ authority, status: present }: CodeView, order: Order): HTMLEl
 function release(view: CodeView): HTMLElement {
   const { release, untilMs, nextStatus, knowsRule } = view;
   const [when, next] = [moment(untilMs ?? 0), named(status, nextStatus)];
-  const lapses = nextStatus !== "expired";
+  const lapses = untilMs !== undefined && nextStatus !== "expired";
   const ways = [
     release && checkIns(release),
     lapses && t(`到 ${when}，自动转为${next}。`, `On ${when}, the code turns ${next.toLowerCase()} by itself.`),
-    knowsRule && !release && !lapses && t("只有发码部门作出新的赋码决定，才能解除。", "Only a new order of the authority releases it."),
+    knowsRule && !release && !lapses && untilMs !== undefined && t("只有发码部门作出新的赋码决定，才能解除。", "Only a new order of the authority releases it."),
+    knowsRule && !release && untilMs === undefined && t("赋码决定期满，或者发码部门作出新的决定，才能解除。", "Only the lapse of the order, or a new order, releases it."),
   ];
   return h("ul", { class: "ways" }, ...ways.map((way) => way && h("li", null, way)));
 }
@@ -84,24 +96,29 @@ function contact(order: Order): HTMLElement {
   return h("p", { class: "call" }, t("请联系：", "Contact: "), h("strong", null, ...linked));
 }
 
-/** How the holder's appeal stands, if there is one. */
-function appeal({ appeal, appealNumber: number, decisionLeaf = 0 }: CodeView, decision: Decision | undefined): Child {
-  const told = (kind: "wait" | "care", words: string, ...more: Child[]) => notice(kind, h("p", { "data-appeal": appeal }, words), ...more);
+/** How the newest appeal stands, if there is one. It may not be the holder's: any office can file one. */
+function appeal({ appeal, appealNumber: number, decisionLeaf = 0 }: CodeView, { appeal: filed, decision }: Offices): Child {
+  const by = terms([[t("提交单位", "Filed by"), filed?.leaf === number ? officeLink(filed.office) : t("还不知道", "not known yet")]]);
+  const told = (kind: "wait" | "care", words: string, ...more: Child[]) => notice(kind, h("p", { "data-appeal": appeal }, words), by, ...more);
   switch (appeal) {
     case "open":
-      return told("wait", t(`您的申诉（编号 ${number}）已受理，尚未处理。`, `Your appeal, number ${number}, is recorded and not decided yet.`));
+      return told(
+        "wait",
+        t(`申诉（编号 ${number}）已受理，尚未处理。`, `An appeal, number ${number}, is recorded and not decided yet.`),
+        h("p", null, t("如果这不是您的申诉，请带申诉书到处理申诉的单位。", "If it is not yours, take a written statement to the office that decides appeals.")),
+      );
     case "granted":
       return told(
         "wait",
         t(
-          `您的申诉（编号 ${number}）成立。发码部门更正之后，状态才会改变。`,
-          `Your appeal, number ${number}, was granted. The status changes when the authority has corrected it.`,
+          `申诉（编号 ${number}）成立。发码部门更正之后，状态才会改变。`,
+          `The appeal, number ${number}, was granted. The status changes when the authority has corrected it.`,
         ),
       );
     case "rejected":
       return told(
         "care",
-        t(`您的申诉（编号 ${number}）已被驳回。`, `Your appeal, number ${number}, was rejected.`),
+        t(`申诉（编号 ${number}）已被驳回。`, `The appeal, number ${number}, was rejected.`),
         decision?.leaf === decisionLeaf
           ? terms([
               [t("处理单位", "Decided by"), officeLink(decision.office)],

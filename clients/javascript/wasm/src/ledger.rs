@@ -215,7 +215,7 @@ impl Known {
     }
 }
 
-fn refused((reason, message): (RejectReason, String)) -> JsError {
+pub(crate) fn refused((reason, message): (RejectReason, String)) -> JsError {
     error_of("Refused", reason.short_name(), message)
 }
 
@@ -228,7 +228,7 @@ impl Known {
         certified.map_err(|why| answer.unproven(&why, newer::of_certificate(&why)))
     }
 
-    fn edition(&self) -> Result<u32, JsError> {
+    pub(crate) fn edition(&self) -> Result<u32, JsError> {
         let unknown =
             "no node has proven which edition of the rules the ledger uses; call size() first";
         self.edition.ok_or_else(|| error_of("Unknown", "", unknown))

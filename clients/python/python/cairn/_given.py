@@ -31,6 +31,12 @@ def json_of(what: str, fields: Mapping[str, Any]) -> str:
     return json.dumps(dict(fields), default=_written)
 
 
+def value_of(name: str, value: str | bytes) -> bytes:
+    if not isinstance(value, (str, bytes)):
+        raise Usage(f"the value of {name!r} must be text or bytes, not {type(value).__name__}")
+    return value.encode() if isinstance(value, str) else value
+
+
 def not_negative(what: str, number: int) -> int:
     if number < 0:
         raise Usage(f"{what} must be 0 or more, not {number}")

@@ -12,9 +12,9 @@ from typing import Any, Literal
 
 from . import _cairn
 from ._cairn import Key, Session
-from ._given import File, content_of, json_of, not_negative
+from ._given import File, content_of, json_of, not_negative, value_of
 from .errors import Unknown, Usage
-from .proof import Proof
+from .proof import NamedValue, Proof
 
 #: How many entries are read at once.
 PAGE = 500
@@ -36,6 +36,18 @@ class Status:
     detail: str
     #: Whether this call of `record` or `submit` recorded the entry. False: an earlier one did.
     is_new: bool = field(default=False, compare=False)
+
+
+@dataclass(frozen=True)
+class Written:
+    """A certified version under a name."""
+
+    #: From 1.
+    version: int
+    entry_id: str
+    leaf_index: int
+    #: Whether this call recorded it. False: another call had put the same value.
+    is_new: bool
 
 
 def _status(text: str) -> Status:
@@ -187,6 +199,44 @@ class Ledger:
     def receipt(self, entry: str | int) -> Proof:
         """Proves that an entry is recorded, by its id or its leaf index."""
         return _proof(self._session.prove_entry(str(entry)))
+
+    def put(self, name: str, value: str | bytes, key: Key, *, public: bool, if_version: int | None = None) -> Written:
+        """Puts a value under one of the author's own names, and waits until it is certified.
+
+        With `public=True`, everybody can read name and value for ever. Otherwise only auditors and the nodes' operators can
+        read the value, and it can be erased. Names can be guessed, so keep personal data out of them.
+
+        If the latest version has this value, nothing is recorded. `if_version` is the version that has to be the latest, or
+        0 for a new name. Raises `Refused` with the reason "VERSION_CONFLICT" if another value came first.
+        """
+        if_versions = {} if if_version is None else {name: if_version}
+        return self.put_many({name: value}, key, public=public, if_versions=if_versions)[name]
+
+    def put_many(
+        self, values: Mapping[str, str | bytes], key: Key, *, public: bool, if_versions: Mapping[str, int] | None = None
+    ) -> dict[str, Written]:
+        """Like `put` for many names. Each is decided by itself: after a conflict, the others are recorded."""
+        if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
+            raise Usage("the values must be a dictionary, and each name a text")
+        if not isinstance(public, bool):
+            raise Usage("public must be True or False")
+        expected = {name: not_negative("if_version", version) for name, version in (if_versions or {}).items()}
+        if expected.keys() - values.keys():
+            raise Usage("if_versions has a name that is not among the values")
+        puts = [(name, value_of(name, value), expected.get(name)) for name, value in values.items()]
+        return {name: Written(*written) for name, written in zip(values, self._session.put(puts, public, key))}
+
+    def get(self, author: str, name: str) -> NamedValue:
+        """Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys."""
+        return self._named(author, name, False)
+
+    def history(self, author: str, name: str) -> NamedValue:
+        """Like `get`, with all earlier versions and the proof that none is missing."""
+        return self._named(author, name, True)
+
+    def _named(self, author: str, name: str, is_history: bool) -> NamedValue:
+        proof = self._recent(self._session.prove_name(author, name, is_history))
+        return NamedValue(proof.file, proof.facts)
 
     def code(self, code: str) -> Proof:
         """Proves a health code's `effective_status`. `value` is the stored record, or None if it was never issued."""

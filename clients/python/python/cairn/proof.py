@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
+from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from . import _cairn
 from ._given import File, content_of, time_ms
-from .errors import Usage
+from .errors import Refused, Usage
 
 
 class Proof:
@@ -54,6 +56,62 @@ class Proof:
         return f"<cairn.Proof of kind {self.facts['kind']}>"
 
 
+@dataclass(frozen=True)
+class Version:
+    """One proven version under a name."""
+
+    #: From 1.
+    version: int
+    #: "withheld": it is restricted, and the node has not shown it.
+    state: Literal["present", "withheld", "erased"]
+    #: None unless the state is "present".
+    value: bytes | None
+    #: The value, if it is UTF-8.
+    text: str | None
+    is_public: bool
+    #: The hash of the entry's body.
+    commitment: str
+    entry_id: str
+    leaf_index: int
+    #: Of the entry's block, in milliseconds since 1970.
+    timestamp_ms: int
+
+
+class NamedValue(Proof):
+    """The proof of the latest version under a name, or that there is none. Iterate over it for its versions, oldest first."""
+
+    @property
+    def version(self) -> int:
+        """The number of the latest version. 0: the name has none."""
+        version: int = self.facts["version"]
+        return version
+
+    @property
+    def state(self) -> Literal["present", "withheld", "erased", "absent"]:
+        """Whether the proof shows the latest value."""
+        state: Literal["present", "withheld", "erased", "absent"] = self.facts["state"]
+        return state
+
+    @property
+    def value(self) -> bytes | None:
+        """The latest value. None: it is proven that there is none. Raises `Refused` if it is withheld or erased."""
+        if self.state in ("withheld", "erased"):
+            message = f"version {self.version} exists, but its value is {self.state}: read `state` first"
+            raise Refused(message, f"VALUE_{self.state.upper()}")
+        return None if self.state == "absent" else bytes.fromhex(self.facts["value"])
+
+    @property
+    def text(self) -> str | None:
+        """Like `value`, decoded as UTF-8."""
+        value = self.value
+        return None if value is None else value.decode()
+
+    def __iter__(self) -> Iterator[Version]:
+        for facts in self.facts["versions"]:
+            known = {field.name: facts[field.name] for field in fields(Version)}
+            yield Version(**{**known, "value": facts["value"] and bytes.fromhex(facts["value"])})
+
+
 def verify(
     file: bytes | File,
     chain_id: str,
@@ -74,7 +132,8 @@ def verify(
         raise Usage("without the salt from the applicant's receipt, nobody can verify whose row it is")
     content = content_of(file)
     opening = None if salt is None else (salt, identity, holder_key)
-    return Proof(content, json.loads(_cairn.verify(content, chain_id, opening, time_ms(now_ms))))
+    facts = json.loads(_cairn.verify(content, chain_id, opening, time_ms(now_ms)))
+    return (NamedValue if facts["kind"] == "kv" else Proof)(content, facts)
 
 
 def hash_document(document: bytes | File) -> str:

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::apps::health_codes::code;
 use crate::apps::lottery::caveat::Caveat;
 use crate::apps::lottery::facts::{ApplicantFacts, LotteryFacts};
-use crate::verifier::verify::VerifiedValue;
+use crate::verifier::verify::{VerifiedName, VerifiedValue};
 
 /// Something that a reader might take a proof to show. It is displayed as a clause that continues
 /// "it does not prove".
@@ -26,6 +26,12 @@ pub enum NotShown {
     Holder,
     /// Whose row it is, if it was not opened.
     RowOwner,
+    /// What a restricted value under a name is, if it is withheld or erased.
+    Value,
+    /// The versions under a name before those in the proof.
+    EarlierVersions,
+    /// When a health code was renewed, and whether it had expired before.
+    Renewals,
     /// Something about a lottery.
     Lottery(Caveat),
 }
@@ -41,6 +47,9 @@ impl NotShown {
             NotShown::Body => "body",
             NotShown::Holder => "holder",
             NotShown::RowOwner => "row-owner",
+            NotShown::Value => "value",
+            NotShown::EarlierVersions => "earlier-versions",
+            NotShown::Renewals => "renewals",
             NotShown::Lottery(caveat) => caveat.key(),
         }
     }
@@ -63,6 +72,11 @@ impl fmt::Display for NotShown {
             NotShown::Body => "the content of the body, which is not in this file",
             NotShown::Holder => "whose code it is",
             NotShown::RowOwner => "whose row it is",
+            NotShown::Value => "the values that are withheld or erased",
+            NotShown::EarlierVersions => "the values of earlier versions",
+            NotShown::Renewals => {
+                "that the code was valid throughout a state: it may have expired, and have been renewed later"
+            }
             NotShown::Lottery(caveat) => return fmt::Display::fmt(caveat, f),
         })
     }
@@ -87,6 +101,21 @@ pub fn of_entry(has_body: bool) -> Vec<NotShown> {
 pub fn of_value(value: &VerifiedValue) -> Vec<NotShown> {
     let is_code = value.namespace == code::NAMESPACE && value.value.is_some();
     and(is_code.then_some(NotShown::Holder))
+}
+
+/// What the proof of a health code with its earlier states does not show.
+pub fn of_code_history() -> Vec<NotShown> {
+    and([NotShown::Holder, NotShown::Renewals])
+}
+
+/// What the proof of the values under a name does not show.
+pub fn of_name(name: &VerifiedName) -> Vec<NotShown> {
+    let lacks_value = name.versions.iter().any(|it| it.content.value().is_none());
+    let earlier = (!name.has_all_versions()).then_some(NotShown::EarlierVersions);
+    and(lacks_value
+        .then_some(NotShown::Value)
+        .into_iter()
+        .chain(earlier))
 }
 
 /// What the proof of a lottery's state does not show.

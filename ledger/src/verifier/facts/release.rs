@@ -4,6 +4,8 @@ use cairn_proto::v1::{self, CodeStatus};
 
 use super::code::{CodeFacts, EffectiveStatus};
 use crate::apps::health_codes::code::check_in_day;
+use crate::apps::health_codes::code::rules::counted_status;
+use crate::data::chain::NEWEST_RULES;
 
 /// The check-ins that release a code, at the time of its facts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,11 +24,19 @@ pub struct ReleaseFacts {
 }
 
 impl ReleaseFacts {
-    /// The release of a code under its region's rule; `None` if check-ins do not release it.
+    /// The release of a valid code under its region's rule; `None` if check-ins do not release it.
     pub fn of(code: &CodeFacts, rule: &v1::RegionRule) -> Option<ReleaseFacts> {
-        let EffectiveStatus::Valid(status) = code.status else {
-            return None;
-        };
+        let is_valid = matches!(code.status, EffectiveStatus::Valid(_));
+        ReleaseFacts::in_edition(code, rule, NEWEST_RULES).filter(|_| is_valid)
+    }
+
+    /// Like [`ReleaseFacts::of`], also for an expired code if check-ins count for it in this edition of the rules.
+    pub fn in_edition(
+        code: &CodeFacts,
+        rule: &v1::RegionRule,
+        edition: u32,
+    ) -> Option<ReleaseFacts> {
+        let status = counted_status(&code.state, code.at_ms, edition.into())?;
         if rule.check_ins == 0 || !rule.release_from.contains(&status.into()) {
             return None;
         }

@@ -6,14 +6,17 @@
 //! unnoticed. A proof does not show that the recorded content is true, or that nothing newer
 //! exists: `latest_as_of_ms` says until when nothing did.
 
+mod kv;
 mod steps;
 
+pub use kv::{Content, VerifiedName, Version, kv};
 pub use steps::{Step, steps};
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
 
+use crate::apps::health_codes::code::{self, history};
 use crate::apps::lottery::check::{self, CheckError, Checked, Opening};
 use crate::apps::lottery::recompute;
 use crate::crypto::hash::{self, Hash};
@@ -24,6 +27,7 @@ use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
 use crate::data::entry;
 use crate::data::log::{self, TreeId};
 use crate::data::map;
+use crate::encoding::canonical;
 use crate::encoding::file::{self, FileError};
 use crate::engine::genesis::GenesisError;
 use crate::governance::epochs::{EpochError, Epochs};
@@ -235,6 +239,22 @@ pub fn map_receipt(chain: &Chain, receipt: &v1::MapReceipt) -> Result<VerifiedVa
     })
 }
 
+/// Verifies that `earlier` are all previous states of the health code whose state is proven, newest first. Returns
+/// all its states, oldest first.
+pub fn code_history(
+    value: &VerifiedValue,
+    earlier: &[v1::ReplacedState],
+) -> Result<Vec<v1::CodeState>, VerifyError> {
+    let state = value
+        .value
+        .as_ref()
+        .filter(|_| value.namespace == code::NAMESPACE);
+    let state = state.and_then(|state| canonical::decode(state).ok());
+    let state = state.ok_or(VerifyError::Missing("health code for its earlier states"))?;
+    let states = history::verify(&state, earlier);
+    states.map_err(|_| VerifyError::Missing("unbroken chain of the code's earlier states"))
+}
+
 /// Verifies an applicant's standing; with an `opening`, also whose row it is.
 pub fn applicant(
     chain: &Chain,
@@ -270,7 +290,7 @@ pub enum ProofFileError {
     /// The pinned genesis is none.
     #[error(transparent)]
     Genesis(#[from] GenesisError),
-    /// None, or more than one; or a body without its receipt.
+    /// None, or more than one; or a body or earlier states without their receipt.
     #[error("a proof file holds exactly one proof, and a body only beside a receipt")]
     NotOneProof,
 }
@@ -307,6 +327,14 @@ pub fn applicant_file(chain: &Chain, proof: v1::ApplicantProof) -> v1::ProofFile
     }
 }
 
+/// The proof file of the values under a name.
+pub fn kv_file(chain: &Chain, proof: v1::KvProof) -> v1::ProofFile {
+    v1::ProofFile {
+        kv: Some(proof),
+        ..file_of(chain)
+    }
+}
+
 /// The bytes of a proof file.
 pub fn write_file(file: &v1::ProofFile) -> Bytes {
     file::write(FILE_LABEL, file)
@@ -333,9 +361,12 @@ pub fn open_file(pinned: &Hash, bytes: &[u8]) -> Result<v1::ProofFile, ProofFile
         file.receipt.is_some(),
         file.map_receipt.is_some(),
         file.applicant.is_some(),
+        file.kv.is_some(),
     ];
     let one = proofs.iter().filter(|there| **there).count() == 1;
-    if !one || (file.receipt.is_none() && !file.body.is_empty()) {
+    let has_stray_part = (file.receipt.is_none() && !file.body.is_empty())
+        || (file.map_receipt.is_none() && !file.earlier_states.is_empty());
+    if !one || has_stray_part {
         return Err(ProofFileError::NotOneProof);
     }
     Ok(file)

@@ -7,6 +7,8 @@
 use std::collections::HashMap;
 
 use cairn_ledger::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
+use cairn_ledger::kv::prove::{PAGE_BYTES, PAGE_VERSIONS};
+use cairn_ledger::kv::{MAX_NAME, MAX_VALUE};
 use cairn_ledger::log::MAX_PATH;
 use cairn_ledger::lottery::periods::MAX_POSTPONEMENTS;
 use cairn_ledger::lottery::rules::{
@@ -18,7 +20,7 @@ use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
 use super::reader::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
-use super::{code, equivocations, ledger, lottery};
+use super::{code, equivocations, kv, ledger, lottery};
 use crate::api::limits::MAX_REQUEST;
 use crate::replica::source::MAX_PART_BYTES;
 use crate::replica::step::PART_BYTES;
@@ -34,6 +36,8 @@ const HEADER: usize = 512;
 const ENTRY: usize = MAX_ENTRY_BYTES as usize;
 /// A code's state, with a region of 200 bytes and three hashes.
 const CODE_STATE: usize = 500;
+/// A version's state: three hashes and as many numbers.
+const KV_STATE: usize = 200;
 /// A list that is limited in bytes. A single entry of the largest size also fits.
 const LIST: usize = if MAX_LIST_BYTES > ENTRY {
     MAX_LIST_BYTES
@@ -175,6 +179,20 @@ const BOUNDS: &[(&str, Bound)] = &[
     (
         "ListOrdersResponse.log",
         Bytes(SIBLINGS + MAX_CHANGES_BYTES + SHORT),
+    ),
+    ("KvProof.name", Bytes(MAX_NAME)),
+    ("KvProof.author_proof", Bytes(SIBLINGS + SHORT)),
+    ("KvProof.latest", Bytes(SIBLINGS + KV_STATE)),
+    ("KvProof.pages", Times(1)),
+    (
+        "KvPage.versions",
+        Bytes(PAGE_BYTES + MAX_VALUE + SHORT + PAGE_VERSIONS * HEAD),
+    ),
+    ("KvPage.erased_kinds", Bytes(SIBLINGS + SHORT)),
+    ("KvPage.epoch_changes", Bytes(MAX_CHANGES_BYTES)),
+    (
+        "BatchGetVersionsResponse.proofs",
+        Bytes(kv::MAX_NAMES * (SIBLINGS + KV_STATE)),
     ),
     ("ActRange.acts", Times(code::MAX_ACTS as usize)),
     ("ActRange.before", Bytes(PATH)),

@@ -14,6 +14,7 @@ pub mod genesis;
 pub mod inbox;
 pub mod intake;
 pub mod key;
+pub mod kv;
 pub mod lottery;
 pub mod member;
 pub mod pass;

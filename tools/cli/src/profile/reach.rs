@@ -38,6 +38,16 @@ const SEARCH: &[&str] = &[
 
 /// Command, key and condition. Each comment names the command for which older profiles have the key.
 const CONDITIONS: &[(&str, &str, Condition)] = &[
+    // `trust export` and others. It would be overwritten.
+    ("audit code", "out", Never),
+    ("kv get", "out", Never),
+    ("kv history", "out", Never),
+    // `evidence record`, `code order` and `entry draft`. They would choose what is recorded, or who reads it.
+    ("kv put", "confirm-lines", Never),
+    ("kv put", "file", Never),
+    ("kv put", "from", Never),
+    ("kv put", "public", Never),
+    ("kv put", "restricted", Never),
     ("entry sign", "copy", Never),
     ("member diff", "copy", Never),
     ("member recover", "copy", Never),

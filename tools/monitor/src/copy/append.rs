@@ -85,6 +85,8 @@ fn write(
             acts.epoch(header, &batch.epochs)?;
             epoch = header.epoch;
         }
+        let is_replayed = matches!(block.replay, Replay::Yes(_));
+        acts.block(header, is_replayed.then_some(&state))?;
         let mut details = Vec::new();
         let orders = match &block.replay {
             Replay::Yes(proposal) => {

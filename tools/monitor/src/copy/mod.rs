@@ -44,6 +44,7 @@ use cairn_ledger::hash::Hash;
 use cairn_office::audit::replay::Replayer;
 use rusqlite::Connection;
 
+pub(crate) use self::acts::report_overdue;
 use self::error::Result;
 use self::read::Tip;
 pub use self::state::TemporaryState;

@@ -117,6 +117,8 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
         gaps::CHECKED,
         public_check::SCHEMA,
         acts::LOTTERY_INDEX,
+        acts::APPEALS,
+        acts::CODE_ENDS,
     ] {
         db.execute_batch(added)?;
     }

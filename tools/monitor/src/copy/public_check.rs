@@ -7,9 +7,11 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use cairn_client::text::timestamp;
 use cairn_ledger::apply::{self, Rejection};
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_ledger::public_rules::{self, Verdict};
 use cairn_ledger::state::{StateError, StateRead, Writes};
 use cairn_proto::v1;
@@ -19,13 +21,15 @@ use serde_json::json;
 use super::error::{CopyError, Result};
 use super::read::{self, Tip};
 use super::state::{end_of, unreadable};
-use super::{outbox, rows};
+use super::{acts, outbox, rows};
 use crate::event::{Event, EventType};
 
-/// A copy of an earlier release lacks the tables. Its gaps are then checked, too.
+/// A copy of an earlier release lacks the tables. Its gaps are then checked, too. It may also have stopped at an
+/// entry that this release can check, so each start tries that entry again.
 pub(super) const SCHEMA: &str = "
     CREATE TABLE IF NOT EXISTS public_state (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT;
-    CREATE TABLE IF NOT EXISTS public_check AS SELECT 0 AS next_leaf, NULL AS stopped;";
+    CREATE TABLE IF NOT EXISTS public_check AS SELECT 0 AS next_leaf, NULL AS stopped;
+    UPDATE public_check SET stopped = NULL WHERE stopped NOT NULL;";
 
 /// After this time, blocks and events get their turn at the copy.
 const STEP: Duration = Duration::from_millis(200);
@@ -44,8 +48,14 @@ pub(crate) fn progress(db: &Connection) -> Result<Progress> {
     Ok(Progress { next_leaf, stopped })
 }
 
-/// Checks some of the entries before the leaf `end`, in one transaction.
-pub(crate) fn step(db: &Connection, chain: &Chain, tip: &Tip, end: u64) -> Result<Progress> {
+/// Checks some of the entries before the leaf `end`, in one transaction. Acts before `since_ms` cause no events.
+pub(crate) fn step(
+    db: &Connection,
+    chain: &Chain,
+    tip: &Tip,
+    end: u64,
+    since_ms: u64,
+) -> Result<Progress> {
     let (began, transaction) = (Instant::now(), db.unchecked_transaction()?);
     let (mut progress, state) = (progress(db)?, PublicState(db));
     if progress.next_leaf == 0 {
@@ -68,7 +78,14 @@ pub(crate) fn step(db: &Connection, chain: &Chain, tip: &Tip, end: u64) -> Resul
             ..read::decode("an entry", signed)?
         };
         match public_rules::check((chain, &tip.epochs), &state, (&header, leaf), signed)? {
-            Verdict::Passes(writes) => {
+            Verdict::Passes(writes, why) => {
+                // Of earlier editions, `acts` reports what needs no replay.
+                if !why.is_empty()
+                    && RECOGNITION_ACTS.is_in(header.rules_version)
+                    && header.timestamp_ms >= since_ms
+                {
+                    outbox::add(db, &not_enforced(db, chain, (&header, leaf), &why)?)?;
+                }
                 state.store(writes)?;
                 progress.next_leaf += 1;
             }
@@ -79,6 +96,17 @@ pub(crate) fn step(db: &Connection, chain: &Chain, tip: &Tip, end: u64) -> Resul
             }
             Verdict::LacksBody => {
                 let why = format!("the body of the entry at leaf {leaf} is withheld");
+                let message = format!(
+                    "{why}, so signers, approvals and mandates of later entries are not checked; follow an auditor listener"
+                );
+                let event = Event::new(
+                    &chain.id,
+                    EventType::CheckStopped,
+                    &leaf.to_string(),
+                    message,
+                    json!({ "leaf": leaf }),
+                );
+                outbox::add(db, &event.at(height))?;
                 progress.stopped = Some(why);
             }
         }
@@ -92,15 +120,34 @@ pub(crate) fn step(db: &Connection, chain: &Chain, tip: &Tip, end: u64) -> Resul
     Ok(progress)
 }
 
+/// The id, the kind and the author of the entry at a leaf.
+fn entry_at(db: &Connection, leaf: u64) -> Result<(String, String, String)> {
+    let select = "SELECT id, kind, author FROM records WHERE leaf = ?";
+    Ok(db.query_row(select, [leaf], |row| row.try_into())?)
+}
+
+fn not_enforced(
+    db: &Connection,
+    chain: &Chain,
+    (header, leaf): (&v1::Header, u64),
+    why: &str,
+) -> Result<Event> {
+    let (id, kind, author) = entry_at(db, leaf)?;
+    let name = read::name_of(db, &author)?;
+    let details = json!({ "entry": id, "leaf": leaf, "kind": kind, "author": author, "author_name": name, "why": why });
+    let message = acts::not_enforced(header, &name, why);
+    let mut event = Event::new(&chain.id, EventType::RuleNotEnforced, &id, message, details);
+    event.time = timestamp(header.timestamp_ms);
+    Ok(event.at(header.height))
+}
+
 fn violation(
     db: &Connection,
     chain: &Chain,
     (height, leaf): (u64, u64),
     rejection: &Rejection,
 ) -> Result<Event> {
-    let select = "SELECT id, kind, author FROM records WHERE leaf = ?";
-    let (id, kind, author): (String, String, String) =
-        db.query_row(select, [leaf], |row| row.try_into())?;
+    let (id, kind, author) = entry_at(db, leaf)?;
     // The rejection's details could quote a restricted body.
     let reason = rejection.reason.as_str_name();
     let reason = reason.trim_start_matches(rows::REASON_PREFIX);

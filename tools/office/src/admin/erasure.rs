@@ -1,20 +1,28 @@
 //! Prepares the erasure of the bodies of one kind, and says what it covers.
 
+use std::ops::Range;
+
+use cairn_client::entries::{self, KindSearch};
 use cairn_client::failure::Failure;
 use cairn_client::form::kind_word;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{drafts, system};
+use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::code::erasures::{self, ERASED_KINDS_NAMESPACE};
 use cairn_ledger::edition::ERASURE_OF_KINDS;
-use cairn_proto::v1::{self, EntryKind};
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1::{self, CodeStatus, EntryKind};
 
 use crate::audit::scan::last_block_before;
 use crate::audit::search::{Filter, Outcomes, Search};
+use crate::code::appeal;
 use crate::language::Both;
 
 /// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
 const MAX_COUNTED: u64 = 20_000;
+/// So many appeals or orders are named.
+const MAX_NAMED: usize = 10;
 
 /// The erasure of all restricted bodies of `kind` that were recorded before `before_ms`.
 pub async fn before(
@@ -102,14 +110,88 @@ pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec
     }
     let newest = session.checkpoint().await?;
     let last = last_block_before(session, newest, erasure.before_ms).await?;
+    let mut at_stake = None;
     told.push(match last.filter(|it| it.height >= erasure.through_height) {
-        Some(last) => added(session, erasure, &earlier, &last).await?,
+        Some(last) => {
+            at_stake = open_cases(session, erasure.kind(), earlier.tree_size..last.tree_size).await?;
+            added(session, erasure, &earlier, &last).await?
+        }
         None => Both::of(
             "这个区块还不存在，或者不早于所填的时间。账本现在会拒绝这次清除。",
             "That block does not exist yet, or is not older than that time, so the rules would reject this now.",
         ),
     });
+    told.extend(at_stake);
     Ok(told)
+}
+
+/// Warns of the undecided appeals, or the orders in force, that need a body of this kind among these leaves.
+async fn open_cases(
+    session: &Session,
+    kind: EntryKind,
+    leaves: Range<u64>,
+) -> Result<Option<Both>, Failure> {
+    // The first leaf whose body a case needs, and the id of the case.
+    let mut cases: Vec<(u64, Hash)> = Vec::new();
+    let (zh, en) = match kind {
+        EntryKind::Appeal => {
+            let filed = appeal::all(session, &mut KindSearch::new(kind)).await?;
+            let open = filed.iter().filter(|it| {
+                it.state.decision.is_none() && erasures::has_restricted_body(&it.envelope)
+            });
+            cases.extend(
+                open.map(|it| (it.state.leaf_index, it.id))
+                    .filter(|(leaf, _)| leaves.contains(leaf)),
+            );
+            (
+                "尚未处理的申诉会失去健康码和申诉书的指纹",
+                "appeals that are not decided lose their code and the hash of their statement",
+            )
+        }
+        EntryKind::StatusChunk => {
+            for (id, _) in KindSearch::new(EntryKind::StatusOrder)
+                .update_fully(session)
+                .await?
+            {
+                let state: Option<v1::OrderState> =
+                    session.map_message(ORDER_NAMESPACE, &id.0).await?;
+                let state = state.unwrap_or_default();
+                let is_in_force = state.applied
+                    && state
+                        .order
+                        .is_some_and(|it| restricts(&it, system::now_ms()));
+                let first = state.chunk_leaves.iter().find(|leaf| leaves.contains(leaf));
+                cases.extend(first.filter(|_| is_in_force).map(|leaf| (*leaf, *id)));
+            }
+            (
+                "仍然有效的赋码决定会失去名单",
+                "orders that are still in force lose their lists",
+            )
+        }
+        _ => return Ok(None),
+    };
+    cases.sort_unstable();
+    let Some((first, _)) = cases.first() else {
+        return Ok(None);
+    };
+    let before = timestamp(entries::fetch(session, *first).await?.timestamp_ms);
+    let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
+    let all = count(cases.len() as u64);
+    Ok(Some(Both::of(
+        format!(
+            "注意：{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"
+        ),
+        format!(
+            "Warning: {en}. There are {all}, and the oldest are {ids}. An erasure before {before} leaves them out."
+        ),
+    )))
+}
+
+/// Whether the order restricts its codes at `now_ms` or later, as long as nothing else has changed them.
+#[doc(hidden)]
+pub fn restricts(order: &v1::StatusOrder, now_ms: u64) -> bool {
+    let has_lapsed = (1..=now_ms).contains(&order.lapses_at_ms);
+    order.on_lapse() > CodeStatus::Green || (order.status() > CodeStatus::Green && !has_lapsed)
 }
 
 /// How many bodies the blocks after the `earlier` erasure have. `last` is the last block before the erasure's time.

@@ -6,6 +6,9 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use bytes::Bytes;
+use cairn_ledger::entry::leaf_hash;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::log::{TreeId, read_path};
 use cairn_proto::schema::{Described, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::Message;
@@ -13,14 +16,14 @@ use prost::encoding::{WireType, encode_key, encode_varint};
 use serde_json::{Map, Value};
 
 /// The methods whose answers contain a proof.
-const METHODS: &str = "GetReceipt, GetMapProof, GetApplicantProof or GetCheckpoint";
+const METHODS: &str = "GetReceipt, GetInclusionProof, GetMapProof, GetApplicantProof, GetValue, ListVersions or GetCheckpoint";
 
 /// The answers in a file.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Answers {
-    /// What `GetReceipt`, `GetMapProof` or `GetApplicantProof` returned, with the genesis of `GetGenesis` and
-    /// the body of `GetEntry`.
+    /// Any proof but a checkpoint, with the genesis of `GetGenesis` and the body of `GetEntry`. The answer of
+    /// `GetInclusionProof` becomes a receipt.
     pub file: v1::ProofFile,
     /// What `GetCheckpoint` returned.
     pub checkpoint: Option<v1::GetCheckpointResponse>,
@@ -31,6 +34,7 @@ pub struct Answers {
 /// Reads the answers. Exactly one of them must be a proof. The error says what is wrong, and where.
 pub fn read(text: &str) -> Result<Answers, String> {
     let (mut answers, mut proofs) = (Answers::default(), 0);
+    let (mut entry, mut inclusion) = (None, None);
     for value in serde_json::Deserializer::from_str(text).into_iter::<Value>() {
         let value = value.map_err(|error| format!("this is not valid JSON: {error}"))?;
         let has = |pointer: &str| value.pointer(pointer).is_some();
@@ -38,8 +42,13 @@ pub fn read(text: &str) -> Result<Answers, String> {
         if has("/genesis") {
             file.genesis = message::<v1::GetGenesisResponse>(&value)?.genesis;
         } else if has("/entry") {
-            let entry = message::<v1::GetEntryResponse>(&value)?.entry;
-            file.body = entry.and_then(|it| it.entry).unwrap_or_default().body;
+            entry = message::<v1::GetEntryResponse>(&value)?
+                .entry
+                .and_then(|it| it.entry);
+            file.body = entry.as_ref().map(|it| it.body.clone()).unwrap_or_default();
+        } else if has("/proof/parentHash") || has("/proof/parent_hash") {
+            inclusion = Some(message::<v1::GetInclusionProofResponse>(&value)?);
+            proofs += 1;
         } else if has("/epochChanges") || has("/epoch_changes") || value == Value::from(Map::new())
         {
             let changes = message::<v1::GetEpochChangesResponse>(&value)?.epoch_changes;
@@ -49,11 +58,51 @@ pub fn read(text: &str) -> Result<Answers, String> {
             proofs += 1;
         }
     }
+    if let Some(inclusion) = inclusion {
+        let lacking =
+            "a path alone proves nothing: append the answer of GetEntry for the same entry";
+        let other = answers.checkpoint.take().map(|it| it.checkpoint);
+        proofs -= usize::from(other.is_some());
+        answers.file.receipt = Some(receipt(entry.ok_or(lacking)?, inclusion, other.flatten()));
+    }
     match proofs {
         1 => Ok(answers),
         _ => Err(format!(
             "it has {proofs} proofs, but must have one: the answer of {METHODS}"
         )),
+    }
+}
+
+/// The answer has the node's newest checkpoint. If the path was asked for an earlier size, it leads to the `other` one.
+fn receipt(
+    entry: v1::SignedEntry,
+    answer: v1::GetInclusionProofResponse,
+    other: Option<v1::Checkpoint>,
+) -> v1::Receipt {
+    let inclusion = answer.proof.unwrap_or_default();
+    let leads_to = |checkpoint: &v1::Checkpoint| {
+        let header = v1::Header::decode(&checkpoint.header[..]).ok()?;
+        let leaf = leaf_hash(
+            &Hash::from_slice(&inclusion.parent_hash)?,
+            &entry.envelope,
+            &entry.signatures,
+        );
+        let (path, root) = (
+            read_path(&inclusion.path).ok()?,
+            Hash::from_slice(&header.log_root)?,
+        );
+        let with = TreeId::LEDGER.hash();
+        with.verify_inclusion(&leaf, inclusion.leaf_index, header.tree_size, &path, &root)
+            .ok()
+    };
+    v1::Receipt {
+        checkpoint: other
+            .filter(|it| leads_to(it).is_some())
+            .or(answer.checkpoint),
+        envelope: entry.envelope,
+        signatures: entry.signatures,
+        inclusion: Some(inclusion),
+        epoch_changes: Vec::new(),
     }
 }
 
@@ -66,6 +115,8 @@ impl Answers {
             self.file.receipt = message::<v1::GetReceiptResponse>(value)?.receipt;
         } else if has("/proof/checkpoint") {
             self.file.applicant = message::<v1::GetApplicantProofResponse>(value)?.proof;
+        } else if has("/proof/pages") {
+            self.file.kv = message::<v1::ListVersionsResponse>(value)?.proof;
         } else if has("/proof") || has("/proofs") {
             return Err(
                 "a path alone proves nothing: GetReceipt returns an inclusion proof with its \
@@ -88,6 +139,10 @@ impl Answers {
             file.receipt.as_ref().map(|it| &it.checkpoint),
             file.map_receipt.as_ref().map(|it| &it.checkpoint),
             file.applicant.as_ref().map(|it| &it.checkpoint),
+            file.kv
+                .as_ref()
+                .and_then(|it| it.pages.first())
+                .map(|it| &it.checkpoint),
             self.checkpoint.as_ref().map(|it| &it.checkpoint),
         ];
         checkpoints.into_iter().flatten().flatten().next()
@@ -201,6 +256,7 @@ mod tests {
                 r#"{"proof": {"path": []}, "checkpoint": {}}"#,
                 "GetReceipt returns",
             ),
+            (r#"{"proof": {"parentHash": ""}}"#, "answer of GetEntry"),
             (r#"{"receipt": {}} {"receipt": {}}"#, "has 2 proofs"),
             (r#"{"genesis": ""}"#, "has 0 proofs"),
             (r#"{"status": {}}"#, "no answer of GetReceipt"),

@@ -43,7 +43,16 @@ pub struct Order {
 
 /// Fetches the history of a code.
 pub async fn history(session: &Session, code: &Hash) -> Result<History, Failure> {
-    let (checkpoint, states) = session.with_each_node(|| states_of(session, code)).await?;
+    Ok(with_file(session, code).await?.0)
+}
+
+/// Like [`history`], with the proof file of all states.
+#[doc(hidden)]
+pub async fn with_file(
+    session: &Session,
+    code: &Hash,
+) -> Result<(History, v1::ProofFile), Failure> {
+    let (checkpoint, states, file) = session.with_each_node(|| states_of(session, code)).await?;
     let mut orders = BTreeMap::new();
     for state in &states {
         let id = &state.order_id;
@@ -54,11 +63,12 @@ pub async fn history(session: &Session, code: &Hash) -> Result<History, Failure>
             matches(state, order)?;
         }
     }
-    Ok(History {
+    let history = History {
         states,
         orders,
         checkpoint,
-    })
+    };
+    Ok((history, file))
 }
 
 async fn order(session: &Session, id: &Bytes) -> Result<Order, Failure> {
@@ -89,11 +99,11 @@ fn matches(state: &v1::CodeState, order: &Order) -> Result<(), Failure> {
     )))
 }
 
-/// All states of the code, oldest first, and the checkpoint that certifies the newest one.
+/// All states of the code, oldest first, the checkpoint that certifies the newest one, and their proof.
 async fn states_of(
     session: &Session,
     code: &Hash,
-) -> Result<(CertifiedCheckpoint, Vec<v1::CodeState>), Failure> {
+) -> Result<(CertifiedCheckpoint, Vec<v1::CodeState>, v1::ProofFile), Failure> {
     let answer = page(session, code, 0).await?;
     let mut receipt = answer.receipt.unwrap_or_default();
     session
@@ -126,7 +136,11 @@ async fn states_of(
         let failure = Failure::InvalidProof(error.to_string());
         failure.during(&format!("the history of code {code} by {node}"))
     })?;
-    Ok((value.checkpoint, states))
+    let file = v1::ProofFile {
+        earlier_states: earlier,
+        ..verify::map_file(&session.chain, receipt)
+    };
+    Ok((value.checkpoint, states, file))
 }
 
 async fn page(

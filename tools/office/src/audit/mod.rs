@@ -3,7 +3,7 @@
 //!
 //! - Entries: [`search`] finds them, with a `filter`, a `scan` of the blocks and the names of their `signers`.
 //!   [`export`] writes them as CSV. [`authors`] lists who may sign.
-//! - Health codes: an authority's [`acts`], its [`orders`] and [`spikes`]; a code's [`history`].
+//! - Health codes: an authority's [`acts`], its [`orders`] and [`spikes`]; a code's [`history`] and its `renewals`.
 //! - The rules: [`replay`], with erased `bodies` from a folder.
 //! - For others: [`report`] is printable; [`grpc_json`] reads what grpcurl prints.
 
@@ -15,6 +15,8 @@ mod filter;
 pub mod grpc_json;
 pub mod history;
 pub mod orders;
+#[doc(hidden)]
+pub mod renewals;
 pub mod replay;
 pub mod report;
 pub(crate) mod scan;

@@ -12,11 +12,13 @@ use cairn_client::session::{EntryKey, Session};
 use cairn_client::submit::{draft, new_draft};
 use cairn_client::{authors, entries, single};
 use cairn_ledger::canonical;
+use cairn_ledger::code::rules::Filer;
 use cairn_ledger::code::{APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
-use cairn_ledger::edition::UNBLOCKED_APPEALS;
+use cairn_ledger::edition::PROTECTED_APPEALS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_proto::v1::{self, CodeStatus, EntryKind, Role, Visibility};
+use cairn_ledger::signers::KEY_NAMESPACE;
+use cairn_proto::v1::{self, CodeStatus, EntryKind, SignaturePurpose, Visibility};
 
 use super::edition;
 use super::states::{self, PARALLEL_CALLS};
@@ -85,7 +87,11 @@ async fn in_turn(
     Ok(found)
 }
 
-async fn newest(session: &Session, order_id: &[u8], code: &Hash) -> Result<Option<Hash>, Failure> {
+pub(crate) async fn newest(
+    session: &Session,
+    order_id: &[u8],
+    code: &Hash,
+) -> Result<Option<Hash>, Failure> {
     let key = [order_id, code.as_bytes()].concat();
     let newest = session
         .map_value_at_member(APPEAL_OF_NAMESPACE, &key)
@@ -111,7 +117,7 @@ pub async fn all(
     if genesis.mandates.is_empty() && genesis.mandate_policy.is_none() {
         return Ok(Vec::new());
     }
-    with_states(session, search.update(session).await?.to_vec()).await
+    with_states(session, search.update_fully(session).await?.to_vec()).await
 }
 
 async fn with_states(
@@ -157,14 +163,36 @@ pub async fn appeal(
     single::record(session, &entry).await
 }
 
-/// Whether this author is an authority whose appeal keeps other offices from filing one.
+/// What this author's appeal would do to other appeals for the code, which the ledger's edition allows and the newest
+/// one does not.
 #[doc(hidden)]
-pub async fn blocks_others(session: &Session, author: &dyn Signer) -> Result<bool, Failure> {
-    if UNBLOCKED_APPEALS.is_in(edition(session).await?) {
-        return Ok(false);
+pub async fn harm(
+    session: &Session,
+    author: &dyn Signer,
+    order: &Hash,
+    code: &Hash,
+) -> Result<Option<&'static str>, Failure> {
+    let edition = edition(session).await?;
+    if PROTECTED_APPEALS.is_in(edition) {
+        return Ok(None);
     }
-    let signer = authors::signer(session, author).await?;
-    Ok(signer.is_some_and(|signer| signer.author.role() == Role::Authority))
+    // Without these, the rules reject the appeal and say why.
+    let state: Option<v1::OrderState> = session.map_message(ORDER_NAMESPACE, &order.0).await?;
+    let (Some(state), Some(signer)) = (state, authors::signer(session, author).await?) else {
+        return Ok(None);
+    };
+    let (_, entry) = session.receipt(EntryKey::Leaf(state.leaf_index)).await?;
+    let mut has_approved = false;
+    for (key, _) in entry
+        .signers
+        .iter()
+        .filter(|(_, it)| *it == SignaturePurpose::Approval)
+    {
+        let key: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, key).await?;
+        has_approved |= key.is_some_and(|key| key.author == signer.id);
+    }
+    let has_earlier = newest(session, &order.0, code).await?.is_some();
+    Ok(Filer::new(signer.author.role(), has_approved).harm(edition, has_earlier))
 }
 
 /// Records the decision about an appeal, by an institution that the region's rules name.

@@ -16,7 +16,7 @@ use cairn_client::single::{self, Single};
 use cairn_client::submit::draft;
 use cairn_client::system;
 use cairn_ledger::canonical;
-use cairn_ledger::code::rules::keeps_lapse;
+use cairn_ledger::code::rules::{is_locked_out, keeps_lapse};
 use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
@@ -24,7 +24,7 @@ use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
 use super::codes_file::List;
 use super::days::Days;
 use super::mandate::region_rule;
-use super::{STEP_MS, recent_times, states};
+use super::{STEP_MS, edition, recent_times, states};
 use crate::files::problems::Problems;
 
 /// Whom a station saw.
@@ -57,6 +57,10 @@ pub struct CheckedIn {
     pub days: Days,
     /// Number of released codes that have lost a lapse to a milder status, which happens before edition 7.
     pub lost_lapses: usize,
+    /// Number of restricted codes for which it did not count because they have expired, which happens before edition 8.
+    pub locked_out: usize,
+    /// Number of released codes that have expired, and still need a renewal.
+    pub to_renew: usize,
 }
 
 /// Records check-ins, as a station that the region's rule lists. The progress counts codes.
@@ -110,7 +114,20 @@ pub async fn check_in(
             })
         };
     let lost_lapses = before.iter().zip(&after).filter(is_stricter).count();
+    let (edition, now_ms) = (edition(session).await?, system::now_ms());
+    let locked_out = after
+        .iter()
+        .flatten()
+        .filter(|it| is_locked_out(it, &rule, now_ms, edition));
+    let released = after
+        .iter()
+        .zip(&effects)
+        .filter(|(_, effect)| **effect == Effect::Released);
+    let to_renew =
+        released.filter(|(it, _)| it.as_ref().is_some_and(|it| it.valid_until_ms <= now_ms));
     Ok(CheckedIn {
+        locked_out: locked_out.count(),
+        to_renew: to_renew.count(),
         codes: codes.len(),
         counted: number(Effect::Counted),
         released: number(Effect::Released),

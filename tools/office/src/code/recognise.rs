@@ -7,13 +7,14 @@
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_client::single;
 use cairn_client::submit::new_draft;
+use cairn_client::{single, system};
 use cairn_ledger::canonical;
+use cairn_ledger::code::rules::{Ended, end_problem};
 use cairn_ledger::code::{
     ORDER_REJECTION_NAMESPACE, RECOGNITION_NAMESPACE, order_rejection_key, recognition_key,
 };
-use cairn_ledger::edition::RECOGNITION_ACTS;
+use cairn_ledger::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Role};
 
@@ -107,6 +108,30 @@ impl Statement {
         let mandate = mandate::in_force(session, authority, &self.region).await?;
         let role = mandate.map(|mandate| mandate.approver_role());
         Ok(role.filter(|role| *role != Role::Unspecified))
+    }
+
+    /// Why the authority's mandate does not cover what this ends or replaces, in an edition that accepts it all the same.
+    pub async fn unenforced(
+        &self,
+        session: &Session,
+        authority: &dyn Signer,
+    ) -> Result<Option<&'static str>, Failure> {
+        if ENDS_NEED_MANDATE.is_in(edition(session).await?) {
+            return Ok(None);
+        }
+        let Some(mandate) = mandate::in_force(session, authority, &self.region).await? else {
+            return Ok(None);
+        };
+        let problem = |ended| end_problem(&mandate, ended, system::now_ms());
+        if self.kind == EntryKind::OrderRejection {
+            let is_end =
+                canonical::decode(&self.body).is_ok_and(|it: v1::OrderRejection| it.revoke);
+            return Ok(problem(Ended::Rejection).filter(|_| is_end));
+        }
+        let state: Option<v1::RecognitionState> = session
+            .map_message(RECOGNITION_NAMESPACE, &self.key)
+            .await?;
+        Ok(state.as_ref().map(Ended::Recognition).and_then(problem))
     }
 
     /// Records it, unless an equal one was submitted a short time ago, and nothing has replaced that.

@@ -118,6 +118,11 @@ impl HttpApi {
             let mut proof = v1::ApplicantProof::decode(bytes).ok()?;
             epochs.complete(&mut proof.epoch_changes, proof.checkpoint.as_ref());
             verify::applicant_file(&self.chain, proof)
+        } else if is(v1::KvProof::schema()) {
+            let mut proof = v1::KvProof::decode(bytes).ok()?;
+            let page = proof.pages.first_mut()?;
+            epochs.complete(&mut page.epoch_changes, page.checkpoint.as_ref());
+            verify::kv_file(&self.chain, proof)
         } else {
             return None;
         };

@@ -9,7 +9,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::facts::CodeFacts;
 use cairn_ledger::lottery::check::check_applicant;
-use cairn_ledger::verify::VerifiedValue;
+use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_ledger::{map, signers};
 use cairn_proto::schema::{Described, Schema};
 use cairn_proto::v1;
@@ -70,6 +70,10 @@ impl<'a> Facts<'a> {
             self.codes(&request.unwrap_or_default().codes, answer)
         } else if let Some(answer) = read::<v1::GetApplicantProofResponse>(schema, message) {
             self.applicant(&answer.proof.unwrap_or_default())
+        } else if let Some(answer) = read::<v1::GetValueResponse>(schema, message) {
+            self.name(answer.proof)
+        } else if let Some(answer) = read::<v1::ListVersionsResponse>(schema, message) {
+            self.name(answer.proof)
         } else if let Some(answer) = read::<v1::ListOrdersResponse>(schema, message) {
             self.authority(&self.proven(answer.log)?)
         } else {
@@ -136,6 +140,19 @@ impl<'a> Facts<'a> {
             false,
             now_ms,
         ))
+    }
+
+    /// A later page of versions comes without a proof, and has no facts.
+    fn name(&self, given: Option<v1::KvProof>) -> Result<Value, Status> {
+        let Some(mut given) = given else {
+            return Ok(Value::Null);
+        };
+        let epochs = self.backend.known_epochs();
+        for page in &mut given.pages {
+            epochs.complete(&mut page.epoch_changes, page.checkpoint.as_ref());
+        }
+        let verified = verify::kv(self.chain, &given).map_err(|error| unreadable(&error))?;
+        Ok(proof::name(&verified))
     }
 
     /// Adds whether the author is an issuing authority, which an empty list of acts does not show.

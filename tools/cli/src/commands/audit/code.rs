@@ -1,20 +1,25 @@
 //! `cairn audit code`: lists every change of one health code.
 
+use std::path::PathBuf;
+
 use bytes::Bytes;
 use cairn_client::session;
 use cairn_client::text::many;
 use cairn_ledger::code::Cause;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::history::{self, Order};
+use cairn_office::audit::renewals::{self, Renewed};
 use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
+use crate::commands::proof;
 use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, timestamp};
+use crate::progress;
 
 /// `cairn audit code`
 #[derive(Debug, Args)]
@@ -22,6 +27,9 @@ pub struct Code {
     /// The health code, 64 hex digits, or the holder's pass
     #[arg(value_name = "CODE", value_parser = health_code)]
     code: Hash,
+    /// Write a proof file of all its states. It contains the code, with which anybody can read the status
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
 }
 
 /// One change, as it is printed; with -o json, one per line.
@@ -46,9 +54,48 @@ struct Change {
     check_ins: u32,
     /// The order that set this status, or from which the code was released.
     order: Option<String>,
+    /// The renewals while this status applied. None: unknown, because a body is erased.
+    renewals: Option<Vec<RenewalView>>,
     /// Details of the order, if it made this change.
     #[serde(flatten)]
     details: Option<StatusChangeView>,
+}
+
+#[derive(Debug, Serialize)]
+struct RenewalView {
+    leaf_index: u64,
+    timestamp_ms: u64,
+    authority_name: String,
+    valid_until_ms: u64,
+    /// Since when the code had been expired, if it was.
+    expired_since_ms: Option<u64>,
+}
+
+impl RenewalView {
+    fn of(renewed: &Renewed) -> RenewalView {
+        RenewalView {
+            leaf_index: renewed.act.leaf_index,
+            timestamp_ms: renewed.act.timestamp_ms,
+            authority_name: renewed.authority_name.clone(),
+            valid_until_ms: renewed.act.until_ms,
+            expired_since_ms: renewed.expired_since_ms,
+        }
+    }
+
+    fn part(&self) -> String {
+        let expired = self
+            .expired_since_ms
+            .map(|since_ms| format!("expired from {} until it was ", timestamp(since_ms)));
+        let (at, by, leaf) = (
+            timestamp(self.timestamp_ms),
+            &self.authority_name,
+            self.leaf_index,
+        );
+        format!(
+            "{}renewed at {at} by {by} (leaf {leaf})",
+            expired.unwrap_or_default()
+        )
+    }
 }
 
 /// Details of an order.
@@ -105,6 +152,7 @@ fn change(state: &v1::CodeState, order: Option<&Order>) -> Change {
         valid_until_ms: state.valid_until_ms,
         check_ins: state.check_ins,
         order: some_hex(&state.order_id),
+        renewals: None,
         details,
     }
 }
@@ -137,6 +185,7 @@ fn line(change: &Change) -> String {
     if change.check_ins > 0 {
         parts.push(many(change.check_ins.into(), "check-in"));
     }
+    parts.extend(change.renewals.iter().flatten().map(RenewalView::part));
     parts.push(format!("valid until {}", timestamp(change.valid_until_ms)));
     let (at, sequence, status) = (&change.ledger_time, change.sequence, change.status);
     format!(
@@ -149,10 +198,30 @@ impl Code {
     /// Prints the code's history.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
-        let history = history::history(&session, &self.code).await?;
+        let (history, file) = history::with_file(&session, &self.code).await?;
+        if let Some(out) = &self.out {
+            proof::write(out, file)?;
+        }
+        let bar = progress::bar(global, 0, "renewals");
+        let renewals = renewals::of_code(&session, &self.code, &history, &bar).await;
+        bar.finish();
+        let renewals = renewals?;
         for state in &history.states {
-            let change = change(state, history.orders.get(&state.order_id));
+            let of_state = |all: &Vec<Renewed>| {
+                let own = all.iter().filter(|it| it.sequence == state.sequence);
+                own.map(RenewalView::of).collect()
+            };
+            let change = Change {
+                renewals: renewals.as_ref().map(of_state),
+                ..change(state, history.orders.get(&state.order_id))
+            };
             output::event(global, &change, line);
+        }
+        if renewals.is_none() {
+            output::note(
+                "warning: the renewals cannot be shown, because the body of an issue or a renewal is erased; the code \
+                 may have expired, and have been renewed later",
+            );
         }
         let header = history.checkpoint.header();
         output::note(format_args!(

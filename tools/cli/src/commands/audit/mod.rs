@@ -65,7 +65,7 @@ Examples:
 Histories are available only from a node's auditor listener. See cairn audit --help for the connection.
 
 Example:
-  cairn audit code \"$CODE\"")]
+  cairn audit code \"$CODE\" --out history.proof")]
     Code(code::Code),
     /// Find days on which an authority changed unusually many health codes
     #[command(

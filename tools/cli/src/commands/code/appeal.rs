@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use cairn_client::session::{self, parse_hash};
-use cairn_ledger::edition::UNBLOCKED_APPEALS;
+use cairn_ledger::edition::PROTECTED_APPEALS;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::appeal;
 use cairn_office::evidence::document_hash;
@@ -79,11 +79,10 @@ pub async fn appeal(global: &Global, args: Appeal) -> Result<(), Failure> {
     };
     let visibility = visibility(v1::EntryKind::Appeal, args.visibility);
     disclosure::note(global, v1::EntryKind::Appeal, visibility);
-    if appeal::blocks_others(&session, &key).await? {
+    if let Some(harm) = appeal::harm(&session, &key, &order, &args.code).await? {
         output::note(format_args!(
-            "warning: until this appeal by an authority is decided, no other office can file one for the same code \
-             and order. From edition {} of the rules on, it can",
-            UNBLOCKED_APPEALS.first_edition()
+            "warning: {harm}; let another office file it. From edition {} of the rules on, no appeal does that",
+            PROTECTED_APPEALS.first_edition()
         ));
     }
     let status = appeal::appeal(&session, &key, &appeal, visibility).await?;

@@ -7,7 +7,7 @@ use std::time::Instant;
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::session;
 use cairn_client::text::many;
-use cairn_ledger::edition::RELEASES_KEEP_LAPSES;
+use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RELEASES_KEEP_LAPSES};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::check_in;
 use cairn_office::code::codes_file::List;
@@ -77,6 +77,20 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
              that with an order. From edition {} of the rules on, a release keeps the lapse",
             many(recorded.lost_lapses as u64, "code"),
             RELEASES_KEEP_LAPSES.first_edition()
+        ));
+    }
+    if recorded.locked_out > 0 {
+        output::note(format_args!(
+            "warning: the check-in does not count for {} that expired while restricted; the authority has to end the \
+             status with an order, and can then renew. From edition {} of the rules on, it counts",
+            many(recorded.locked_out as u64, "code"),
+            CHECK_INS_AFTER_EXPIRY.first_edition()
+        ));
+    }
+    if recorded.to_renew > 0 {
+        output::note(format_args!(
+            "note: {} released after expiry; the authority still has to run: cairn code renew",
+            many(recorded.to_renew as u64, "code"),
         ));
     }
     Facts::default()

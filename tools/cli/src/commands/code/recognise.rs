@@ -7,7 +7,7 @@ use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::json::words;
 use cairn_client::session::{self, Session, parse_hash};
 use cairn_client::system;
-use cairn_ledger::edition::RECOGNITION_ACTS;
+use cairn_ledger::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::days::Days;
@@ -113,6 +113,12 @@ impl Signers {
         key: &dyn Signer,
         statement: Statement,
     ) -> Result<Facts, Failure> {
+        if let Some(problem) = statement.unenforced(session, key).await? {
+            output::note(format_args!(
+                "warning: {problem}, and yours does not suffice. From edition {} of the rules on, this is rejected",
+                ENDS_NEED_MANDATE.first_edition()
+            ));
+        }
         if let Some(out) = &self.draft {
             let entry = entries::propose(session, statement.kind, statement.body, key).await?;
             entries::write_draft(session, &entry, out).await?;

@@ -166,6 +166,10 @@ fn changes_of(file: &mut v1::ProofFile) -> Option<&mut Vec<v1::EpochChange>> {
         file.receipt.as_mut().map(|it| &mut it.epoch_changes),
         file.map_receipt.as_mut().map(|it| &mut it.epoch_changes),
         file.applicant.as_mut().map(|it| &mut it.epoch_changes),
+        file.kv
+            .as_mut()
+            .and_then(|it| it.pages.first_mut())
+            .map(|it| &mut it.epoch_changes),
     ];
     changes.into_iter().flatten().next()
 }

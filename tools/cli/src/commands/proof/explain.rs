@@ -29,6 +29,7 @@ use serde_json::Value;
 use super::applicant as sentences;
 use crate::certificate::{Certificate, list, role_label};
 use crate::commands::entry::EntryView;
+use crate::commands::kv::read as kv;
 use crate::commands::status_label::{effective_label, label};
 use crate::exit::Failure;
 use crate::fields;
@@ -197,6 +198,87 @@ pub fn map(chain: &Chain, receipt: &v1::MapReceipt, now_ms: u64) -> Result<Expla
         proven,
         &not_shown,
         facts,
+    ))
+}
+
+/// Explains the receipt of a health code with its earlier states.
+pub fn code_history(
+    chain: &Chain,
+    receipt: &v1::MapReceipt,
+    earlier: &[v1::ReplacedState],
+    now_ms: u64,
+) -> Result<Explanation, Failure> {
+    let verified = verify::map_receipt(chain, receipt).map_err(rejected)?;
+    let states = verify::code_history(&verified, earlier).map_err(rejected)?;
+    let mut proven = map(chain, receipt, now_ms)?.proven;
+    proven.push(format!(
+        "it has had these {} states, and no other",
+        states.len()
+    ));
+    proven.extend(states.iter().map(|state| {
+        let (since, order) = (
+            ledger_time(state.valid_from_ms),
+            hex::encode(&state.order_id),
+        );
+        let cause = match code::Cause::of(state) {
+            code::Cause::Issue => "as issued".to_owned(),
+            code::Cause::Order(_) => format!("by order {order}"),
+            code::Cause::CheckIn { leaf_index, .. } => {
+                format!("by the check-in at leaf {leaf_index}")
+            }
+        };
+        let lapse = match state.lapses_at_ms {
+            0 => String::new(),
+            at_ms => format!(
+                ", lapsing to {} at {}",
+                label(state.on_lapse()),
+                timestamp(at_ms)
+            ),
+        };
+        let (number, status, end) = (
+            state.sequence,
+            label(state.status()),
+            timestamp(state.valid_until_ms),
+        );
+        format!("state {number}: {status} from {since}, {cause}{lapse}; valid until {end}")
+    }));
+    let facts = proof::code_history_at(chain, &verified, &states, now_ms);
+    let not_shown = not_shown::of_code_history();
+    Ok(Explanation::new(
+        "map",
+        chain,
+        &verified.checkpoint,
+        proven,
+        &not_shown,
+        facts,
+    ))
+}
+
+/// Explains the proof of the values under a name.
+pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
+    let name = verify::kv(chain, given).map_err(rejected)?;
+    let as_of = timestamp(name.checkpoint.latest_as_of_ms());
+    let said = name
+        .latest()
+        .map_or_else(|| kv::absence(&name), |latest| kv::presence(&name, latest));
+    let mut proven = vec![format!("as of {as_of}, {said}")];
+    proven.extend(
+        name.versions
+            .iter()
+            .map(kv::row)
+            .map(|(version, said)| format!("{version}: {said}")),
+    );
+    if name.latest().is_some() && name.has_all_versions() {
+        proven.push("there was no other version".to_owned());
+    }
+    let not_shown = not_shown::of_name(&name);
+    Ok(Explanation::new(
+        "kv",
+        chain,
+        &name.checkpoint,
+        proven,
+        &not_shown,
+        proof::name(&name),
     ))
 }
 

@@ -43,7 +43,8 @@ pub enum Command {
     /// Verify a proof file offline, and explain what it proves
     #[command(
         after_help = "The file may also have what grpcurl prints for GetReceipt, GetMapProof, \
-                      GetApplicantProof or GetCheckpoint.\nThe genesis then comes from an answer of \
+                      GetApplicantProof, GetValue, ListVersions\nor GetCheckpoint, or for GetInclusionProof \
+                      together with GetEntry.\nThe genesis then comes from an answer of \
                       GetGenesis in the same file, from --genesis, or from --node.\n\n\
                       Examples:\n  cairn proof verify entry.proof --chain-id 5c0f…e1\n  \
                       cairn proof verify entry.proof --chain-id 5c0f…e1 --steps\n  \
@@ -358,6 +359,10 @@ fn note_restarts(file: &v1::ProofFile) {
         file.receipt.as_ref().map(|proof| &proof.epoch_changes),
         file.map_receipt.as_ref().map(|proof| &proof.epoch_changes),
         file.applicant.as_ref().map(|proof| &proof.epoch_changes),
+        file.kv
+            .as_ref()
+            .and_then(|proof| proof.pages.first())
+            .map(|page| &page.epoch_changes),
     ];
     let restarts = changes.into_iter().flatten().flatten();
     for restart in restarts.filter_map(|change| epochs::restart_of(change.restart.as_ref()?).ok()) {
@@ -377,10 +382,14 @@ fn explain_file(
     opening: Option<&Opening>,
     now_ms: u64,
 ) -> Result<Explanation, Failure> {
-    match (&file.receipt, &file.map_receipt, &file.applicant) {
-        (Some(receipt), None, None) => explain::entry(chain, receipt, &file.body),
-        (None, Some(receipt), None) => explain::map(chain, receipt, now_ms),
-        (None, None, Some(proof)) => explain::applicant(chain, proof, opening, now_ms),
+    match (&file.receipt, &file.map_receipt, &file.applicant, &file.kv) {
+        (Some(receipt), None, None, None) => explain::entry(chain, receipt, &file.body),
+        (None, Some(receipt), None, None) => match &file.earlier_states[..] {
+            [] => explain::map(chain, receipt, now_ms),
+            earlier => explain::code_history(chain, receipt, earlier, now_ms),
+        },
+        (None, None, Some(proof), None) => explain::applicant(chain, proof, opening, now_ms),
+        (None, None, None, Some(proof)) => explain::kv(chain, proof),
         _ => {
             let message = "does not contain exactly one proof";
             Err(Failure::InvalidProof(message.to_owned()))

@@ -42,6 +42,18 @@ const ON_LOTTERY_PAGE: [EntryKind; 7] = [
     EntryKind::LotteryVoid,
 ];
 
+/// The fields of a value under a name are computed, so only programs put them.
+fn has_form(kind: EntryKind) -> bool {
+    kind != EntryKind::NamedValue
+}
+
+fn with_form(name: &str) -> Result<&'static kinds::Kind, DeskError> {
+    let kind = forms::parse_kind(name)
+        .ok()
+        .filter(|kind| has_form(kind.kind));
+    kind.ok_or_else(DeskError::unknown_step)
+}
+
 /// All kinds that have no better place.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
@@ -52,7 +64,7 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
                 p { (msg.any_entry_hint()) }
                 p { a href="/lotteries" { (msg.steps_are_on_lottery()) } }
                 ul.lines {
-                    @for kind in kinds::all().filter(|kind| !ON_LOTTERY_PAGE.contains(&kind.kind)) {
+                    @for kind in kinds::all().filter(|kind| has_form(kind.kind) && !ON_LOTTERY_PAGE.contains(&kind.kind)) {
                         @let schema = (kind.body)();
                         li { a href={ "/entry/" (forms::kind_word(kind.kind)) } { (kind_label(msg, kind)) } small { (help(msg, schema)) } }
                     }
@@ -68,7 +80,7 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
 pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
     let reply = async {
         let msg = desk.messages();
-        let kind = forms::parse_kind(&name).map_err(|_| DeskError::unknown_step())?;
+        let kind = with_form(&name)?;
         let schema = (kind.body)();
         let session = desk.session().await?;
         let own_keys = desk.keys();
@@ -135,7 +147,7 @@ pub async fn draft(
 ) -> Response {
     let reply = async {
         let form = desk.form(sent).await?;
-        let kind = forms::parse_kind(&name).map_err(|_| DeskError::unknown_step())?;
+        let kind = with_form(&name)?;
         let mut documents = Vec::<Hash>::new();
         let fields = inputs::read(&desk.folder, &form, (kind.body)(), &mut documents)?;
         let body = cairn_json::read::body(kind, fields.clone()).map_err(|error| {

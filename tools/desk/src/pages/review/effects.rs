@@ -85,6 +85,7 @@ pub fn undo(msg: Messages, kind: EntryKind) -> String {
         | Kind::Recognition
         | Kind::RecognitionRevoke
         | Kind::AuthorRegister
+        | Kind::NamedValue
         | Kind::MembershipChange
         | Kind::MembershipPreparation => msg.undone_by_entry(),
         Kind::Unspecified

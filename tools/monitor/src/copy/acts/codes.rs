@@ -49,9 +49,13 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
 /// A city's renewal has thousands of entries, so there is one event for each authority, region and end. The
 /// authority's log shows these three to everybody.
 fn renewal(act: &Act<'_>) -> Result<()> {
-    let Some(given) = act.body::<v1::CodeIssue>().filter(|it| it.renew) else {
+    let Some(given) = act.body::<v1::CodeIssue>() else {
         return Ok(());
     };
+    super::expiry::note(act, &given)?;
+    if !given.renew {
+        return Ok(());
+    }
     let (authority, region, until_ms) = (&act.signers.author, &given.region, given.valid_until_ms);
     let (name, until) = (act.name_of(authority)?, timestamp(until_ms));
     let about = format!("{authority}:{until_ms}:{}", hex::encode(region));

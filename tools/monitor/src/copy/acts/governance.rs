@@ -181,6 +181,7 @@ fn set_key(act: &Act<'_>, key: Option<String>) -> Result<()> {
 /// Removes the bodies from their rows. The replay removes them from its state.
 pub(super) fn erasure(act: &Act<'_>) -> Result<()> {
     let erasure = act.body::<v1::BodyErasure>().unwrap_or_default();
+    super::appeals::report_open_cases(act, &erasure)?;
     for id in erasure.entry_ids.chunks(32) {
         crate::copy::erased::erase(act.db(), &hex::encode(id))?;
     }

@@ -3,9 +3,10 @@
 //! Nodes refuse some of them at admission, but a leader can propose them. A replay finds all of them. Without one,
 //! the copy shows those that need no restricted body.
 
+use cairn_ledger::code::rules::Filer;
 use cairn_ledger::disclosure::is_in_lottery_record;
-use cairn_ledger::edition::{ORDERS_END_WITH_MANDATE, UNBLOCKED_APPEALS};
-use cairn_proto::v1::EntryKind;
+use cairn_ledger::edition::ORDERS_END_WITH_MANDATE;
+use cairn_proto::v1::{EntryKind, Header, Role};
 use rusqlite::params;
 use serde_json::json;
 
@@ -23,11 +24,16 @@ pub(super) fn entry(act: &Act<'_>, replayed: Option<&String>) -> Result<()> {
     if why.is_empty() {
         return Ok(());
     }
-    let (name, edition) = (act.name_of(&act.signers.author)?, act.header.rules_version);
-    let message = format!(
-        "edition {edition} of the rules accepted an entry of {name} that later editions reject, or apply differently: {why}"
-    );
+    let message = message(act.header, &act.name_of(&act.signers.author)?, why);
     act.report(EventType::RuleNotEnforced, message, json!({ "why": why }))
+}
+
+/// The message for an entry of the author with this name.
+pub(in crate::copy) fn message(header: &Header, name: &str, why: &str) -> String {
+    let edition = header.rules_version;
+    format!(
+        "edition {edition} of the rules accepted an entry of {name} that later editions reject, or apply differently: {why}"
+    )
 }
 
 fn without_replay(act: &Act<'_>) -> Result<&'static str> {
@@ -35,9 +41,10 @@ fn without_replay(act: &Act<'_>) -> Result<&'static str> {
         EntryKind::StatusChunk if has_new_mandate(act)? => {
             "the mandate with which the order was recorded has ended"
         }
-        EntryKind::Appeal if blocks_appeals(act)? => {
-            "an authority's appeal blocks any other for the same code and order until it is decided"
-        }
+        // Whether the code has an earlier appeal is not public.
+        EntryKind::Appeal => filer(act)?
+            .harm(act.header.rules_version.into(), false)
+            .unwrap_or_default(),
         kind if is_in_lottery_record(kind) && !act.is_public() => {
             "everybody needs this body to check the lottery, but it is restricted"
         }
@@ -59,13 +66,19 @@ fn has_new_mandate(act: &Act<'_>) -> Result<bool> {
     Ok(granted.exists(params![act.subject(), act.signers.author])?)
 }
 
-fn blocks_appeals(act: &Act<'_>) -> Result<bool> {
-    if UNBLOCKED_APPEALS.is_in(act.header.rules_version) {
-        return Ok(false);
-    }
-    let sql = "SELECT 1 FROM authors WHERE id = ? AND role = 'authority'";
-    Ok(act
-        .db()
-        .prepare_cached(sql)?
-        .exists([&act.signers.author])?)
+fn filer(act: &Act<'_>) -> Result<Filer> {
+    let mut select = act.db().prepare_cached(
+        "SELECT EXISTS (SELECT 1 FROM authors WHERE id = ?1 AND role = 'authority'),
+            EXISTS (SELECT 1 FROM orders JOIN records USING (leaf) WHERE orders.id = ?2 AND instr(approvers, ?1))",
+    )?;
+    let (is_authority, has_approved) = select
+        .query_row(params![act.signers.author, act.subject()], |row| {
+            row.try_into()
+        })?;
+    let role = if is_authority {
+        Role::Authority
+    } else {
+        Role::Unspecified
+    };
+    Ok(Filer::new(role, has_approved))
 }

@@ -7,11 +7,15 @@
 //! - `lotteries`: their status, and what can change who wins.
 //! - `orders`: orders, their effects, and unusual days.
 //! - `codes`: renewals, recognitions, and rejections of orders.
+//! - `appeals`: their outcomes, overdue ones, and erasures of their evidence.
+//! - `expiry`: green codes that expire.
 //! - `later_rules`: entries that only an earlier edition of the rules accepts.
 //! - `act`: one entry, and how its events are written.
 
 mod act;
+mod appeals;
 mod codes;
+mod expiry;
 mod governance;
 mod later_rules;
 mod lotteries;
@@ -23,11 +27,16 @@ use cairn_json::words;
 use cairn_ledger::blocks::BlockEntry;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::Epochs;
+use cairn_ledger::state::StateRead;
 use cairn_proto::v1::{self, EntryKind};
 use rusqlite::Connection;
 use serde_json::json;
 
 use self::act::{Act, Reporter};
+pub(super) use self::appeals::SCHEMA as APPEALS;
+pub(crate) use self::appeals::report_overdue;
+pub(super) use self::expiry::SCHEMA as CODE_ENDS;
+pub(super) use self::later_rules::message as not_enforced;
 pub(super) use self::lotteries::INDEX as LOTTERY_INDEX;
 pub(super) use self::orders::{OrderStates, lapse};
 use super::error::Result;
@@ -54,6 +63,11 @@ impl<'a> Acts<'a> {
     /// Takes the first block of an epoch.
     pub fn epoch(&self, header: &v1::Header, epochs: &Epochs) -> Result<()> {
         governance::restart(&self.reporter, header, epochs)
+    }
+
+    /// Takes a block before its entries. `state` is the one before it, if it is replayed.
+    pub fn block(&self, header: &v1::Header, state: Option<&dyn StateRead>) -> Result<()> {
+        expiry::report(&self.reporter, header, state)
     }
 
     /// Takes an entry whose row was written, with the details of its outcome if it was replayed.
@@ -89,6 +103,7 @@ impl<'a> Acts<'a> {
             _ => {
                 governance::entry(&act, authors)?;
                 codes::entry(&act)?;
+                appeals::entry(&act)?;
                 lotteries::entry(&act, matches!(states, OrderStates::Replayed(_)))
             }
         }

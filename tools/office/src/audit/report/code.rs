@@ -1,4 +1,4 @@
-//! The report on a health code: each of its states, with the order that set it.
+//! The report on a health code: each of its states, with the order that set it, and its renewals and appeals.
 
 use cairn_client::failure::Failure;
 use cairn_client::session::{EntryKey, Session};
@@ -13,7 +13,7 @@ use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, SignaturePurpose};
 
 use super::page::{Cell, Line, Page, cell, rounded_up};
-use super::{closing, content};
+use super::{closing, code_appeals, code_renewals, content};
 use crate::audit::history::{self, History};
 use crate::audit::signers::Signers;
 use crate::text::terms;
@@ -56,11 +56,13 @@ pub async fn write(
         ("签名单位", "Signed by"),
     ];
     page.table(&header, &rows);
+    code_renewals::write(session, code, &history, &mut page).await?;
+    code_appeals::write(session, code, &history, &mut page).await?;
     closing::certificate(&mut page, checkpoint);
     let not_shown = [not_shown::of_checkpoint(), vec![NotShown::Holder]].concat();
     let own = (
-        "没有针对这个码的申诉，或被拒绝的赋码决定：这里只列出生效的改变",
-        "that there was no appeal, and no rejected order, for this code: only changes that took effect are listed",
+        "没有针对这个码而被拒绝的赋码决定：这里只列出生效的改变",
+        "that there was no rejected order for this code: only changes that took effect are listed",
     );
     closing::limits(&mut page, &not_shown, &[own]);
     write_steps(&mut page, session, code, &history);
@@ -82,11 +84,11 @@ fn summary(page: &Page, history: &History) -> Vec<String> {
     vec![
         page.pick(
             format!(
-                "这个健康码发放后改变过 {} 次。它在 {at} 的状态：{status}。",
+                "这个健康码发放后，状态改变过 {} 次。它在 {at} 的状态：{status}。",
                 count(changes)
             ),
             format!(
-                "This health code has had {} since it was issued. Its status at {at}: {status}.",
+                "This health code has had {} of its status since it was issued. Its status at {at}: {status}.",
                 many(changes, "change")
             ),
         ),
@@ -183,7 +185,7 @@ fn write_steps(page: &mut Page, session: &Session, code: &Hash, history: &Histor
              listener of a node, and a client certificate.",
             many(states, "state")
         ),
-        &[format!("cairn audit code {code}")],
+        &[format!("cairn audit code {code} --out history.proof")],
     );
     page.step(
         "3. 把 ID 换成一项赋码决定的 ID，取得它的证明。这个文件以后不用节点也能验证。",

@@ -8,6 +8,8 @@
 
 mod closing;
 mod code;
+mod code_appeals;
+mod code_renewals;
 mod content;
 mod entries;
 mod findings;

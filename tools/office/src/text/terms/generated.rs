@@ -159,6 +159,7 @@ pub static KIND: Group = Group(&[
     ("membership-change", Text { zh: "成员变更", en: "Change of members" }),
     ("membership-preparation", Text { zh: "成员变更准备", en: "Preparation of a change of members" }),
     ("membership-restart", Text { zh: "重启账本", en: "Restart of the ledger" }),
+    ("named-value", Text { zh: "登记事项", en: "Value under a name" }),
     ("objection", Text { zh: "异议", en: "Objection" }),
     ("order-rejection", Text { zh: "拒绝赋码决定", en: "Rejection of an order" }),
     ("promotion", Text { zh: "候补递补", en: "Promotion from the waiting list" }),
@@ -224,6 +225,7 @@ pub static QUESTION: Group = Group(&[
 /// The group `reject_reason` of the table.
 pub static REJECT_REASON: Group = Group(&[
     ("allowance-spent", Text { zh: "该单位本小时可提交的记录数已用完。请稍后再试。", en: "The author's hourly quota of recorded or rejected entries is used up." }),
+    ("appeal-by-party", Text { zh: "对这个健康码和这项赋码决定已经有过申诉。赋码机关和批准单位不能再提出，请到其他单位申诉。", en: "An authority, or an approver of the order, can file only the first appeal for a code against it. Another office has to file this one." }),
     ("appeal-decided", Text { zh: "这项申诉已有处理结果。", en: "The appeal was decided before." }),
     ("appeal-open", Text { zh: "对这项赋码决定的申诉已在处理中。", en: "An appeal for this code against this order is open already." }),
     ("appeal-unknown", Text { zh: "没有这项申诉。", en: "The ledger has no such appeal." }),
@@ -326,6 +328,7 @@ pub static REJECT_REASON: Group = Group(&[
     ("unit-taken", Text { zh: "这套房源已被另一位中签者选定。", en: "Another winner has chosen this unit." }),
     ("unit-unknown", Text { zh: "房源清单上没有这个房号。", en: "The unit is not on the list to which the lottery committed." }),
     ("unspecified", Text { zh: "没有被拒绝。", en: "Not rejected." }),
+    ("version-conflict", Text { zh: "这个名称已经有了更新的版本。请先查看最新内容。", en: "The version is not the next one under this name: another entry came first." }),
     ("void-not-absent", Text { zh: "被列为缺席的单位没有缺席，或还有时间参与。", en: "A contributor that the void names as absent is not absent, or still has time to contribute." }),
     ("void-round-pending", Text { zh: "公共随机数可能已经公布。请先记入账本，再作废。", en: "The pinned round may be public already: record it first, so that the ranking is known before the void." }),
 ]);

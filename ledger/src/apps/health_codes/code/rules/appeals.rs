@@ -5,10 +5,12 @@
 //! changes no code: that takes another order that cites the contested one, before or after the
 //! decision.
 //!
-//! An authority may file an appeal for a holder who comes to its counter. But that one does not keep
-//! another office from filing one, or an authority could block appeals against its own orders.
+//! A party, which is an authority or an approver of the order, may file an appeal for a holder who comes to
+//! its counter. But that one neither keeps another office from filing one, nor takes the place of an earlier
+//! one. Otherwise a party could block or hide appeals against its own orders.
 
-use cairn_proto::v1::{self, RejectReason, Role};
+use bytes::Bytes;
+use cairn_proto::v1::{self, RejectReason, Role, SignaturePurpose};
 
 use super::check_ins::decode;
 use super::regions::rule_of;
@@ -17,10 +19,9 @@ use crate::apps::health_codes::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, rewrite,
 };
 use crate::crypto::hash::Hash;
-use crate::data::edition::UNBLOCKED_APPEALS;
+use crate::data::edition::{Edition, PROTECTED_APPEALS, UNBLOCKED_APPEALS};
 use crate::data::records::{self, Bodies};
 use crate::data::state::StateError;
-use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::signers::KEY_NAMESPACE;
@@ -38,6 +39,7 @@ pub(super) fn appeal(
     let order: v1::OrderState = order.ok_or(RejectReason::OrderUnknown)?;
     require(order.applied, RejectReason::OrderNotInEffect)?;
     let region = order.order.unwrap_or_default().region;
+    let approvers = signers_at(ctx, order.leaf_index, SignaturePurpose::Approval)?;
     let state = ctx.map_get(NAMESPACE, &code)?;
     let state = decode(&code, &state.ok_or(RejectReason::CodeUnknown)?)?;
     require(state.region == region, RejectReason::CodeOtherRegion)?;
@@ -46,20 +48,23 @@ pub(super) fn appeal(
         RejectReason::RegionRuleMissing,
     )?;
     let pair = [&given.order_id[..], &code].concat();
-    let by_authority = is_authority(ctx, &entry.author)?;
-    if let Some(newest) = ctx.map_get(APPEAL_OF_NAMESPACE, &pair)? {
-        let newest: Option<v1::AppealState> = ctx.map_message(APPEAL_NAMESPACE, &newest)?;
-        if let Some(open) = newest.filter(|state| state.decision.is_none()) {
-            let gives_way = UNBLOCKED_APPEALS.is_in(ctx.edition)
-                && !by_authority
-                && is_by_authority(ctx, &open)?;
-            require(gives_way, RejectReason::AppealOpen)?;
-        }
+    let by = Filer::of(ctx, &entry.author, &approvers)?;
+    let newest = ctx.map_get(APPEAL_OF_NAMESPACE, &pair)?;
+    let newest = newest.map(|id| ctx.map_message::<v1::AppealState>(APPEAL_NAMESPACE, &id));
+    let newest = newest.transpose()?.flatten();
+    if let Some(open) = newest.as_ref().filter(|state| state.decision.is_none()) {
+        // The appeal's state names no author, so this reads its entry.
+        let author = signers_at(ctx, open.leaf_index, SignaturePurpose::Author)?.concat();
+        let earlier = Filer::of(ctx, &author, &approvers)?;
+        let gives_way = earlier.gives_way(ctx.edition) && !by.gives_way(ctx.edition);
+        require(gives_way, RejectReason::AppealOpen)?;
     }
+    let displaces = newest.is_some() && by != Filer::Other;
+    let is_protected = PROTECTED_APPEALS.is_in(ctx.edition);
+    require(!(displaces && is_protected), RejectReason::AppealByParty)?;
 
-    if by_authority {
-        let why = "an authority's appeal blocks any other for the same code and order until it is decided";
-        ctx.note_before(UNBLOCKED_APPEALS, why);
+    if let Some(harm) = by.harm(ctx.edition, newest.is_some()) {
+        ctx.note_before(PROTECTED_APPEALS, harm);
     }
     let state = v1::AppealState {
         appeal: Some(given),
@@ -71,21 +76,83 @@ pub(super) fn appeal(
     Ok(())
 }
 
-fn is_authority(ctx: &Ctx<'_, '_>, id: &[u8]) -> Result<bool, StateError> {
-    let author = ctx.author(id)?;
-    Ok(author.is_some_and(|author| author.role() == Role::Authority))
+/// Who files an appeal.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Filer {
+    /// An author with the role authority.
+    Authority,
+    /// An author that has approved the contested order.
+    Approver,
+    /// Any other office.
+    Other,
 }
 
-/// The appeal's state names no author, and it may be of an earlier edition, so this reads its envelope.
-fn is_by_authority(ctx: &Ctx<'_, '_>, appeal: &v1::AppealState) -> Result<bool, StateError> {
-    let signed = records::signed_entry(ctx.state, appeal.leaf_index, Bodies::None)?;
-    let envelope = signed.and_then(|it| canonical::decode::<v1::Envelope>(&it.envelope).ok());
-    let envelope = envelope.ok_or_else(|| StateError::Corrupt {
-        place: format!("the appeal at leaf {}", appeal.leaf_index),
+impl Filer {
+    fn of(ctx: &Ctx<'_, '_>, id: &[u8], approvers: &[Bytes]) -> Result<Filer, StateError> {
+        let role = ctx.author(id)?.unwrap_or_default().role();
+        Ok(Filer::new(role, approvers.iter().any(|it| it == id)))
+    }
+
+    /// An author with this role.
+    pub fn new(role: Role, has_approved: bool) -> Filer {
+        match (role, has_approved) {
+            (Role::Authority, _) => Filer::Authority,
+            (_, true) => Filer::Approver,
+            _ => Filer::Other,
+        }
+    }
+
+    /// Whether its open appeal lets other offices file one.
+    fn gives_way(self, edition: Edition) -> bool {
+        match self {
+            Filer::Authority => UNBLOCKED_APPEALS.is_in(edition),
+            Filer::Approver => PROTECTED_APPEALS.is_in(edition),
+            Filer::Other => false,
+        }
+    }
+
+    /// What its appeal does to others in this edition, and would not do in the newest one. `has_earlier`: the code has
+    /// an appeal against the order already.
+    pub fn harm(self, edition: Edition, has_earlier: bool) -> Option<&'static str> {
+        Some(match self {
+            Filer::Other => return None,
+            _ if PROTECTED_APPEALS.is_in(edition) => return None,
+            Filer::Authority if !self.gives_way(edition) => {
+                "an authority's appeal blocks any other for the same code and order until it is decided"
+            }
+            Filer::Authority if !has_earlier => return None,
+            Filer::Authority => {
+                "an authority's appeal takes the place of an earlier one for the same code and order"
+            }
+            Filer::Approver => {
+                "an appeal by the order's approver blocks any other for the same code and order until it is decided, \
+                 and takes the place of an earlier one"
+            }
+        })
+    }
+}
+
+/// The ids of the authors that signed the entry at this leaf for this purpose.
+fn signers_at(
+    ctx: &Ctx<'_, '_>,
+    leaf_index: u64,
+    purpose: SignaturePurpose,
+) -> Result<Vec<Bytes>, StateError> {
+    let signed = records::signed_entry(ctx.state, leaf_index, Bodies::None)?;
+    let signed = signed.ok_or_else(|| StateError::Corrupt {
+        place: format!("leaf {leaf_index}"),
         detail: "no entry".to_owned(),
     })?;
-    let key: Option<v1::AuthorKey> = ctx.map_message(KEY_NAMESPACE, &envelope.author)?;
-    is_authority(ctx, &key.unwrap_or_default().author)
+    let signatures = signed
+        .signatures
+        .iter()
+        .filter(|it| it.purpose() == purpose);
+    let author = |signature: &v1::Signature| {
+        let key: Option<v1::AuthorKey> = ctx.map_message(KEY_NAMESPACE, &signature.public_key)?;
+        Ok(key.unwrap_or_default().author)
+    };
+    signatures.map(author).collect()
 }
 
 pub(super) fn decide(

@@ -4,15 +4,18 @@
 //! A code counts once per day, from the day on which its status was set. When the region's rule is
 //! met, the code is released in the same block, without a decision by anybody. Codes that the rule
 //! does not release, or that were already counted on that day, do not change. A release never makes a
-//! code stricter than it would have been, now or later.
+//! code stricter than it would have been, now or later. It does not renew a code that has expired, but lets a
+//! renewal follow.
 
 use bytes::Bytes;
-use cairn_proto::v1::{self, RejectReason};
+use cairn_proto::v1::{self, CodeStatus, RejectReason};
 
 use super::regions::{only_eases, rule_of};
 use super::{RuleError, codes_of, keys_of, no_approvals, require};
-use crate::apps::health_codes::code::{NAMESPACE, check_in_day, effective_status, history};
-use crate::data::edition::RELEASES_KEEP_LAPSES;
+use crate::apps::health_codes::code::{
+    NAMESPACE, check_in_day, effective_status, history, status_if_valid,
+};
+use crate::data::edition::{CHECK_INS_AFTER_EXPIRY, Edition, RELEASES_KEEP_LAPSES};
 use crate::data::map;
 use crate::data::state::{StateError, Writes};
 use crate::encoding::canonical;
@@ -50,7 +53,8 @@ pub(super) fn record(
     )?;
     let keys = keys_of(codes);
     let found = ctx.map_get_many(&keys)?;
-    let (mut counted, mut past, mut is_stricter) = (Vec::new(), Writes::new(), false);
+    let (mut counted, mut past) = (Vec::new(), Writes::new());
+    let (mut is_stricter, mut locks_out) = (false, false);
     for ((code, key), value) in codes.iter().zip(keys).zip(found) {
         let value = value.ok_or(RejectReason::CodeUnknown)?;
         let state = decode(code, &value)?;
@@ -58,7 +62,8 @@ pub(super) fn record(
         let now = ctx.timestamp_ms;
         let sequence = state.sequence;
         let milder = keeps_lapse(&state, &rule).then_some((state.lapses_at_ms, state.on_lapse));
-        if let Some(mut after) = count(state, &rule, given.observed_at_ms, now, ctx.leaf_index) {
+        locks_out |= is_locked_out(&state, &rule, now, ctx.edition);
+        if let Some(mut after) = count(ctx, state, &rule, given.observed_at_ms) {
             // Stored without a blind: the previous state of a released code is no secret.
             let replaced = (after.sequence > sequence).then(|| v1::ReplacedState {
                 state: value,
@@ -79,6 +84,10 @@ pub(super) fn record(
         }
     }
 
+    if locks_out {
+        let why = "it does not count for a code that expired while it was restricted, so that code cannot be renewed";
+        ctx.note_before(CHECK_INS_AFTER_EXPIRY, why);
+    }
     if is_stricter {
         let why = "a code that it releases stays restricted beyond the lapse of its order";
         ctx.note_before(RELEASES_KEEP_LAPSES, why);
@@ -94,6 +103,30 @@ pub fn keeps_lapse(code: &v1::CodeState, rule: &v1::RegionRule) -> bool {
     code.lapses_at_ms != 0 && code.on_lapse < rule.release_to
 }
 
+/// The status from which a check-in at `now_ms` may release the code.
+#[doc(hidden)]
+pub fn counted_status(code: &v1::CodeState, now_ms: u64, edition: Edition) -> Option<CodeStatus> {
+    match CHECK_INS_AFTER_EXPIRY.is_in(edition) && now_ms >= code.valid_from_ms {
+        true => Some(status_if_valid(code, now_ms)),
+        false => effective_status(code, now_ms),
+    }
+}
+
+/// Whether check-ins would release the code if it had not expired, but do not in this edition.
+#[doc(hidden)]
+pub fn is_locked_out(
+    code: &v1::CodeState,
+    rule: &v1::RegionRule,
+    now_ms: u64,
+    edition: Edition,
+) -> bool {
+    !CHECK_INS_AFTER_EXPIRY.is_in(edition)
+        && now_ms >= code.valid_until_ms
+        && rule
+            .release_from
+            .contains(&status_if_valid(code, now_ms).into())
+}
+
 /// Decodes a value that this node wrote itself.
 pub(super) fn decode(code: &[u8; 32], value: &Bytes) -> Result<v1::CodeState, StateError> {
     map::decode(value.clone(), NAMESPACE, code)
@@ -101,13 +134,13 @@ pub(super) fn decode(code: &[u8; 32], value: &Bytes) -> Result<v1::CodeState, St
 
 /// The new state of a code after a check-in, or `None` if the check-in does not count.
 fn count(
+    ctx: &Ctx<'_, '_>,
     before: v1::CodeState,
     rule: &v1::RegionRule,
     observed_at_ms: u64,
-    now_ms: u64,
-    leaf_index: u64,
 ) -> Option<v1::CodeState> {
-    let shown = effective_status(&before, now_ms)?;
+    let (now_ms, leaf_index) = (ctx.timestamp_ms, ctx.leaf_index);
+    let shown = counted_status(&before, now_ms, ctx.edition)?;
     if !rule.release_from.contains(&(shown as i32)) || observed_at_ms < before.valid_from_ms {
         return None;
     }

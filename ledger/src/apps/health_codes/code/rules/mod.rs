@@ -32,7 +32,9 @@ use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, decode_body, kind, no_approvals};
 
 #[doc(hidden)]
-pub use check_ins::keeps_lapse;
+pub use appeals::Filer;
+#[doc(hidden)]
+pub use check_ins::{counted_status, is_locked_out, keeps_lapse};
 #[doc(hidden)]
 pub use easing::{Easing, eases, ends_early};
 pub use effects::{changeable, first_rejected};
@@ -40,6 +42,8 @@ pub use erasure::MAX_ERASED;
 pub(crate) use mandates::problem as mandate_problem;
 pub use orders::{MAX_ORDER_CHUNKS, MAX_ORDER_CODES};
 pub use recognition::MAX_REGIONS;
+#[doc(hidden)]
+pub use recognition::{Ended, end_problem};
 pub use regions::MAX_STATIONS;
 #[doc(hidden)]
 pub use renewal::Renewal;
@@ -92,6 +96,9 @@ pub(crate) fn authorise(
         EntryKind::CheckIn if has_body => {
             let given: v1::CheckIn = decode_body(ctx, entry)?;
             check_ins::station_rule(ctx, entry, &given.region)?;
+        }
+        EntryKind::Recognition | EntryKind::RecognitionRevoke | EntryKind::OrderRejection => {
+            return recognition::authorise(ctx, entry);
         }
         _ => {}
     }

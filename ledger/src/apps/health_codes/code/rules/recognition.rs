@@ -1,25 +1,25 @@
 //! Rules of recognition: a region recognises other ledgers, or refuses to recognise an order.
 //!
 //! Neither changes a code or an order, but gates follow them. So they are acts like orders: within a mandate for the
-//! region, approved as that requires, and in the authority's log. Like orders, they outlast their mandate. Any mandate
-//! for the region can end them, because that only brings back what held before.
+//! region, approved as that requires, and in the authority's log. Like orders, they outlast their mandate. Ending or
+//! replacing one undoes its effect at gates, so it takes a mandate that could have made it.
 
-use cairn_proto::v1::{self, ActKind, CodeStatus, RejectReason, Role};
+use cairn_proto::v1::{self, ActKind, CodeStatus, EntryKind, RejectReason, Role};
 
 use super::orders::check_approval;
 use super::{
-    MAX_TEXT, RuleError, hash_field, mandate, no_approvals, require, require_field, require_with,
-    text, text_field,
+    MAX_TEXT, RuleError, hash_field, mandate, no_approvals, require, require_authority,
+    require_field, require_with, text, text_field,
 };
 use crate::apps::health_codes::code::{
     DAY_MS, ORDER_NAMESPACE, ORDER_REJECTION_NAMESPACE, RECOGNITION_NAMESPACE, acts,
     order_rejection_key, recognition_key,
 };
-use crate::data::edition::RECOGNITION_ACTS;
+use crate::data::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Decided;
-use crate::runtime::rule::AuthenticatedEntry;
+use crate::runtime::rule::{AuthenticatedEntry, decode_body};
 
 /// The most regions of another ledger in one recognition, which is one value of the map.
 pub const MAX_REGIONS: usize = 1_000;
@@ -49,6 +49,57 @@ fn within_mandate(ctx: &mut Ctx<'_, '_>, holds: bool, limit: &str) -> Decided {
     }
     let is_allowed = holds || !RECOGNITION_ACTS.is_in(ctx.edition);
     require_with(is_allowed, RejectReason::OutsideMandate, limit)
+}
+
+/// What an entry ends or replaces.
+#[derive(Debug, Clone, Copy)]
+pub enum Ended<'a> {
+    /// The region's recognition of a ledger, which may not be in force any more.
+    Recognition(&'a v1::RecognitionState),
+    /// The region's rejection of an order.
+    Rejection,
+}
+
+/// Why this mandate may not end that at `now_ms`, if it may not.
+pub fn end_problem(mandate: &v1::Mandate, ended: Ended<'_>, now_ms: u64) -> Option<&'static str> {
+    let has = |status: &i32| mandate.statuses.contains(status);
+    match ended {
+        Ended::Recognition(state) => {
+            let recognition = state.recognition.as_ref()?;
+            let is_in_force = !state.revoked && recognition.not_after_ms > now_ms;
+            (is_in_force && !recognition.statuses.iter().all(has)).then_some(
+                "ending or replacing a recognition needs a mandate with all its statuses",
+            )
+        }
+        Ended::Rejection => (!has(&CodeStatus::Green.into()))
+            .then_some("ending a rejection needs green in the mandate, as the rejection did"),
+    }
+}
+
+fn may_end(ctx: &mut Ctx<'_, '_>, mandate: &v1::Mandate, ended: Ended<'_>) -> Decided {
+    let Some(problem) = end_problem(mandate, ended, ctx.timestamp_ms) else {
+        return Ok(());
+    };
+    // Before it, the entry has the graver note that no mandate limits it.
+    if RECOGNITION_ACTS.is_in(ctx.edition) {
+        ctx.note_before(ENDS_NEED_MANDATE, problem);
+    }
+    let is_allowed = !ENDS_NEED_MANDATE.is_in(ctx.edition);
+    require_with(is_allowed, RejectReason::OutsideMandate, problem)
+}
+
+/// Checks only the mandate and its approval. An empty body counts as unknown.
+pub(super) fn authorise(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<(), RuleError> {
+    let region = match entry.envelope.kind() {
+        _ if entry.body.is_empty() => return require_authority(ctx, entry),
+        EntryKind::Recognition => decode_body::<v1::Recognition>(ctx, entry)?.region,
+        EntryKind::RecognitionRevoke => decode_body::<v1::RecognitionRevoke>(ctx, entry)?.region,
+        _ => decode_body::<v1::OrderRejection>(ctx, entry)?.region,
+    };
+    approved(ctx, entry, &region).map(drop)
 }
 
 fn log(
@@ -99,6 +150,10 @@ pub(super) fn recognise(
     let days = longest as f64 / DAY_MS as f64;
     let limit = format!("a recognition of yellow or red has to end within {days} days");
     within_mandate(ctx, is_in_time, &limit)?;
+    let key = recognition_key(&given.genesis_hash, &given.region);
+    if let Some(replaced) = ctx.map_message(RECOGNITION_NAMESPACE, &key)? {
+        may_end(ctx, &mandate, Ended::Recognition(&replaced))?;
+    }
     put(ctx, entry, given, false)
 }
 
@@ -107,11 +162,12 @@ pub(super) fn revoke(
     entry: &AuthenticatedEntry<'_>,
     given: v1::RecognitionRevoke,
 ) -> Result<(), RuleError> {
-    approved(ctx, entry, &given.region)?;
+    let mandate = approved(ctx, entry, &given.region)?;
     let key = recognition_key(&given.genesis_hash, &given.region);
     let found: Option<v1::RecognitionState> = ctx.map_message(RECOGNITION_NAMESPACE, &key)?;
     let found = found.filter(|state| !state.revoked);
     let found = found.ok_or(RejectReason::RecognitionUnknown)?;
+    may_end(ctx, &mandate, Ended::Recognition(&found))?;
     let recognition = found.recognition.unwrap_or_default();
     put(ctx, entry, recognition, true)
 }
@@ -169,6 +225,7 @@ pub(super) fn reject_order(
     let is_rejected = found.is_some_and(|newest| !newest.revoke);
     let kind = if given.revoke {
         require(is_rejected, RejectReason::OrderRejectionUnknown)?;
+        may_end(ctx, &mandate, Ended::Rejection)?;
         ActKind::RejectionRevoked
     } else {
         require(!is_rejected, RejectReason::OrderRejectionExists)?;

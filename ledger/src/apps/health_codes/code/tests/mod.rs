@@ -5,6 +5,7 @@
 
 mod appeals;
 mod check_ins;
+mod edition_8;
 mod editions;
 mod effects;
 mod erasure;

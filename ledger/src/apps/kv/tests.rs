@@ -1,0 +1,400 @@
+//! The rule and the proofs of values under names, and `ledger/vectors/kv-8.json`.
+#![allow(clippy::unwrap_used)]
+
+use bytes::Bytes;
+use cairn_proto::v1::EntryKind;
+use prost::Message as _;
+use serde_json::{Value, json};
+
+use super::prove::{PAGE_VERSIONS, Source, next_version};
+use super::*;
+use crate::data::chain::Chain;
+use crate::data::entry::Draft;
+use crate::data::records::Bodies;
+use crate::testing::*;
+use crate::verifier::verify::{self, VerifiedName};
+use RejectReason::{FieldOutOfRange, SubjectMismatch, VersionConflict};
+
+const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/kv-8.json");
+const LICENCE: &str = "licence/17";
+/// The key that HEALTH gets.
+const NEW_KEY: u8 = 150;
+
+fn in_edition(rules_version: u32) -> Ledger {
+    let genesis = v1::Genesis {
+        rules_version,
+        ..with_offices().genesis
+    };
+    Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap())
+}
+
+fn value(text: &str, is_public: bool) -> Put {
+    Put {
+        name: LICENCE.to_owned(),
+        value: Bytes::copy_from_slice(text.as_bytes()),
+        is_public,
+        if_version: None,
+    }
+}
+
+/// An entry for a name of HEALTH, signed with the key `by`.
+fn changed(
+    ledger: &Ledger,
+    put: &Put,
+    version: u64,
+    by: u8,
+    change: impl Fn(&mut v1::NamedValue),
+) -> v1::SignedEntry {
+    let made = put
+        .draft(&ledger.chain.id, &public(HEALTH), &key(by), version)
+        .unwrap();
+    let mut body = v1::NamedValue::decode(made.body).unwrap();
+    change(&mut body);
+    let draft = Draft {
+        visibility: made.visibility,
+        ..ledger.draft(made.kind, &body.name_hash, &body)
+    };
+    ledger.compose(draft, by, &[])
+}
+
+fn entry(ledger: &Ledger, put: &Put, version: u64, by: u8) -> v1::SignedEntry {
+    changed(ledger, put, version, by, |_| ())
+}
+
+fn source<T>(
+    ledger: &Ledger,
+    checkpoint: &v1::Checkpoint,
+    bodies: Bodies,
+    read: impl FnOnce(Source<'_>) -> T,
+) -> T {
+    let root = Hash::from_slice(&ledger.tip().header.map_root).unwrap();
+    read(Source {
+        state: &ledger.state,
+        prove: &|key| map::prove(&ledger.state, &root, key),
+        checkpoint: checkpoint.clone(),
+        epoch_changes: Vec::new(),
+        bodies,
+    })
+}
+
+fn proof(ledger: &mut Ledger, name: &str, bodies: Bodies, most: usize) -> v1::KvProof {
+    let checkpoint = ledger.checkpoint(&[0, 1, 2]);
+    let read = |source: Source<'_>| source.proof(public(HEALTH), name.to_owned(), most);
+    source(ledger, &checkpoint, bodies, read).unwrap()
+}
+
+fn shown(name: &VerifiedName) -> Vec<String> {
+    let show = |version: &verify::Version| match version.content.value() {
+        Some(value) => String::from_utf8_lossy(value).into_owned(),
+        None => version.content.key().to_owned(),
+    };
+    name.versions.iter().map(show).collect()
+}
+
+fn erase(ledger: &mut Ledger, erasure: v1::BodyErasure) {
+    let erasure = v1::BodyErasure {
+        legal_basis: "article 47".to_owned(),
+        ..erasure
+    };
+    let draft = ledger.draft(EntryKind::BodyErasure, &[], &erasure);
+    ledger
+        .submit(ledger.compose(draft, NOTARY, &[GOVERNMENT]))
+        .unwrap();
+}
+
+/// Five versions: public, erased with its kind, erased by its id, restricted, and public under a new key.
+fn register() -> (Ledger, Vec<Value>) {
+    let (mut ledger, mut steps) = (in_edition(8), Vec::new());
+    let mut record = |ledger: &mut Ledger, text, is_public, version, by| {
+        let entry = entry(ledger, &value(text, is_public), version, by);
+        let outcome = ledger.submit(entry.clone());
+        steps.push(json!({
+            "entry": hex::encode(canonical::encode(&entry)),
+            "rejected": outcome.err().map(|reason| reason.short_name()),
+            "height": ledger.tip().header.height,
+            "header_hash": ledger.tip().header_hash.to_string(),
+        }));
+        outcome.map(|_| id(&entry))
+    };
+    assert_eq!(
+        record(&mut ledger, "valid", true, 2, HEALTH),
+        Err(VersionConflict)
+    );
+    record(&mut ledger, "valid", true, 1, HEALTH).unwrap();
+    assert_eq!(
+        record(&mut ledger, "forged", true, 2, NOTARY),
+        Err(SubjectMismatch)
+    );
+    assert_eq!(
+        record(&mut ledger, "late", true, 1, HEALTH),
+        Err(VersionConflict)
+    );
+    record(&mut ledger, "suspended", false, 2, HEALTH).unwrap();
+    let of_kind = v1::BodyErasure {
+        kind: EntryKind::NamedValue.into(),
+        through_height: ledger.tip().header.height,
+        before_ms: ledger.now + 1,
+        ..Default::default()
+    };
+    erase(&mut ledger, of_kind);
+    let named = v1::BodyErasure {
+        entry_ids: record(&mut ledger, "valid", false, 3, HEALTH)
+            .unwrap()
+            .to_bytes(),
+        ..Default::default()
+    };
+    erase(&mut ledger, named);
+    record(&mut ledger, "suspended", false, 4, HEALTH).unwrap();
+    let rekey = v1::AuthorRekey {
+        author: public(HEALTH),
+        public_key: public(NEW_KEY),
+    };
+    let draft = ledger.draft(EntryKind::AuthorRekey, &public(HEALTH), &rekey);
+    ledger
+        .submit(ledger.compose(draft, OFFICES[0], &OFFICES[1..3]))
+        .unwrap();
+    let of_old_key = entry(&ledger, &value("stolen", true), 5, HEALTH);
+    assert!(ledger.block(vec![of_old_key]).outcomes.is_empty());
+    record(&mut ledger, "revoked", true, 5, NEW_KEY).unwrap();
+    (ledger, steps)
+}
+
+#[test]
+fn of_two_writers_in_one_block_the_first_wins_and_a_later_version_can_follow_at_once() {
+    let mut ledger = in_edition(8);
+    let entries = [("a", 1), ("b", 1), ("c", 2)];
+    let entries =
+        entries.map(|(text, version)| entry(&ledger, &value(text, true), version, HEALTH));
+    let outcomes = ledger.block(entries.into()).outcomes;
+    let reasons = Vec::from_iter(outcomes.iter().map(v1::Outcome::rejected));
+    assert_eq!(
+        reasons,
+        [
+            RejectReason::Unspecified,
+            VersionConflict,
+            RejectReason::Unspecified
+        ]
+    );
+    let proof = proof(&mut ledger, LICENCE, Bodies::Public, PAGE_VERSIONS);
+    assert_eq!(
+        shown(&verify::kv(&ledger.chain, &proof).unwrap()),
+        ["a", "c"]
+    );
+    ledger.assert_completed();
+}
+
+#[test]
+fn an_earlier_edition_does_not_know_the_kind() {
+    let mut ledger = in_edition(7);
+    let entry = entry(&ledger, &value("valid", true), 1, HEALTH);
+    assert!(ledger.block(vec![entry]).outcomes.is_empty());
+    assert!(Put::check_edition(7).is_err() && Put::check_edition(8).is_ok());
+}
+
+#[test]
+fn fields_stay_within_their_limits_and_only_a_restricted_body_is_salted() {
+    type Change = fn(&mut v1::NamedValue);
+    let mut ledger = in_edition(8);
+    let invalid: [(bool, Change); 10] = [
+        (true, |it| it.name.clear()),
+        (true, |it| it.name.push(' ')),
+        (true, |it| it.name.insert(1, '\u{200b}')),
+        (true, |it| it.name = "n".repeat(MAX_NAME + 1)),
+        (true, |it| it.value.clear()),
+        (true, |it| it.value = vec![1; MAX_VALUE + 1].into()),
+        (true, |it| it.salt = vec![1; 32].into()),
+        (false, |it| it.salt.clear()),
+        (false, |it| it.padding = vec![1].into()),
+        (false, |it| it.padding = vec![0; MAX_PADDING + 1].into()),
+    ];
+    for (at, (is_public, change)) in invalid.into_iter().enumerate() {
+        let entry = changed(&ledger, &value("valid", is_public), 1, HEALTH, change);
+        assert_eq!(ledger.submit(entry), Err(FieldOutOfRange), "case {at}");
+    }
+    let largest = Put {
+        name: format!("许可 {}", "n".repeat(MAX_NAME - 7)),
+        value: vec![0xff; MAX_VALUE].into(),
+        ..value("", false)
+    };
+    ledger.submit(entry(&ledger, &largest, 1, HEALTH)).unwrap();
+}
+
+#[test]
+fn neither_the_length_nor_the_hash_of_a_restricted_body_tells_its_value() {
+    let body = |text: &str, by, version| {
+        let draft = value(text, false).draft(&Hash::ZERO, &public(HEALTH), &key(by), version);
+        draft.unwrap().body
+    };
+    for length in 1..1_100 {
+        let padded = body(&"v".repeat(length), HEALTH, 1).len();
+        assert!(
+            padded % 512 == 0 && (padded == 512 || length > 290),
+            "{length}: {padded}"
+        );
+    }
+    let salt = |body: Bytes| v1::NamedValue::decode(body).unwrap().salt;
+    let first = salt(body("valid", HEALTH, 1));
+    assert_eq!(salt(body("valid", HEALTH, 1)), first);
+    for other in [
+        body("valid", NOTARY, 1),
+        body("valid", HEALTH, 2),
+        body("void", HEALTH, 1),
+    ] {
+        assert_ne!(salt(other), first);
+    }
+}
+
+#[test]
+fn no_bit_of_a_proof_can_change() {
+    let (mut ledger, _) = register();
+    let good = proof(&mut ledger, LICENCE, Bodies::Public, 2);
+    let bytes = good.encode_to_vec();
+    // Each verification takes five signatures, so this takes one bit of each byte.
+    for at in 0..bytes.len() {
+        let mut flipped = bytes.clone();
+        flipped[at] ^= 1 << (at % 8);
+        if let Ok(proof) = canonical::decode::<v1::KvProof>(&flipped) {
+            assert!(verify::kv(&ledger.chain, &proof).is_err(), "byte {at}");
+        }
+    }
+}
+
+/// What a dishonest node could make of a complete history, with true parts.
+fn lies(
+    all: &v1::KvProof,
+    older: &v1::KvProof,
+    absent: &v1::KvProof,
+) -> Vec<(&'static str, v1::KvProof)> {
+    let lie = |why, change: &dyn Fn(&mut v1::KvProof)| {
+        let mut proof = all.clone();
+        change(&mut proof);
+        (why, proof)
+    };
+    vec![
+        lie("the latest version is left out", &|it| {
+            drop(it.pages[0].versions.remove(0))
+        }),
+        lie("a version in between is left out", &|it| {
+            drop(it.pages[0].versions.remove(1))
+        }),
+        lie("two versions are exchanged", &|it| {
+            it.pages[0].versions.swap(1, 4)
+        }),
+        lie("version 1 is there twice", &|it| {
+            it.pages[0].versions.push(all.pages[0].versions[4].clone())
+        }),
+        lie("there is no version", &|it| {
+            (it.pages[0].versions, it.pages[0].erased_kinds) = (Vec::new(), None);
+        }),
+        lie("a page is empty", &|it| {
+            it.pages.extend(absent.pages.clone())
+        }),
+        lie("the absence is that of another name", &|it| {
+            (it.latest, it.pages) = (absent.latest.clone(), absent.pages.clone());
+        }),
+        lie("the author is another one", &|it| {
+            it.author = public(NOTARY)
+        }),
+        lie("a public value is withheld", &|it| {
+            it.pages[0].versions[0].entry.as_mut().unwrap().body.clear();
+        }),
+        lie("a value is that of another version", &|it| {
+            let first = it.pages[0].versions[4].entry.clone().unwrap().body;
+            it.pages[0].versions[0].entry.as_mut().unwrap().body = first;
+        }),
+        lie("an entry is that of another version", &|it| {
+            it.pages[0].versions[0].entry = it.pages[0].versions[4].entry.clone();
+        }),
+        lie("an erasure by id is left out", &|it| {
+            it.pages[0].versions[2].erased = None
+        }),
+        lie("the erasure of the kind is left out", &|it| {
+            it.pages[0].erased_kinds = None
+        }),
+        lie("a page is under a checkpoint before its versions", &|it| {
+            let versions = vec![it.pages[0].versions.pop().unwrap()];
+            it.pages.push(v1::KvPage {
+                versions,
+                ..older.pages[0].clone()
+            });
+        }),
+    ]
+}
+
+fn vectors() -> Value {
+    let older = proof(&mut in_edition(8), LICENCE, Bodies::Public, 1);
+    let (mut ledger, steps) = register();
+    let all = proof(&mut ledger, LICENCE, Bodies::Public, PAGE_VERSIONS);
+    let absent = proof(&mut ledger, "licence/18", Bodies::Public, 1);
+    let latest = proof(&mut ledger, LICENCE, Bodies::Public, 1);
+    let mut paged = proof(&mut ledger, LICENCE, Bodies::All, 2);
+    let (checkpoint, key) = (
+        ledger.checkpoint(&[1, 2, 3]),
+        name_hash(&public(HEALTH), LICENCE),
+    );
+    let next = next_version(&paged.pages[0]);
+    paged
+        .pages
+        .push(source(&ledger, &checkpoint, Bodies::All, |it| it.page(&key, next)).unwrap());
+
+    let file = |proof: &v1::KvProof| {
+        let file = verify::write_file(&verify::kv_file(&ledger.chain, proof.clone()));
+        String::from_utf8(file.to_vec()).unwrap()
+    };
+    let valid = [
+        (&all, "valid erased erased withheld revoked", true),
+        (&paged, "valid erased erased suspended revoked", true),
+        (&latest, "revoked", false),
+        (&absent, "", true),
+    ];
+    let valid = valid.map(|(proof, expected, has_all)| {
+        let name = verify::kv(&ledger.chain, proof).unwrap();
+        assert_eq!(
+            (shown(&name).join(" "), name.has_all_versions()),
+            (expected.to_owned(), has_all)
+        );
+        let version = |it: &verify::Version| {
+            json!({
+                "version": it.state.version,
+                "state": it.content.key(),
+                "value": it.content.value().map(hex::encode),
+                "commitment": hex::encode(&it.state.commitment),
+            })
+        };
+        let concluded = json!({
+            "author": hex::encode(&name.author),
+            "author_name": name.author_name,
+            "name": name.name,
+            "versions": Vec::from_iter(name.versions.iter().map(version)),
+            "has_all_versions": has_all,
+        });
+        json!({ "file": file(proof), "concluded": concluded })
+    });
+    let invalid = lies(&all, &older, &absent).into_iter().map(|(why, proof)| {
+        assert!(verify::kv(&ledger.chain, &proof).is_err(), "{why}");
+        json!({ "why": why, "file": file(&proof) })
+    });
+    json!({
+        "source": "Explained in docs/formats.md. The keys are public: never use them.",
+        "chain_id": ledger.chain.id.to_string(),
+        "name_hash": key.to_string(),
+        "steps": steps,
+        "valid": valid,
+        "invalid": Vec::from_iter(invalid),
+    })
+}
+
+#[test]
+#[ignore = "writes the vectors; run by hand when a format changes on purpose"]
+fn write_the_vectors() {
+    std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
+}
+
+#[test]
+fn a_history_has_all_versions_across_erasures_and_keys_and_no_lie_verifies() {
+    let committed = std::fs::read_to_string(PATH).unwrap();
+    assert_eq!(
+        vectors(),
+        serde_json::from_str::<Value>(&committed).unwrap()
+    );
+}

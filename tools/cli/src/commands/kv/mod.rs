@@ -1,0 +1,48 @@
+//! `cairn kv`: an author's own register. `put` writes values under names, and `read` proves them.
+
+mod put;
+pub mod read;
+
+use clap::Subcommand;
+
+use crate::exit::Failure;
+use crate::global::Global;
+
+/// `cairn kv …`
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Put a value, or a list of values, under your own names
+    #[command(after_help = "\
+If the latest version has this value already, nothing is recorded, so a command can be repeated. If another writer
+takes the version first, the command fails with VERSION_CONFLICT. A name has up to 200 bytes, and a value 65,536.
+Names can be guessed, so keep personal data out of them.
+
+Examples:
+  cairn kv put licence/17 valid --public --key office.key
+  cairn kv put licence/17 suspended --if-version 1 --public --key office.key
+  cairn kv put batch/2041 --file result.json --restricted --key laboratory.key
+  cairn kv put --from licences.csv --public --key office.key")]
+    Put(put::Args),
+    /// Prove the latest value under a name, or that there is none (exit code 3)
+    #[command(after_help = "\
+Only a node's auditor listener shows restricted values. Elsewhere they are proven to be withheld or erased.
+
+Examples:
+  cairn kv get licence/17 --author \"Licensing Office\" --out latest.proof
+  cairn kv get batch/2041 --author 3b6a…29 --value-out result.json")]
+    Get(read::Get),
+    /// Show all versions under a name, with a proof that none is missing
+    #[command(
+        after_help = "Example:\n  cairn kv history licence/17 --author \"Licensing Office\" --out history.proof"
+    )]
+    History(read::Name),
+}
+
+/// Runs a command.
+pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
+    match command {
+        Command::Put(args) => args.run(global).await,
+        Command::Get(get) => get.run(global).await,
+        Command::History(name) => name.history(global).await,
+    }
+}

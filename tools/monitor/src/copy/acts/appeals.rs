@@ -1,0 +1,180 @@
+//! The table of appeals with their outcomes, and their events.
+//!
+//! Nothing public says for which code an appeal is. So any order that corrects the contested one counts as the
+//! correction, if it takes effect after the appeal or the decision names it.
+
+use cairn_client::text::timestamp;
+use cairn_ledger::chain::Chain;
+use cairn_proto::v1::{self, EntryKind};
+use rusqlite::{Connection, params};
+use serde_json::json;
+
+use super::act::Act;
+use crate::config::Config;
+use crate::copy::error::Result;
+use crate::copy::{outbox, read};
+use crate::event::{Event, EventType};
+
+/// A copy of an earlier release lacks the table, and gets it from its entries.
+pub(in crate::copy) const SCHEMA: &str = "
+    CREATE TABLE IF NOT EXISTS appeals AS
+    WITH decisions AS MATERIALIZED (
+        SELECT subject, time, body FROM records JOIN blocks USING (height) WHERE kind = 'decision' AND leaf NOT NULL
+    ), corrections AS MATERIALIZED (
+        SELECT body ->> 'corrects' AS corrects, max(took_effect_at) AS time FROM orders JOIN records USING (leaf) GROUP BY 1
+    )
+    SELECT a.id, a.leaf, blocks.time, a.subject AS order_id, a.author, d.time AS decided_at, d.body ->> 'granted' AS granted,
+        coalesce(c.time >= blocks.time OR d.body ->> 'correcting_order_id' != '', FALSE) AS is_corrected
+    FROM records a JOIN blocks USING (height)
+    LEFT JOIN decisions d ON d.subject = a.id LEFT JOIN corrections c ON c.corrects = a.subject
+    WHERE a.kind = 'appeal' AND a.leaf NOT NULL;
+    CREATE INDEX IF NOT EXISTS appeals_by_id ON appeals (id);";
+
+pub(super) fn entry(act: &Act<'_>) -> Result<()> {
+    let (db, author, subject) = (act.db(), &act.signers.author, act.subject());
+    let (event_type, what, details) = match act.entry.envelope.kind() {
+        EntryKind::Appeal => {
+            let row = params![
+                act.entry.id.to_string(),
+                act.entry.outcome.leaf_index,
+                act.time(),
+                subject,
+                author
+            ];
+            db.prepare_cached("INSERT INTO appeals VALUES (?, ?, ?, ?, ?, NULL, NULL, FALSE)")?
+                .execute(row)?;
+            let what = format!("filed an appeal against the order {subject}");
+            (EventType::AppealFiled, what, json!({}))
+        }
+        EntryKind::Decision => {
+            // The map shows a decision to everybody, also if its entry is restricted.
+            let decision = act.body::<v1::Decision>();
+            let granted = decision.as_ref().map(|it| it.granted);
+            let is_corrected = decision.is_some_and(|it| !it.correcting_order_id.is_empty());
+            let update = "UPDATE appeals SET decided_at = ?, granted = ?, is_corrected = is_corrected OR ? WHERE id = ?";
+            db.prepare_cached(update)?.execute(params![
+                act.time(),
+                granted,
+                is_corrected,
+                subject
+            ])?;
+            let did = granted.map_or(
+                "decided",
+                |granted| if granted { "granted" } else { "rejected" },
+            );
+            (
+                EventType::AppealDecided,
+                format!("{did} the appeal {subject}"),
+                json!({ "granted": granted }),
+            )
+        }
+        _ => return Ok(()),
+    };
+    match act.reporter.config.appeal_overdue_ms {
+        Some(_) => act.report(
+            event_type,
+            format!("{} {what}", act.name_of(author)?),
+            details,
+        ),
+        None => Ok(()),
+    }
+}
+
+/// Notes that this order has taken effect.
+pub(super) fn corrected_by(db: &Connection, order: &v1::StatusOrder) -> Result<()> {
+    if !order.corrects.is_empty() {
+        let update = "UPDATE appeals SET is_corrected = TRUE WHERE order_id = ?";
+        db.execute(update, [hex::encode(&order.corrects)])?;
+    }
+    Ok(())
+}
+
+/// Reports the appeals that are overdue at `as_of_ms`, up to which the copy has everything. An order that has lapsed to
+/// green needs no correction. Returns whether there were any.
+pub(crate) fn report_overdue(
+    db: &Connection,
+    chain: &Chain,
+    config: &Config,
+    as_of_ms: u64,
+) -> Result<bool> {
+    let Some(overdue_ms) = config.appeal_overdue_ms else {
+        return Ok(false);
+    };
+    let mut select = db.prepare_cached(
+        "SELECT a.id, a.leaf, order_id, coalesce(o.authority, ''), iif(decided_at NOT NULL, 'correction', 'decision') AS awaited,
+            coalesce(decided_at, a.time) AS since
+        FROM appeals a LEFT JOIN orders o ON o.id = order_id
+        WHERE since BETWEEN ?1 AND ?2
+        AND (decided_at IS NULL OR granted AND NOT is_corrected AND NOT (on_lapse IS 'green' AND lapses_at <= ?3))
+        AND NOT EXISTS (SELECT 1 FROM events WHERE id = 'appeal-overdue:' || a.id || ':' || awaited)
+        ORDER BY a.leaf",
+    )?;
+    let times = [
+        config.since_ms,
+        as_of_ms.saturating_sub(overdue_ms),
+        as_of_ms,
+    ]
+    .map(timestamp);
+    let rows = select.query_map(times, |row| row.try_into())?;
+    let rows: Vec<(String, u64, String, String, String, String)> =
+        rows.collect::<rusqlite::Result<_>>()?;
+    for (id, leaf, order, authority, awaited, since) in &rows {
+        let name = read::name_of(db, authority)?;
+        let message = format!(
+            "the appeal at leaf {leaf} against an order of {name} has waited for its {awaited} since {since}"
+        );
+        let details = json!({ "entry": id, "leaf": leaf, "order": order, "authority": authority, "awaited": awaited, "since": since });
+        let about = format!("{id}:{awaited}");
+        outbox::add(
+            db,
+            &Event::new(
+                &chain.id,
+                EventType::AppealOverdue,
+                &about,
+                message,
+                details,
+            ),
+        )?;
+    }
+    Ok(!rows.is_empty())
+}
+
+/// Warns if the erasure, which is not applied to the copy yet, covers what an undecided appeal or an order in force needs.
+pub(super) fn report_open_cases(act: &Act<'_>, erasure: &v1::BodyErasure) -> Result<()> {
+    let named = json!(Vec::from_iter(
+        erasure.entry_ids.chunks(32).map(hex::encode)
+    ))
+    .to_string();
+    let kind = cairn_json::words::kind_word(erasure.kind());
+    let mut select = act.db().prepare_cached(
+        "SELECT DISTINCT kind = 'appeal', iif(kind = 'appeal', id, subject) FROM records r
+        WHERE visibility = 'restricted' AND body_status != 'erased' AND leaf NOT NULL
+        AND (id IN (SELECT value FROM json_each(?1)) OR kind = ?2 AND +height <= ?3)
+        AND (kind = 'appeal' AND EXISTS (SELECT 1 FROM appeals WHERE id = r.id AND decided_at IS NULL)
+            OR kind = 'status-chunk' AND EXISTS (SELECT 1 FROM orders WHERE id = r.subject AND took_effect_at NOT NULL
+                AND (on_lapse != 'green' OR status != 'green' AND coalesce(lapses_at > ?4, TRUE))))
+        ORDER BY number",
+    )?;
+    let rows = select.query_map(
+        params![named, kind, erasure.through_height, act.time()],
+        |row| row.try_into(),
+    )?;
+    let rows: Vec<(bool, String)> = rows.collect::<rusqlite::Result<_>>()?;
+    let ids = |of_appeals: bool| {
+        Vec::from_iter(rows.iter().filter(|it| it.0 == of_appeals).map(|it| &it.1))
+    };
+    let (appeals, orders) = (ids(true), ids(false));
+    if rows.is_empty() || !act.has_all_events() {
+        return Ok(());
+    }
+    let message = format!(
+        "an erasure has removed evidence of open cases. Appeals that are not decided: {}. Orders in force: {}",
+        appeals.len(),
+        orders.len()
+    );
+    act.report(
+        EventType::OpenCaseErased,
+        message,
+        json!({ "appeals": appeals, "orders": orders }),
+    )
+}
