@@ -1,4 +1,4 @@
-"""The program knows the editions that the ledger knows, and what the editions 5 and 7 add to proofs."""
+"""The program knows the editions that the ledger knows, and what the editions 5, 7 and 8 add to proofs."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import re
 import unittest
 from typing import Any
 
+import cairn_map
 import cairn_verify
 from cairn_crypto import blake3, domain
 from cairn_ledger import RULES_VERSIONS, sha256
@@ -52,10 +53,48 @@ class EditionsTest(unittest.TestCase):
         [newest] = re.findall(r"const NEWEST: u32 = (\d+);", source)
         self.assertEqual(RULES_VERSIONS, tuple(range(1, int(newest) + 1)))
 
+    def test_the_pages_state_the_editions_of_the_program(self) -> None:
+        for page in ("verify-a-receipt.md", "formats.md"):
+            text = (VECTORS.parents[1] / "docs" / page).read_text(encoding="utf-8")
+            with self.subTest(page=page):
+                stated = re.findall(r"`rules_version` (?:is )?1 to (\d+)", text)
+                self.assertEqual(set(stated), {str(max(RULES_VERSIONS))})
+
     def test_a_header_of_an_unknown_edition_is_rejected(self) -> None:
         for edition in (0, max(RULES_VERSIONS) + 1):
             with self.subTest(edition=edition), self.assertRaisesRegex(InvalidProof, "unknown rules version"):
                 verify_preparation(edition)
+
+
+class Edition8Test(unittest.TestCase):
+    def setUp(self) -> None:
+        published = vectors("codes-8.json")
+        self.chain_id, self.statuses = bytes.fromhex(published["chain_id"]), published["history"]["statuses"]
+        self.file = open_file(published["history"]["file"].encode())
+        self.earlier = [replaced.raw for replaced in self.file.earlier_states]
+
+    def facts(self, **fields: Any) -> dict[str, Any]:
+        return find_facts(self.chain_id, genesis=self.file.genesis, **fields)
+
+    def test_the_history_of_a_code_is_told_with_what_it_does_not_show(self) -> None:
+        told = "\n".join(cairn_map.explain(self.file, self.chain_id, lambda *_: None))
+        facts = self.facts(map_receipt=self.file.map_receipt.raw, earlier_states=self.earlier)
+        statuses = [*reversed(re.findall(r"State \d+: (\w+)", told)), facts["recorded_status"]]
+        self.assertEqual([status.upper() for status in statuses], self.statuses)
+        self.assertIn("does not show when the code was renewed, or whether it had expired", told)
+        self.assertEqual(facts["not_shown"][-1]["key"], "renewals")
+
+    def test_only_the_complete_history_is_accepted(self) -> None:
+        newer, older = self.earlier
+        unblinded = build("ReplacedState", state=self.file.earlier_states[1].state)
+        for number, states in enumerate(([newer], [older], [older, newer], [newer, older, older], [newer, unblinded])):
+            with self.subTest(number=number), self.assertRaisesRegex(InvalidProof, "section 15"):
+                self.facts(map_receipt=self.file.map_receipt.raw, earlier_states=states)
+
+    def test_only_a_code_has_a_history(self) -> None:
+        other = bytes.fromhex(vectors("codes-7.json")["map_receipts"][0])
+        with self.assertRaisesRegex(InvalidProof, "no health code"):
+            self.facts(map_receipt=other, earlier_states=self.earlier)
 
 
 class Edition7Test(unittest.TestCase):

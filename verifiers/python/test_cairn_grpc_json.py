@@ -1,0 +1,160 @@
+"""Tests of cairn_grpc_json, with answers that are made of the published proofs."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import io
+import json
+import re
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+import cairn_grpc_json
+import cairn_verify
+from cairn_crypto import domain
+from cairn_messages import InvalidProof, Message, decode, open_file, walk
+from test_support import ENUMS, MESSAGES, build, vectors
+
+FORMATS = vectors("formats.json")
+GENESIS = bytes.fromhex(FORMATS["genesis"]["bytes"])
+RECEIPT, CHANGED, RESTARTED = (
+    decode("Receipt", bytes.fromhex(FORMATS[topic][key]))
+    for topic, key in (("receipt", "bytes"), ("epoch_change", "receipt"), ("restart", "receipt"))
+)
+BODY = bytes.fromhex(FORMATS["receipt"]["body"])
+
+
+def to_json(kind: str, value: Any) -> Any:
+    """What grpcurl prints, by the .proto files."""
+    if kind in MESSAGES:
+        names, printed = {field.number: name for name, field in MESSAGES[kind].items()}, {}
+        for number, item in walk(value):
+            field, key = MESSAGES[kind][names[number]], re.sub("_(.)", lambda m: m[1].upper(), names[number])
+            item = to_json(field.type, item)
+            printed[key] = [*printed.get(key, []), item] if field.is_repeated else item
+        return printed
+    if kind in ENUMS:
+        return ENUMS[kind][value]
+    forms = {"bytes": lambda data: base64.b64encode(data).decode(), "string": bytes.decode, "uint64": str}
+    return {**forms, "uint32": int, "bool": bool}[kind](value)
+
+
+def answer(method: str, **fields: Any) -> str:
+    return json.dumps(to_json(f"{method}Response", build(f"{method}Response", **fields)), indent=2) + "\n"
+
+
+def of_genesis(genesis: bytes = GENESIS) -> str:
+    return answer("GetGenesis", genesis=genesis, chain_id=domain("cairn v1 genesis", genesis))
+
+
+def of_entry(receipt: Message, body: bytes = b"") -> str:
+    signed = build("SignedEntry", envelope=receipt.envelope, signatures=[s.raw for s in receipt.signatures], body=body)
+    return answer("GetEntry", entry=build("Entry", entry=signed, leaf_index=receipt.inclusion.leaf_index, height=1))
+
+
+def of_path(receipt: Message, newest: Message | None = None) -> str:
+    return answer("GetInclusionProof", proof=receipt.inclusion.raw, checkpoint=(newest or receipt).checkpoint.raw)
+
+
+def of_changes(receipt: Message) -> str:
+    return answer("GetEpochChanges", epoch_changes=[change.raw for change in receipt.epoch_changes])
+
+
+def opened(*answers: str) -> Message:
+    return cairn_verify.open_any("".join(answers).encode())
+
+
+def verify(*answers: str) -> None:
+    cairn_verify.find_facts(opened(*answers), domain("cairn v1 genesis", GENESIS), None, lambda *_: None, 0)
+
+
+WITH_RECEIPT = of_genesis() + answer("GetReceipt", receipt=RECEIPT.raw)
+
+
+class AnswersTest(unittest.TestCase):
+    def test_enums_have_the_names_of_the_proto_files(self) -> None:
+        for enum, names in cairn_grpc_json.ENUMS.items():
+            self.assertEqual(dict(enumerate(names)), ENUMS[enum])
+
+    def test_a_receipt_with_its_body_in_both_spellings(self) -> None:
+        text = WITH_RECEIPT + "{}" + of_entry(RECEIPT, BODY)
+        snake = re.sub(r'"\w+":', lambda key: re.sub("[A-Z]", lambda m: "_" + m[0].lower(), key[0]), text)
+        defaults = text.replace('"envelope"', '"epochChanges": null, "envelope"', 1)
+        for form in (text, snake, defaults):
+            self.assertEqual(opened(form).raw, build("ProofFile", genesis=GENESIS, receipt=RECEIPT.raw, body=BODY))
+
+    def test_a_path_gets_only_the_changes_that_it_needs(self) -> None:
+        for receipt, source in ((RECEIPT, CHANGED), (CHANGED, CHANGED), (RESTARTED, RESTARTED)):
+            file = opened(of_path(receipt), of_entry(receipt), of_changes(source), of_genesis())
+            self.assertEqual(file.receipt.raw, receipt.raw)
+
+    def test_a_path_leads_to_either_checkpoint(self) -> None:
+        for path, saved in ((of_path(RECEIPT, CHANGED), RECEIPT), (of_path(RECEIPT), CHANGED)):
+            checkpoint = answer("GetCheckpoint", checkpoint=saved.checkpoint.raw)
+            self.assertEqual(opened(of_genesis(), checkpoint, path, of_entry(RECEIPT)).receipt.raw, RECEIPT.raw)
+
+    def test_the_other_proofs_become_their_files(self) -> None:
+        applicant = open_file(vectors("housing-7.json")["applicant"][0]["given"]["file"].encode())
+        text = answer("GetApplicantProof", proof=applicant.applicant.raw)
+        self.assertEqual(opened(of_genesis(applicant.genesis), text).raw, applicant.raw)
+        for receipt in (bytes.fromhex(case["bytes"]) for case in FORMATS["map_receipt"].values()):
+            self.assertEqual(opened(of_genesis(), answer("GetMapProof", receipt=receipt)).map_receipt.raw, receipt)
+        for file in (open_file(case["file"].encode()) for case in vectors("kv-8.json")["valid"]):
+            for method, more in (("GetValue", {}), ("ListVersions", {"next_from_version": 4})):
+                text = answer(method, proof=file.kv.raw, **more)
+                self.assertEqual(opened(of_genesis(file.genesis), text).raw, file.raw)
+
+    def test_the_command_line(self) -> None:
+        published = vectors("kv-8.json")
+        file = open_file(published["valid"][2]["file"].encode())
+        with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(io.StringIO()) as out:
+            path = Path(folder) / "value.json"
+            path.write_text(of_genesis(file.genesis) + answer("GetValue", proof=file.kv.raw))
+            self.assertEqual(cairn_verify.main([str(path), "--chain-id", published["chain_id"]]), 0)
+        self.assertIn('the text "revoked"', out.getvalue())
+
+
+class FaultsTest(unittest.TestCase):
+    def test_errors_say_what_to_do(self) -> None:
+        genesis, entry = of_genesis(), of_entry(RECEIPT)
+        for text, reason in (
+            (of_path(RECEIPT), "append the answer of GetGenesis"),
+            (genesis + entry, "append the answer of GetReceipt"),
+            (genesis + of_path(RECEIPT), "append the answer of GetEntry"),
+            (genesis + of_path(RECEIPT, CHANGED) + entry, "append the answer of GetCheckpoint"),
+            (genesis + of_path(CHANGED) + of_entry(CHANGED) + "{}", 'GetEpochChanges for {"known_epoch": 0}'),
+            (genesis + of_path(CHANGED) + entry, "different entries"),
+            (WITH_RECEIPT + of_entry(CHANGED), "different entries"),
+            (WITH_RECEIPT + of_path(RECEIPT), "keep one"),
+            (WITH_RECEIPT + genesis, "keep one"),
+            (genesis + answer("ListVersions", page=build("KvPage", checkpoint=RECEIPT.checkpoint.raw)), "later page"),
+        ):
+            with self.subTest(reason=reason), self.assertRaisesRegex(InvalidProof, re.escape(reason)):
+                verify(text)
+
+    def test_no_bytes_of_a_proof_can_change(self) -> None:
+        text = answer("GetGenesis", genesis=GENESIS) + of_path(RECEIPT) + of_entry(RECEIPT, BODY)
+        verify(text)
+        for found in re.finditer(r'"([A-Za-z0-9+/]{40,}=*)"', text):
+            data = bytearray(base64.b64decode(found[1]))
+            data[len(data) // 2] ^= 1
+            with self.subTest(at=found.start()), self.assertRaises(InvalidProof):
+                verify(text[: found.start(1)], base64.b64encode(data).decode(), text[found.end(1) :])
+
+    def test_hostile_input_is_rejected(self) -> None:
+        texts = ['{"a":' * 100_000, "{}[]", "{} x", '{"\\u001b": 1}', '{"genesis": "", "genesis": ""}']
+        texts += ['{"genesis": "", "\\u001b": 1}', '{"receipt": {"proof": {}, "namespace": "\\ud800"}}']
+        for value in ("9" * 100_000, str(2**64), "-1", "1e999", "NaN", "true", "[[]]", '{"a": 1}', '"é"', '"QR=="'):
+            for key in ("genesis", "cosignedAtMs", "purpose", "path", "checkpoint"):
+                decoder, start = json.JSONDecoder(), WITH_RECEIPT.index(f'"{key}": ') + len(key) + 4
+                texts.append(WITH_RECEIPT[:start] + value + WITH_RECEIPT[decoder.raw_decode(WITH_RECEIPT, start)[1] :])
+        for number, text in enumerate(texts):
+            with self.subTest(number=number):
+                with self.assertRaises(InvalidProof) as raised:
+                    opened(text)
+                self.assertTrue(str(raised.exception).isprintable())
+        with self.assertRaisesRegex(InvalidProof, "damaged"):
+            cairn_verify.open_any(b'{"\xff": 1}')
