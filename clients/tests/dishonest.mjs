@@ -15,6 +15,7 @@ const QUESTIONS = {
   status: /\/status$/,
   receipt: /\/receipt$/,
   map: /\/map\//,
+  value: /\/kv\//,
   list: /\/entries\?page_size/,
   inclusions: /\/inclusions$/,
 };
@@ -78,6 +79,10 @@ export function dishonest(world) {
       assert.equal((await ledger.status(entry.entryId)).state, "certified");
       assert.equal((await ledger.document(hash)).value.leaf_index, leaf_index);
       assert.equal((await ledger.entries(leaf_index).next()).value.entry_id, entry.entryId);
+      if (question === "value") {
+        for (const status of ["valid", "revoked"]) await ledger.put(hash, status, key, { public: true });
+        assert.equal((await ledger.history(key.publicKey, hash)).text, "revoked");
+      }
       current = again;
       await ledger.check(again).then(assert.fail, (error) => {
         if (!(error instanceof Refused && error.reason === "EVIDENCE_EXISTS")) throw error;

@@ -15,6 +15,8 @@ import { versions } from "./versions.mjs";
 const { CairnError, InvalidProof, Key, NotFound, Refused, SignedEntry, Unknown, Usage, hashDocument, verify } = cairn;
 const { Gate, makePass } = cairn;
 const NOTHING = "00".repeat(32);
+/** So many of the largest values do not fit into one answer. */
+const LARGE_VERSIONS = 18;
 
 /** What tests share: the testnet, and a connection to it. */
 const world = {};
@@ -68,6 +70,52 @@ test("the status of a health code is proven, or that it was never issued", async
   await ledger.record("code-issue", fields, net.key("authority"));
   assert.equal((await ledger.code(issued)).effectiveStatus, "green");
   assert.equal((await ledger.code(other)).value, null);
+});
+
+test("a name gets one version for each change, and a loser is told", async () => {
+  const { net } = world;
+  const [ledger, key, name] = [await cairn.connect(net.nodes, net.chainId), net.key("author-1"), "许可/17?a=b"];
+  const put = (value, ifVersion) => ledger.put(name, value, key, { public: true, ifVersion });
+  const absent = await ledger.get(key.publicKey, name);
+  assert.deepEqual([absent.version, absent.state, absent.value], [0, "absent", null]);
+  const written = [];
+  for (const value of ["valid", "valid", "suspended", "valid"]) written.push(await put(value));
+  assert.deepEqual(
+    written.map(({ version, is_new }) => `${version} ${is_new}`),
+    ["1 true", "1 false", "2 true", "3 true"],
+  );
+  assert.deepEqual(await put("suspended", 1), { ...written[2], is_new: false });
+
+  const racers = await Promise.allSettled([..."abc"].map((value) => put(value, 3)));
+  assert.deepEqual(racers.map(({ reason }) => reason?.reason).sort(), ["VERSION_CONFLICT", "VERSION_CONFLICT", undefined]);
+  const history = verify((await ledger.history(key.publicKey, name)).file, net.chainId);
+  assert.deepEqual(
+    history.versions.map(({ text }) => text),
+    ["valid", "suspended", "valid", "abc"[racers.findIndex(({ value }) => value)]],
+  );
+  await assert.rejects(ledger.get(NOTHING, name), NotFound);
+});
+
+test("a history of several pages is complete", async () => {
+  const [ledger, key] = [await cairn.connect(world.net.nodes, world.net.chainId), world.net.key("author-1")];
+  for (let version = 1; version <= LARGE_VERSIONS; version++) {
+    await ledger.put("large", new Uint8Array(65_536).fill(version), key, { public: true });
+  }
+  const first = await (await request(`${world.net.nodes[0]}/api/v1/kv/${key.publicKey}/versions?name=large`)).json();
+  assert.ok(first.next_from_version > 0);
+  assert.equal((await ledger.history(key.publicKey, "large")).versions.length, LARGE_VERSIONS);
+});
+
+test("a restricted value is recognised when it is put again, and never taken for absent", async () => {
+  const [ledger, key] = [await cairn.connect(world.net.nodes, world.net.chainId), world.net.key("author-1")];
+  const values = ["batch/1", "batch/2"].map((name) => ({ name, value: "passed" }));
+  for (const isNew of [true, false]) {
+    for (const { version, is_new } of await ledger.putMany(values, key, { public: false })) assert.deepEqual([version, is_new], [1, isNew]);
+  }
+  const withheld = await ledger.get(key.publicKey, "batch/2");
+  assert.equal(withheld.state, "withheld");
+  assert.throws(() => withheld.value, { name: "Refused", reason: "VALUE_WITHHELD" });
+  for (const options of [undefined, { public: "false" }]) await assert.rejects(ledger.put("batch/3", "passed", key, options), Usage);
 });
 
 test("a lottery is proven, and who asks for a row that is not there learns what is missing", async () => {

@@ -22,6 +22,8 @@ BUSY_GRPC, BUSY_HTTP = {4, 8, 14}, {429, 503, 504}
 PERMISSION_DENIED = 7
 #: Fields that are hashes of other things, and no keys of anything.
 NO_KEYS = {"body_hash", "parent_hash", "signature", "nonce", "checkpoint", "certificate", "header", "receipt"}
+#: Names in registers, which anybody can guess.
+GUESSED_NAMES = ["batch/1"]
 
 
 @dataclass(frozen=True)
@@ -212,6 +214,8 @@ class Stranger:
         if {"namespace", "key"} <= {field.name for field in fields}:
             # One namespace after the other, because values name keys of later ones.
             named = ({"namespace": name, "key": key} for name, parts in namespaces() for key in self.keys(parts))
+        elif {"author", "name"} <= {field.name for field in fields}:
+            named = ({"author": author, "name": name} for author in self.ids("author") for name in GUESSED_NAMES)
         else:
             named = ({field.name: value} for field in fields for value in self.candidates(field))
         for values in itertools.chain([{}], named):
@@ -270,6 +274,7 @@ class Stranger:
             "^u64.UTC day": lambda: [day.to_bytes(8, "big") for day in (today - 1, today)],
             "^u64": lambda: [number.to_bytes(8, "big") for number in range(3)],
             "^u32": lambda: [number.to_bytes(4, "big") for number in range(1, 3)],
+            "^name hash": lambda: self.ids("subject"),
             "^region|^reason|name": lambda: [text.encode() for text in self.texts("region", "reason", "unit")],
             "^code": lambda: self.codes,
             "^chain id": lambda: self.ids("chain_id", "genesis_hash"),

@@ -1,4 +1,4 @@
-"""Runs the programs of docs/clients.md as they are printed."""
+"""Runs the programs of docs/clients.md and docs/registers.md as they are printed."""
 
 import re
 import shutil
@@ -10,13 +10,14 @@ import cairn
 from support import NODE_MODULES, PROGRAMS, ROOT, LedgerTest
 
 GUIDE = (ROOT / "docs/clients.md").read_text(encoding="utf-8")
+REGISTERS = (ROOT / "docs/registers.md").read_text(encoding="utf-8")
 #: The guide promises short programs.
 MOST_LINES = 35
 
 
-def printed(language: str, begin: str) -> str:
+def printed(language: str, begin: str, page: str = GUIDE) -> str:
     """The program in this language that begins so."""
-    blocks = re.findall(rf"^```{language}\n(.*?)^```", GUIDE, re.DOTALL | re.MULTILINE)
+    blocks = re.findall(rf"^```{language}\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
     (found,) = [block for block in blocks if block.startswith(begin)]
     lines = [line for line in found.splitlines() if line]
     assert len(lines) <= MOST_LINES, f"{language}: {len(lines)} lines"
@@ -57,6 +58,17 @@ class Guide(LedgerTest):
         fields = {"region": "lakeside", "codes": "17" * 32, "valid_until_ms": int(time.time() + 86_400) * 1_000}
         self.connect().record("code-issue", fields, cairn.Key.read(self.key("authority")))
         self.assertEqual(self.run_program(sys.executable, "gate.py", fields["codes"]), "green\nenter\n")
+
+    def test_a_register(self) -> None:
+        self.assertRegex(self.run_program("sh", "-ec", printed("sh", "cairn kv", REGISTERS)), 'version 2 .*"suspended"')
+        program = printed("python", "import cairn\n", REGISTERS)
+        self.assertLessEqual(len(program.splitlines()), 20)
+        (self.folder / "licences.py").write_text(program)
+        for _ in range(2):
+            told = self.run_program(sys.executable, "licences.py")
+            self.assertEqual(told, "now: revoked\n1 valid\n2 suspended\n3 valid\n4 revoked\n")
+        verifier = ROOT / "verifiers/python/cairn_verify.py"
+        self.assertIn("is complete", self.run_program(sys.executable, verifier, "licence.proof", "--chain-id", self.chain_id))
 
     def test_javascript(self) -> None:
         (self.folder / "portal.mjs").write_text(printed("js", "import "))

@@ -47,6 +47,7 @@ class Http(LedgerTest):
         authority = cairn.Key.read(cls.key("authority"))
         cls.restricted = cls.ledger.record("code-issue", codes, authority, public=False)
         cls.authority = authority.public_key
+        cls.ledger.put("licence 17", "valid", authority, public=True)
         members = known["members"]["members"]
         rules = {
             "title": "Flats",
@@ -101,6 +102,9 @@ class Http(LedgerTest):
             "ListLeaves": ("leaves", {"kinds": ["evidence"]}),
             "BatchGetInclusionProofs": ("inclusions", {"leaf_indexes": [2, 0]}),
             "BatchGetStatus": ("codes", {"codes": [CODE, UNKNOWN]}),
+            "BatchGetVersions": ("kv", {"name_hashes": [UNKNOWN]}),
+            "GetValue": (f"kv/{self.authority}?name=licence%2017", None),
+            "ListVersions": (f"kv/{self.authority}/versions?name=licence%2017", None),
             "CheckEntry": ("entries/check", {"entry": signed}),
             "GetApplicantProof": (f"lotteries/{lottery}/applicants/0", None),
             "GetBlock": (f"blocks/{self.document.height}", None),

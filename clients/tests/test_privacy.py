@@ -23,7 +23,7 @@ import debian
 from front_ends import AUTHOR, Command, Desk, JavaScript, Python
 from protos import KINDS, MESSAGES, Kind
 from proxies import ReverseProxy
-from stranger import Seen, Stranger, find, values_of
+from stranger import GUESSED_NAMES, Seen, Stranger, find, values_of
 from support import ROOT, LedgerTest, attempts
 
 RESTRICTED = [kind for kind in KINDS.values() if kind.restricted]
@@ -110,7 +110,8 @@ class Scene(LedgerTest):
     def note_body(cls, kind: Kind, body: dict) -> None:
         public = cls.public_fields(kind)
         for name, value in values_of({name: body[name] for name in body.keys() - public}):
-            for digits in re.findall("[0-9a-f]{64}", str(value)):
+            # Padding is no secret.
+            for digits in set(re.findall("[0-9a-f]{64}", str(value))) - {"0" * 64}:
                 # A text is stored with its digits.
                 is_text = any((field.name, field.type) == (name, "string") for field in MESSAGES[kind.body])
                 cls.secrets[digits.encode() if is_text else bytes.fromhex(digits)] = f"{kind.name}.{name}"
@@ -182,6 +183,7 @@ class NewestEdition(Scene):
         cls.restrict_public_kinds(decision)
         cls.use_the_commands_for_codes()
         cls.use_the_desks_page_for_codes()
+        cls.put_restricted_values()
         cls.draw_and_redeem()
         cls.submit_what_is_rejected()
         cls.published = {}
@@ -196,6 +198,13 @@ class NewestEdition(Scene):
         documents = [record("evidence", {name: new_value() for name in ("hash", "title", "custodian")}) for _ in "12"]
         erasure = record("body-erasure", {"entry_ids": documents[0], "legal_basis": new_value()}, ["author-2"])
         cls.restricted = {*documents, erasure, record("decision", decision)}
+
+    @classmethod
+    def put_restricted_values(cls) -> None:
+        """Under a name that the stranger guesses, and under one that is secret."""
+        for name in (*GUESSED_NAMES, new_value()):
+            cls.ledger.put(name, os.urandom(32), cls.python.key("author-1"), public=False)
+            cls.command(f"kv put {name} --restricted --key @author-1 --file", cls.file(new_value()))
 
     @classmethod
     def use_the_commands_for_codes(cls) -> None:
@@ -345,7 +354,7 @@ class NewestEdition(Scene):
         inbox = {("gRPC", name) for name in ("SendMessage", "ListMessages", "GetMessage")}
         self.assertEqual(self.stranger.unanswered(), inbox, "give the stranger what these methods need")
         self.assertIn("GetHistory", self.stranger.denied)
-        of_people = {"code", "order", "appeal", "appeal of", "order counter", "mandate", "lottery", "place"}
+        of_people = {"code", "order", "appeal", "appeal of", "order counter", "mandate", "lottery", "place", "kv"}
         self.assertEqual(of_people - self.stranger.filled, set())
 
     def test_the_ledger_has_every_restricted_kind_and_rejections(self) -> None:
@@ -355,6 +364,7 @@ class NewestEdition(Scene):
         self.assertRegex(self.explanations[-1], "CODE_STALE_SEQUENCE.*code [0-9a-f]{64}")
         self.assertGreater(len(self.stranger.entries), len(self.recorded))
         expected = {"identity", "salt", "status-chunk.blind", "code-issue.holders", "redemption.identity_hash"}
+        expected |= {"named-value.name", "named-value.value", "named-value.salt"}
         self.assertEqual(expected - set(self.secrets.values()), set())
 
     def test_every_recorded_body_has_the_visibility_of_its_kind(self) -> None:

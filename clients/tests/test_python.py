@@ -70,6 +70,41 @@ class Package(LedgerTest):
         self.assertEqual(self.ledger.code(code.hex()).effective_status, "green")
         self.assertIsNone(self.ledger.receipt(entry.entry_id)["body"], "only auditors can read it")
 
+    def test_a_name_gets_one_version_for_each_change_and_a_loser_is_told(self) -> None:
+        ledger, office = cairn.connect(self.nodes, self.chain_id), self.notary.public_key
+        absent = ledger.get(office, "许可/17")
+        self.assertEqual((absent.version, absent.state, absent.value, list(absent)), (0, "absent", None, []))
+        written = [ledger.put("许可/17", value, self.notary, public=True) for value in ("valid", "valid", b"\xff", "valid")]
+        self.assertEqual([(it.version, it.is_new) for it in written], [(1, True), (1, False), (2, True), (3, True)])
+        again = ledger.put("许可/17", b"\xff", self.notary, public=True, if_version=1)
+        self.assertEqual((again.entry_id, again.is_new), (written[2].entry_id, False))
+        history = cairn.verify(ledger.history(office, "许可/17").file, self.chain_id)
+        self.assertEqual([(it.value, it.text) for it in history], [(b"valid", "valid"), (b"\xff", None), (b"valid", "valid")])
+
+        with ThreadPoolExecutor(4) as pool:
+            racers = [pool.submit(ledger.put, "许可/17", text, self.notary, public=True, if_version=3) for text in "abcd"]
+        reasons = [racer.exception() and racer.exception().reason for racer in racers]
+        self.assertCountEqual(reasons, [None, *["VERSION_CONFLICT"] * 3])
+        self.assertEqual(ledger.get(office, "许可/17").text, "abcd"[reasons.index(None)])
+        with self.assertRaisesRegex(cairn.NotFound, "neither the id nor a key"):
+            ledger.get(NOTHING, "许可/17")
+
+    def test_a_restricted_value_is_never_taken_for_absent(self) -> None:
+        values = {"batch/1": "passed", "batch/2": "failed"}
+        for is_new in (True, False):
+            written = self.ledger.put_many(values, self.notary, public=False)
+            self.assertEqual({(it.version, it.is_new) for it in written.values()}, {(1, is_new)})
+        self.settle()
+        withheld = self.ledger.get(self.notary.public_key, "batch/2")
+        self.assertEqual((withheld.version, withheld.state), (1, "withheld"))
+        with self.assertRaises(cairn.Refused) as refused:
+            _ = withheld.value
+        self.assertEqual(refused.exception.reason, "VALUE_WITHHELD")
+        operator = cairn.connect([f"unix:{next(self.data.glob('local/nodes/1/**/admin.sock'))}"], self.chain_id)
+        self.assertEqual(operator.get(self.notary.public_key, "batch/2").text, "failed")
+        for name, value, public in [("", "a", True), ("a", "", True), ("a", 17, True), ("a", "b", "false")]:
+            self.assertRaises(cairn.Usage, self.ledger.put, name, value, self.notary, public=public)
+
     def rules(self) -> dict[str, Any]:
         """The rules of a small lottery."""
         members = self.ledger.value("members", bytes(8)).value["members"]

@@ -181,6 +181,11 @@ export const messages: { [name: string]: Field[] } = {
     [1, "authority", "bytes", "发码部门", "Issuing authority"],
     [2, "region", "text", "地区", "Region"],
   ],
+  MandateState: [
+    [1, "mandate", "Mandate"],
+    [2, "revoked", "bool"],
+    [3, "leaf_index", "number"],
+  ],
   Member: [
     [1, "raft_id", "number", "成员编号", "Member number"],
     [2, "institution", "text", "机构名称", "Institution"],

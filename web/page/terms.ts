@@ -100,6 +100,7 @@ export const caveat = {
   "callers": ["数字是谁报的：这由公证处记录", "who called the digits: the notary recorded it"],
   "closed-seed": ["各参与单位没有与登记单位或公证处串通挑选结果：这次摇号没有使用公共随机数", "that the contributors did not choose the result together with the registrar or the notary: there is no beacon"],
   "concurrent-draws": ["主办方没有同时进行其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", "that the organiser ran no other lottery at the same time: older lotteries prove only the draws that are not certified"],
+  "earlier-versions": ["较早版本的内容", "the values of earlier versions"],
   "handed-over": ["选定的房源已经交付", "that the chosen flat was handed over"],
   "holder": ["这个健康码属于谁", "whose code it is"],
   "holder-key": ["领取的是中签者本人：生成领取密钥的一方（例如登记单位）也能签名", "that the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed"],
@@ -114,11 +115,13 @@ export const caveat = {
   "private-beacon": ["没有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", "that nobody knew the seed in advance: the beacon is private"],
   "record-incomplete": ["更换房源、补选、放弃和递补都没有遗漏：较早开设的摇号，公开记录不能表明这一点", "that no replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that"],
   "redemptions": ["谁已经领取：公开记录里没有领取的情况", "who redeemed a prize: a record contains no redemptions"],
+  "renewals": ["健康码在每个状态期间一直有效：它可能曾经过期，后来才续期", "that the code was valid throughout a state: it may have expired, and have been renewed later"],
   "renunciation": ["书面放弃出自中签者本人：这由两家单位记录", "that a winner wrote the renunciation: two institutions recorded it"],
   "replacements": ["选定的房源没有被更换过：较早开设的摇号，证明里只有最后一套", "that no chosen flat was replaced: proofs of older lotteries show only the last one"],
   "roster": ["名单上的人都有资格，并且没有人被漏登", "that the list contains the right people"],
   "row-owner": ["这个编号属于谁", "whose number it is"],
   "truth": ["记录的内容属实：只能证明它们是这样记录的", "that recorded statements are true, only that they were recorded in this form"],
+  "value": ["不公开或已清除的内容", "the values that are withheld or erased"],
 } as const;
 
 export const choice = {

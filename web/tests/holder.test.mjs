@@ -440,7 +440,7 @@ test("a holder reads who rejected an appeal, and who has to act where there are 
   const reasons = ["--reasons", net.write("驳回.txt", "无误")];
   const { leaf_index } = await net.cairn("code", "decide", "--key", key("health"), "--appeal", entry_id, "--reject", ...reasons);
   await renew(page, ".notice .terms");
-  const rejected = new RegExp(`已被驳回。处理单位.*疾病预防控制中心记入账本\\d{4}年.*索取书面理由.*第 ${leaf_index} 条记录。如要再次申诉`);
+  const rejected = new RegExp(`已被驳回。提交单位.*湖滨区疫情防控办处理单位.*疾病预防控制中心记入账本\\d{4}年.*索取书面理由.*第 ${leaf_index} 条记录。如要再次申诉`);
   assert.match(await text(page, ".restriction"), rejected);
   await isUsable(page, "holder-rejected");
 
@@ -448,6 +448,24 @@ test("a holder reads who rejected an appeal, and who has to act where there are 
   await renew(page, '[data-appeal="impossible"]');
   assert.match(await text(page, ".restriction"), /湖滨区现在不能受理申诉。须由.*公证处.*中的 2 家签署地区规则/);
   await isUsable(page, "holder-no-appeals");
+});
+
+test("the holder of an expired code reads who can renew it, and a court reads its past statuses", async () => {
+  const [code, draft, out] = ["e7".repeat(32), join(net.data, "brief.draft"), join(net.data, "statuses.proof")];
+  const form = net.write("brief.toml", `entry = "code-issue"\nregion = "${REGION}"\ncodes = ["${code}"]\nvalid_until_ms = ${Date.now() + 8_000}`);
+  await net.lines("entry", "draft", form, "--key", key("authority"), "--out", draft, "--yes");
+  await net.lines("entry", "submit", draft);
+  await order(code, "yellow");
+  const page = await open(await phone("en-GB"), `${net.nodes()[0]}/#/code/${net.chain.slice(0, 8)}-${code}`);
+  await shows(page, "expired");
+  await renew(page, '[data-renewers="1"]');
+  assert.match(await text(page, "[data-renewers]"), /Who can renew it.*湖滨区疫情防控办.*still restricted/);
+  await isUsable(page, "holder-expired");
+
+  await net.cairn("audit", "code", code, "--out", out, "--node", `unix:${net.folder}/nodes/1/data/admin.sock`);
+  await page.goto(`${net.nodes()[0]}/#/check`);
+  await page.setInputFiles("#file", out);
+  assert.match(await text(page, ".states"), /All its states.*Green.*Yellow.*→ Green/);
 });
 
 test("a gate without a network asks for a change of members, and scans it from a phone without one", async () => {

@@ -141,7 +141,7 @@ export class Testnet {
 
   /** The same as text, where each line is an answer. The command itself asks again if a node is overloaded. */
   async lines(...words) {
-    const asked = [...words, "--node", this.nodes().join(","), "--chain-id", this.chain, "--output", "json"];
+    const asked = [...words, ...(words.includes("--node") ? [] : ["--node", this.nodes().join(",")]), "--chain-id", this.chain, "--output", "json"];
     const { stdout } = await run(join(programs, "cairn"), asked, { env: this.env, maxBuffer: 1 << 26 });
     await this.settled();
     return stdout;

@@ -1429,6 +1429,52 @@ pub struct EvidenceState {
     #[prost(bytes = "bytes", tag = "3")]
     pub author: ::prost::bytes::Bytes,
 }
+/// Puts the next version of a value under one of the author's names. Any author can submit it. cairn kv put fills in
+/// all fields from a name and a value.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NamedValue {
+    /// 32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it.
+    /// Since edition 8.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub name_hash: ::prost::bytes::Bytes,
+    /// The name, of 1 to 200 bytes. Since edition 8.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// 1 for a new name, and otherwise one more than its latest version. Since edition 8.
+    #[prost(uint64, tag = "3")]
+    pub version: u64,
+    /// The value, of 1 to 65,536 bytes. Since edition 8.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub value: ::prost::bytes::Bytes,
+    /// 32 bytes that nobody else can guess. Present exactly if the body is restricted. Since edition 8.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub salt: ::prost::bytes::Bytes,
+    /// Zeros, so that the length of a restricted body does not tell values apart. Since edition 8.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub padding: ::prost::bytes::Bytes,
+}
+/// The map's value under ("kv", name hash) for the latest version, and under ("kv", name hash ‖ version) for an earlier one.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KvState {
+    /// The number of the version, from 1. Since edition 8.
+    #[prost(uint64, tag = "1")]
+    pub version: u64,
+    /// 32 bytes: id of its entry. Since edition 8.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub entry_id: ::prost::bytes::Bytes,
+    /// Index in the log of its entry. Since edition 8.
+    #[prost(uint64, tag = "3")]
+    pub leaf_index: u64,
+    /// Timestamp of its block. Since edition 8.
+    #[prost(uint64, tag = "4")]
+    pub timestamp_ms: u64,
+    /// 32 bytes: body_hash of its entry. Since edition 8.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub commitment: ::prost::bytes::Bytes,
+    /// 32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub previous: ::prost::bytes::Bytes,
+}
 /// The status of a health code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -4391,100 +4437,6 @@ pub mod audit_service_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-/// Puts the next version of a value under one of the author's names. Any author can submit it. cairn kv put fills in
-/// all fields from a name and a value.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct NamedValue {
-    /// 32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it.
-    /// Since edition 8.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub name_hash: ::prost::bytes::Bytes,
-    /// The name, of 1 to 200 bytes. Since edition 8.
-    #[prost(string, tag = "2")]
-    pub name: ::prost::alloc::string::String,
-    /// 1 for a new name, and otherwise one more than its latest version. Since edition 8.
-    #[prost(uint64, tag = "3")]
-    pub version: u64,
-    /// The value, of 1 to 65,536 bytes. Since edition 8.
-    #[prost(bytes = "bytes", tag = "4")]
-    pub value: ::prost::bytes::Bytes,
-    /// 32 bytes that nobody else can guess. Present exactly if the body is restricted. Since edition 8.
-    #[prost(bytes = "bytes", tag = "5")]
-    pub salt: ::prost::bytes::Bytes,
-    /// Zeros, so that the length of a restricted body does not tell values apart. Since edition 8.
-    #[prost(bytes = "bytes", tag = "6")]
-    pub padding: ::prost::bytes::Bytes,
-}
-/// The map's value under ("kv", name hash) for the latest version, and under ("kv", name hash ‖ version) for an earlier one.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct KvState {
-    /// The number of the version, from 1. Since edition 8.
-    #[prost(uint64, tag = "1")]
-    pub version: u64,
-    /// 32 bytes: id of its entry. Since edition 8.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub entry_id: ::prost::bytes::Bytes,
-    /// Index in the log of its entry. Since edition 8.
-    #[prost(uint64, tag = "3")]
-    pub leaf_index: u64,
-    /// Timestamp of its block. Since edition 8.
-    #[prost(uint64, tag = "4")]
-    pub timestamp_ms: u64,
-    /// 32 bytes: body_hash of its entry. Since edition 8.
-    #[prost(bytes = "bytes", tag = "5")]
-    pub commitment: ::prost::bytes::Bytes,
-    /// 32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8.
-    #[prost(bytes = "bytes", tag = "6")]
-    pub previous: ::prost::bytes::Bytes,
-}
-/// Proves offline the latest version under a name and any number of versions before it, or that the name has none.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct KvProof {
-    /// 32 bytes: the author's id.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub author: ::prost::bytes::Bytes,
-    /// The name.
-    #[prost(string, tag = "2")]
-    pub name: ::prost::alloc::string::String,
-    /// The Author in the map, or its absence, under the checkpoint of the first page.
-    #[prost(message, optional, tag = "3")]
-    pub author_proof: ::core::option::Option<MapProof>,
-    /// The latest KvState in the map, or its absence, under that checkpoint.
-    #[prost(message, optional, tag = "4")]
-    pub latest: ::core::option::Option<MapProof>,
-    /// At least one. Together they have consecutive versions, from the latest one back.
-    #[prost(message, repeated, tag = "5")]
-    pub pages: ::prost::alloc::vec::Vec<KvPage>,
-}
-/// Consecutive versions under one name.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct KvPage {
-    /// The newest first. Empty only if the name has none.
-    #[prost(message, repeated, tag = "1")]
-    pub versions: ::prost::alloc::vec::Vec<KvVersion>,
-    /// The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body.
-    #[prost(message, optional, tag = "2")]
-    pub erased_kinds: ::core::option::Option<MapProof>,
-    /// The certified checkpoint of this page's proofs.
-    #[prost(message, optional, tag = "3")]
-    pub checkpoint: ::core::option::Option<Checkpoint>,
-    /// As in Receipt.
-    #[prost(message, repeated, tag = "4")]
-    pub epoch_changes: ::prost::alloc::vec::Vec<EpochChange>,
-}
-/// One version under a name.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct KvVersion {
-    /// Its state in the map.
-    #[prost(message, optional, tag = "1")]
-    pub state: ::core::option::Option<KvState>,
-    /// Its entry. The body is empty if it is withheld or erased.
-    #[prost(message, optional, tag = "2")]
-    pub entry: ::core::option::Option<SignedEntry>,
-    /// The entry's ErasedState in the map, or its absence. Present exactly if the body is empty.
-    #[prost(message, optional, tag = "3")]
-    pub erased: ::core::option::Option<MapProof>,
-}
 /// A member's cosignature of a checkpoint, sent to all other members.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CosignatureNotice {
@@ -4802,6 +4754,54 @@ pub struct ApplicantProof {
     /// Since edition 5.
     #[prost(message, optional, tag = "18")]
     pub uncertified: ::core::option::Option<MapProof>,
+}
+/// Proves offline the latest version under a name and any number of versions before it, or that the name has none.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KvProof {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The Author in the map, or its absence, under the checkpoint of the first page.
+    #[prost(message, optional, tag = "3")]
+    pub author_proof: ::core::option::Option<MapProof>,
+    /// The latest KvState in the map, or its absence, under that checkpoint.
+    #[prost(message, optional, tag = "4")]
+    pub latest: ::core::option::Option<MapProof>,
+    /// At least one. Together they have consecutive versions, from the latest one back.
+    #[prost(message, repeated, tag = "5")]
+    pub pages: ::prost::alloc::vec::Vec<KvPage>,
+}
+/// Consecutive versions under one name.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KvPage {
+    /// The newest first. Empty only if the name has none.
+    #[prost(message, repeated, tag = "1")]
+    pub versions: ::prost::alloc::vec::Vec<KvVersion>,
+    /// The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body.
+    #[prost(message, optional, tag = "2")]
+    pub erased_kinds: ::core::option::Option<MapProof>,
+    /// The certified checkpoint of this page's proofs.
+    #[prost(message, optional, tag = "3")]
+    pub checkpoint: ::core::option::Option<Checkpoint>,
+    /// As in Receipt.
+    #[prost(message, repeated, tag = "4")]
+    pub epoch_changes: ::prost::alloc::vec::Vec<EpochChange>,
+}
+/// One version under a name.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KvVersion {
+    /// Its state in the map.
+    #[prost(message, optional, tag = "1")]
+    pub state: ::core::option::Option<KvState>,
+    /// Its entry. The body is empty if it is withheld or erased.
+    #[prost(message, optional, tag = "2")]
+    pub entry: ::core::option::Option<SignedEntry>,
+    /// The entry's ErasedState in the map, or its absence. Present exactly if the body is empty.
+    #[prost(message, optional, tag = "3")]
+    pub erased: ::core::option::Option<MapProof>,
 }
 /// A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as
 /// text (RFC 7468) with the label CAIRN PROOF.

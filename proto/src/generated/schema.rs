@@ -475,6 +475,24 @@ pub(crate) static EVIDENCE_STATE: Schema = Schema { name: "EvidenceState", doc: 
     Field { tag: 3, name: "author", doc: doc!("32 bytes: id of the author that submitted it."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::EvidenceState { fn schema() -> &'static Schema { &EVIDENCE_STATE } }
+pub(crate) static NAMED_VALUE: Schema = Schema { name: "NamedValue", doc: doc!("Puts the next version of a value under one of the author's names. Any author can submit it. cairn kv put fills in all fields from a name and a value."), label: label!("Value under a name", "登记事项", "在本单位的登记簿中，记下某个名称的最新内容。以前的版本仍然保留。"), fields: &[
+    Field { tag: 1, name: "name_hash", doc: doc!("32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it. Since edition 8."), label: label!("Hash of author and name", "单位和名称的指纹", "由单位编号和名称算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name, of 1 to 200 bytes. Since edition 8."), label: label!("Name", "名称", "名称可能被猜到，请勿写入个人信息。"), kind: Kind::String, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 3, name: "version", doc: doc!("1 for a new name, and otherwise one more than its latest version. Since edition 8."), label: label!("Version", "版本", "新名称是 1，以后每次加 1。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 4, name: "value", doc: doc!("The value, of 1 to 65,536 bytes. Since edition 8."), label: label!("Value", "内容", "这个名称的最新内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 5, name: "salt", doc: doc!("32 bytes that nobody else can guess. Present exactly if the body is restricted. Since edition 8."), label: label!("Salt", "随机数", "使别人无法猜出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 6, name: "padding", doc: doc!("Zeros, so that the length of a restricted body does not tell values apart. Since edition 8."), label: label!("Padding", "填充", "使别人无法从长度看出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+] };
+impl Described for crate::v1::NamedValue { fn schema() -> &'static Schema { &NAMED_VALUE } }
+pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The map's value under (\"kv\", name hash) for the latest version, and under (\"kv\", name hash ‖ version) for an earlier one."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "version", doc: doc!("The number of the version, from 1. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 2, name: "entry_id", doc: doc!("32 bytes: id of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 3, name: "leaf_index", doc: doc!("Index in the log of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 4, name: "timestamp_ms", doc: doc!("Timestamp of its block. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 5, name: "commitment", doc: doc!("32 bytes: body_hash of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 6, name: "previous", doc: doc!("32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvState { fn schema() -> &'static Schema { &KV_STATE } }
 pub(crate) static MEMBER: Schema = Schema { name: "Member", doc: doc!("An institution that runs one node and cosigns headers."), label: label!("Member", "成员机构", "运行一个节点，并参与认证账本的机构。"), fields: &[
     Field { tag: 1, name: "raft_id", doc: doc!("The node's number, from 1. It is never used again: a replaced node gets a new one."), label: label!("Member number", "成员编号", "节点的编号，用过的不再使用。变更成员机构时，新加入的填 0，由账本编号。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "institution", doc: doc!("The institution's name. Members with the same name are one institution when a policy is checked for safety."), label: label!("Institution", "机构名称", "检查签名规则是否安全时，名称相同的成员算作同一家机构。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -675,45 +693,6 @@ pub(crate) static STREAM_STATE_RESPONSE: Schema = Schema { name: "StreamStateRes
     Field { tag: 2, name: "records", doc: doc!("The next records, in the order of their keys."), label: NO_LABEL, kind: Kind::Message(&STATE_RECORD), repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::StreamStateResponse { fn schema() -> &'static Schema { &STREAM_STATE_RESPONSE } }
-pub(crate) static NAMED_VALUE: Schema = Schema { name: "NamedValue", doc: doc!("Puts the next version of a value under one of the author's names. Any author can submit it. cairn kv put fills in all fields from a name and a value."), label: label!("Value under a name", "登记事项", "在本单位的登记簿中，记下某个名称的最新内容。以前的版本仍然保留。"), fields: &[
-    Field { tag: 1, name: "name_hash", doc: doc!("32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it. Since edition 8."), label: label!("Hash of author and name", "单位和名称的指纹", "由单位编号和名称算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 2, name: "name", doc: doc!("The name, of 1 to 200 bytes. Since edition 8."), label: label!("Name", "名称", "名称可能被猜到，请勿写入个人信息。"), kind: Kind::String, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 3, name: "version", doc: doc!("1 for a new name, and otherwise one more than its latest version. Since edition 8."), label: label!("Version", "版本", "新名称是 1，以后每次加 1。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 4, name: "value", doc: doc!("The value, of 1 to 65,536 bytes. Since edition 8."), label: label!("Value", "内容", "这个名称的最新内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 5, name: "salt", doc: doc!("32 bytes that nobody else can guess. Present exactly if the body is restricted. Since edition 8."), label: label!("Salt", "随机数", "使别人无法猜出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 6, name: "padding", doc: doc!("Zeros, so that the length of a restricted body does not tell values apart. Since edition 8."), label: label!("Padding", "填充", "使别人无法从长度看出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-] };
-impl Described for crate::v1::NamedValue { fn schema() -> &'static Schema { &NAMED_VALUE } }
-pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The map's value under (\"kv\", name hash) for the latest version, and under (\"kv\", name hash ‖ version) for an earlier one."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "version", doc: doc!("The number of the version, from 1. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 2, name: "entry_id", doc: doc!("32 bytes: id of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 3, name: "leaf_index", doc: doc!("Index in the log of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 4, name: "timestamp_ms", doc: doc!("Timestamp of its block. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 5, name: "commitment", doc: doc!("32 bytes: body_hash of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 6, name: "previous", doc: doc!("32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-] };
-impl Described for crate::v1::KvState { fn schema() -> &'static Schema { &KV_STATE } }
-pub(crate) static KV_PROOF: Schema = Schema { name: "KvProof", doc: doc!("Proves offline the latest version under a name and any number of versions before it, or that the name has none."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "author_proof", doc: doc!("The Author in the map, or its absence, under the checkpoint of the first page."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "latest", doc: doc!("The latest KvState in the map, or its absence, under that checkpoint."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 5, name: "pages", doc: doc!("At least one. Together they have consecutive versions, from the latest one back."), label: NO_LABEL, kind: Kind::Message(&KV_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::KvProof { fn schema() -> &'static Schema { &KV_PROOF } }
-pub(crate) static KV_PAGE: Schema = Schema { name: "KvPage", doc: doc!("Consecutive versions under one name."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "versions", doc: doc!("The newest first. Empty only if the name has none."), label: NO_LABEL, kind: Kind::Message(&KV_VERSION), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "erased_kinds", doc: doc!("The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "checkpoint", doc: doc!("The certified checkpoint of this page's proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "epoch_changes", doc: doc!("As in Receipt."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::KvPage { fn schema() -> &'static Schema { &KV_PAGE } }
-pub(crate) static KV_VERSION: Schema = Schema { name: "KvVersion", doc: doc!("One version under a name."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "state", doc: doc!("Its state in the map."), label: NO_LABEL, kind: Kind::Message(&KV_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "entry", doc: doc!("Its entry. The body is empty if it is withheld or erased."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "erased", doc: doc!("The entry's ErasedState in the map, or its absence. Present exactly if the body is empty."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-] };
-impl Described for crate::v1::KvVersion { fn schema() -> &'static Schema { &KV_VERSION } }
 pub(crate) static COSIGNATURE_NOTICE: Schema = Schema { name: "CosignatureNotice", doc: doc!("A member's cosignature of a checkpoint, sent to all other members."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "height", doc: doc!("Height of the header."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "header_hash", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -854,6 +833,27 @@ pub(crate) static APPLICANT_PROOF: Schema = Schema { name: "ApplicantProof", doc
     Field { tag: 18, name: "uncertified", doc: doc!("The organiser's UncertifiedDraws in the map, or their absence. Present exactly if the lottery was opened in edition 5 or later. Since edition 5."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 5, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ApplicantProof { fn schema() -> &'static Schema { &APPLICANT_PROOF } }
+pub(crate) static KV_PROOF: Schema = Schema { name: "KvProof", doc: doc!("Proves offline the latest version under a name and any number of versions before it, or that the name has none."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "author_proof", doc: doc!("The Author in the map, or its absence, under the checkpoint of the first page."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "latest", doc: doc!("The latest KvState in the map, or its absence, under that checkpoint."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "pages", doc: doc!("At least one. Together they have consecutive versions, from the latest one back."), label: NO_LABEL, kind: Kind::Message(&KV_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvProof { fn schema() -> &'static Schema { &KV_PROOF } }
+pub(crate) static KV_PAGE: Schema = Schema { name: "KvPage", doc: doc!("Consecutive versions under one name."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "versions", doc: doc!("The newest first. Empty only if the name has none."), label: NO_LABEL, kind: Kind::Message(&KV_VERSION), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "erased_kinds", doc: doc!("The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "checkpoint", doc: doc!("The certified checkpoint of this page's proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "epoch_changes", doc: doc!("As in Receipt."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvPage { fn schema() -> &'static Schema { &KV_PAGE } }
+pub(crate) static KV_VERSION: Schema = Schema { name: "KvVersion", doc: doc!("One version under a name."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "state", doc: doc!("Its state in the map."), label: NO_LABEL, kind: Kind::Message(&KV_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "entry", doc: doc!("Its entry. The body is empty if it is withheld or erased."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "erased", doc: doc!("The entry's ErasedState in the map, or its absence. Present exactly if the body is empty."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KvVersion { fn schema() -> &'static Schema { &KV_VERSION } }
 pub(crate) static PROOF_FILE: Schema = Schema { name: "ProofFile", doc: doc!("A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as text (RFC 7468) with the label CAIRN PROOF."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "genesis", doc: doc!("Canonical bytes of the Genesis."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&GENESIS) },
     Field { tag: 2, name: "receipt", doc: doc!("A proof about an entry. Exactly one of the fields 2, 3, 4 and 6 is present."), label: NO_LABEL, kind: Kind::Message(&RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },

@@ -117,7 +117,8 @@ pub async fn run(load: &Load, time: Duration) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn asked<M: prost::Message + 'static>(
+/// The message of a load generator, from the request with each number.
+pub(super) fn asked<M: prost::Message + 'static>(
     request: impl Fn(u64) -> M + Send + Sync + 'static,
 ) -> Message {
     Arc::new(move |number| Bytes::from(request(number).encode_to_vec()))

@@ -11,6 +11,7 @@ mod cpu;
 mod follow;
 mod history;
 pub mod load;
+mod register;
 mod replica;
 mod table;
 mod usage;
@@ -51,6 +52,7 @@ Examples:
   testnet/bench --follow 1000000,2000000   an auditor's monitor at these numbers of entries
   CAIRN_MEMORY_MIB=2048 testnet/bench --city 13000000   a city's health codes: orders, proofs, restarts
   testnet/bench --history 1000000       daily commands, joining, returning and restoring on an old ledger
+  testnet/bench --register 1000000      values under that many names: writing them, and their proofs
 
 Offered, accepted, rejected and in time are calls a second; in time means answered before the run ended.
 Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
@@ -101,6 +103,9 @@ pub struct Options {
     /// Measure a ledger with this many entries instead, a tenth of them in blocks of their own
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "nodes"], value_parser = clap::value_parser!(u64).range(100..))]
     history: Option<u64>,
+    /// Measure a register with this many names instead
+    #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history"], value_parser = clap::value_parser!(u64).range(1_100..))]
+    register: Option<u64>,
     /// How many health codes the replica copies
     #[arg(long, default_value_t = 1_000_000, value_name = "N", requires = "replica", value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
     codes: u32,
@@ -157,6 +162,9 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         let time = Duration::from_secs(options.seconds);
         let (codes, writes) = (options.codes as usize, options.writes.into());
         return replica::run(scene, cluster, codes, writes, time).await;
+    }
+    if let Some(names) = options.register {
+        return register::run(scene, cluster, names, Duration::from_secs(options.seconds)).await;
     }
     if !options.follow.is_empty() {
         return follow::run(scene, cluster, &options.follow).await;

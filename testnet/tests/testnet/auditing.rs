@@ -27,8 +27,22 @@ cairn proof verify old.json
 cairn proof verify new.json --held old.json
 "#;
 
+/// A time-stamping authority of OpenSSL, which answers the guide's `curl` without a network.
+const TIME_STAMPS: &str = r#"
+TSA=http://tsa.invalid
+curl() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=TSA -keyout tsa.key -out tsa.pem \
+    -addext extendedKeyUsage=critical,timeStamping
+  printf '[tsa]\ndefault_tsa=a\n[a]\nserial=tsa.serial\nsigner_digest=sha256\ndefault_policy=1.2.3\ndigests=sha256\n' > tsa.cnf
+  openssl ts -reply -config tsa.cnf -signer tsa.pem -inkey tsa.key -queryfile "${5#@}" -out "$8"
+}
+"#;
+
 /// What the examples print.
-const EXPECTED: [&str; 17] = [
+const EXPECTED: [&str; 20] = [
+    "is leaf 4 of the ledger's log",
+    "Verification: OK",
+    "Time stamp: ",
     "minutes.txt is the document that was recorded",
     "in receipt.json, of",
     "write it in Base64",
@@ -96,7 +110,7 @@ fn the_guide_and_the_examples_of_the_help_run_as_printed() {
         env!("CARGO_BIN_EXE_cairn-testnet"),
         python.unwrap_or("python3"),
     );
-    let output = Checkout::new().run(&[prelude, steps.concat(), stop].concat());
+    let output = Checkout::new().run(&[&prelude, TIME_STAMPS, &steps.concat(), &stop].concat());
     for expected in EXPECTED {
         assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
     }

@@ -93,3 +93,17 @@ fn a_history_is_measured_from_its_lottery_to_the_return_of_a_member() {
         assert!(text.contains(part), "{part}: {text}");
     }
 }
+
+#[test]
+fn a_register_is_compared_with_documents_and_with_a_small_one() {
+    let data = TestFolder::new().unwrap();
+    let options = ["bench", "--register=1200", "--seconds=1", "--nodes=3"];
+    let output = testnet(data.path(), &options);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for part in ["put up to 1,200", "200 documents", "small register: get"] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    // A method that only fails has no answers.
+    assert!(!text.contains(" 0 a second"), "{text}");
+}

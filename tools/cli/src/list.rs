@@ -5,10 +5,35 @@ use std::path::Path;
 use cairn_client::failure::Failure;
 use cairn_client::text;
 use cairn_ledger::lottery::rows::RowName;
+use cairn_office::encoding;
 use cairn_office::table::{Asked, ListSource, Part, Reading, Table};
 use clap::{Args, ValueEnum};
 
 use crate::{exit, output};
+
+/// A character encoding, as named by --encoding.
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub enum Encoding {
+    /// UTF-8: "CSV UTF-8" in spreadsheet programs.
+    #[value(name = "utf-8")]
+    Utf8,
+    /// UTF-16: "Unicode text" in spreadsheet programs.
+    #[value(name = "utf-16")]
+    Utf16,
+    /// GB18030, the default of spreadsheet programs in China; includes GB2312 and GBK.
+    #[value(name = "gb18030")]
+    Gb18030,
+}
+
+impl From<Encoding> for encoding::Encoding {
+    fn from(encoding: Encoding) -> encoding::Encoding {
+        match encoding {
+            Encoding::Utf8 => encoding::Encoding::Utf8,
+            Encoding::Utf16 => encoding::Encoding::Utf16,
+            Encoding::Gb18030 => encoding::Encoding::Gb18030,
+        }
+    }
+}
 
 /// How a list in a workbook or a CSV file is read.
 #[derive(Debug, Args)]

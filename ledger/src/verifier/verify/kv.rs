@@ -127,6 +127,11 @@ pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyErro
                 expected == link(&state).0[..],
                 "unbroken chain of versions from the latest one back",
             )?;
+            let after = versions.last().map(|after: &Version| after.state.version);
+            let is_numbered = after.is_none_or(|after| Some(after) == state.version.checked_add(1))
+                && state.version > 0
+                && (state.version == 1) == state.previous.is_empty();
+            require(is_numbered, "consecutive numbers of versions")?;
             expected = state.previous.clone();
             versions.push(version(chain, under, &subject, page, given, state)?);
         }
@@ -159,6 +164,10 @@ fn version(
     let is_about =
         envelope.kind() == v1::EntryKind::NamedValue && envelope.subject == subject.0[..];
     require(is_about, "entry about this name")?;
+    require(
+        state.commitment == envelope.body_hash,
+        "entry with the commitment of its version",
+    )?;
     admission::check_signers(&envelope, &entry.signatures)?;
     require(entry.signatures.len() == 1, "use for an approval")?;
     admission::verify_signatures(&chain.id, &entry.envelope, &entry.signatures)?;

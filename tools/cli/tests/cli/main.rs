@@ -25,6 +25,7 @@ mod housing;
 mod idempotence;
 mod inbox;
 mod keys;
+mod kv;
 mod lotteries;
 mod members;
 mod monitor;

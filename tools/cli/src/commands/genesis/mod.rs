@@ -29,7 +29,7 @@ const EXAMPLE: &str = r#"Examples:
 
 A plan with all possible keys:
   name = "Suzhou testnet"
-  rules_version = 7               # the edition of the rules (default: the newest)
+  rules_version = 8               # the edition of the rules (default: the newest)
   created_at_ms = 1790000000000   # (default: now)
   beacons = ["quicknet"]          # public beacons for lotteries (default: all known ones)
 

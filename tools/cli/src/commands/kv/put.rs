@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use cairn_client::kv::{self, Put, Written};
 use cairn_client::{file, session};
-use cairn_office::encoding::Encoding;
 use cairn_office::key_file;
 use cairn_office::kv::{COLUMNS, read_list};
 use clap::ArgGroup;
@@ -12,7 +11,7 @@ use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::Workbook;
+use crate::list::{Encoding, Workbook};
 use crate::output::{self, count, line};
 use crate::progress;
 
@@ -136,7 +135,7 @@ impl Args {
         let value = match (&self.from, &self.file) {
             (Some(list), _) => {
                 let list = self.workbook.warning(list, |table| table.headed(&COLUMNS));
-                return read_list(&list, self.encoding, self.public);
+                return read_list(&list, self.encoding.map(Into::into), self.public);
             }
             (None, Some(path)) => file::read(path)?,
             (None, None) => self.value.clone().unwrap_or_default().into_bytes(),

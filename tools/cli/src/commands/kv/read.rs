@@ -81,8 +81,8 @@ impl Name {
         let proven = self.prove(&session, is_history).await?;
         let (mut facts, name) = (proven.facts(&session), proven.name);
         let as_of_ms = name.checkpoint.latest_as_of_ms();
-        let age_ms = system::now_ms().saturating_sub(as_of_ms);
-        facts["age_ms"] = age_ms.into();
+        let age = system::now_ms().saturating_sub(as_of_ms) as f64 / 1000.0;
+        facts["age_seconds"] = age.into();
         if let Some(out) = &self.out {
             proof::write(out, proven.file)?;
             facts["file"] = out.display().to_string().into();
@@ -100,7 +100,7 @@ impl Name {
                     ));
                 }
             }
-            lines.push(line("age", format!("{:.1} s", age_ms as f64 / 1000.0)));
+            lines.push(line("age", format!("{age:.1} s")));
             lines.extend(as_of(as_of_ms, OTHER_NODE));
             lines.extend(Certificate::of(&name.checkpoint).summary());
             lines.extend(self.out.as_ref().map(|out| line("proof", out.display())));

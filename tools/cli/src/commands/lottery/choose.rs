@@ -13,10 +13,9 @@ use cairn_proto::v1::ChoiceResult;
 use clap::{ArgGroup, Args};
 
 use super::facts::Facts;
-use super::register::Encoding;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::{self, List, Workbook};
+use crate::list::{self, Encoding, List, Workbook};
 use crate::progress;
 
 /// Arguments of `cairn lottery choose`.

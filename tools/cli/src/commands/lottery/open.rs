@@ -23,10 +23,9 @@ use clap::Args;
 use super::facts::recorded;
 use super::opening::OpeningView;
 use super::preparation::TEST_DRAW;
-use super::register::Encoding;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
-use crate::list::Workbook;
+use crate::list::{Encoding, Workbook};
 use crate::output;
 
 /// Arguments of `cairn lottery open`.

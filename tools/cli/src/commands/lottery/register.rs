@@ -6,16 +6,16 @@ use std::time::Instant;
 use cairn_client::cause::Cause;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::key_file;
 use cairn_office::lottery::applicants;
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
-use cairn_office::{encoding, key_file};
-use clap::{ArgGroup, Args, ValueEnum};
+use clap::{ArgGroup, Args};
 
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
-use crate::list::Workbook;
+use crate::list::{Encoding, Workbook};
 use crate::{output, progress};
 
 /// The file with the applicants.
@@ -84,30 +84,6 @@ pub struct Register {
     salt_seed_file: Option<PathBuf>,
 }
 
-/// A character encoding, as named by --encoding.
-#[derive(Debug, Clone, Copy, ValueEnum)]
-pub enum Encoding {
-    /// UTF-8: "CSV UTF-8" in spreadsheet programs.
-    #[value(name = "utf-8")]
-    Utf8,
-    /// UTF-16: "Unicode text" in spreadsheet programs.
-    #[value(name = "utf-16")]
-    Utf16,
-    /// GB18030, the default of spreadsheet programs in China; includes GB2312 and GBK.
-    #[value(name = "gb18030")]
-    Gb18030,
-}
-
-impl From<Encoding> for encoding::Encoding {
-    fn from(encoding: Encoding) -> encoding::Encoding {
-        match encoding {
-            Encoding::Utf8 => encoding::Encoding::Utf8,
-            Encoding::Utf16 => encoding::Encoding::Utf16,
-            Encoding::Gb18030 => encoding::Encoding::Gb18030,
-        }
-    }
-}
-
 impl Applicants {
     /// The list, with only the column that every command needs.
     pub fn list(&self) -> applicants::Applicants {
@@ -124,7 +100,7 @@ impl Applicants {
                 tier_values: self.tier_value.iter().cloned().collect(),
                 ..others
             },
-            encoding: self.encoding.map(encoding::Encoding::from),
+            encoding: self.encoding.map(Into::into),
             ..applicants::Applicants::of_list(&list, &self.identity_column)
         }
     }

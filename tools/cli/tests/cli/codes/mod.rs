@@ -1,5 +1,6 @@
 //! Commands of an authority: error messages, and checks before anything is submitted.
 
+pub mod court;
 mod handouts;
 mod holders;
 mod orders;

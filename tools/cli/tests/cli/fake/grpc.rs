@@ -6,6 +6,7 @@ use cairn_proto::v1::audit_service_server::{AuditService, AuditServiceServer};
 use cairn_proto::v1::code_status_service_server::{CodeStatusService, CodeStatusServiceServer};
 use cairn_proto::v1::inbox_service_server::{InboxService, InboxServiceServer};
 use cairn_proto::v1::index_service_server::{IndexService, IndexServiceServer};
+use cairn_proto::v1::kv_service_server::{KvService, KvServiceServer};
 use cairn_proto::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
 use cairn_proto::v1::lottery_service_server::{LotteryService, LotteryServiceServer};
 use futures::StreamExt as _;
@@ -21,6 +22,7 @@ impl Dispatcher {
             .add_service(LotteryServiceServer::new(self.clone()))
             .add_service(AuditServiceServer::new(self.clone()))
             .add_service(IndexServiceServer::new(self.clone()))
+            .add_service(KvServiceServer::new(self.clone()))
             .add_service(InboxServiceServer::new(self.clone()))
             .add_service(CodeStatusServiceServer::new(self.clone()));
         let pages = Pages(self.backend.clone());
@@ -125,4 +127,11 @@ service! {
     IndexService {}
     list_leaves: ListLeavesRequest => v1::ListLeavesResponse,
     batch_get_entries: BatchGetEntriesRequest => v1::BatchGetEntriesResponse,
+}
+
+service! {
+    KvService {}
+    get_value: GetValueRequest => v1::GetValueResponse,
+    list_versions: ListVersionsRequest => v1::ListVersionsResponse,
+    batch_get_versions: BatchGetVersionsRequest => v1::BatchGetVersionsResponse,
 }

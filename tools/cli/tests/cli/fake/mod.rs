@@ -4,7 +4,7 @@
 //! - `ledger`: [`Ledger`] applies blocks by the rules of `cairn-ledger`, and cosigns them at once.
 //! - `node`: [`Node`] serves a copy of a ledger. [`Node::hook`] replaces the answer to one kind of
 //!   request by a false or failing one, and [`Node::requests`] shows what the node was asked.
-//! - `ledger_service`, `app_services`, `inbox_service`, `index_service`, `audit_service`, `pages`: the honest answers.
+//! - `ledger_service`, `app_services`, `inbox_service`, `index_service`, `kv_service`, `audit_service`, `pages`: the honest answers.
 //! - `grpc`: the table that connects them to the gRPC services.
 //! - `dishonest`: a node that tells one kind of lie in its answers to one RPC.
 //! - `traffic`: counts what nodes send.
@@ -18,6 +18,7 @@ pub mod genesis;
 mod grpc;
 mod inbox_service;
 mod index_service;
+mod kv_service;
 mod ledger;
 mod ledger_service;
 pub mod node;

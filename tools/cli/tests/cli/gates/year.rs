@@ -6,6 +6,7 @@
 use std::path::Path;
 
 use cairn_ledger::code::{NAMESPACE, is_erased};
+use cairn_ledger::facts::CodeFacts;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::change;
 use cairn_ledger::pass::gate::{GatePolicy, Verdict};
@@ -24,6 +25,8 @@ const NETWORK_EVERY_DAYS: u64 = 25;
 /// So many check-ins release a code.
 const CHECK_INS: u32 = 3;
 const EDITION_DAY: u64 = 20;
+/// The code of a holder who is yellow for good from day 28 on, and so expires on day 55. Edition 8 comes on day 58.
+const LATE: u8 = 250;
 
 /// What should hold for one person.
 #[derive(Default)]
@@ -51,7 +54,7 @@ impl City {
         let rule = v1::RegionRule {
             region: REGION.to_owned(),
             check_ins: CHECK_INS,
-            release_from: vec![CodeStatus::Red.into()],
+            release_from: vec![CodeStatus::Yellow.into(), CodeStatus::Red.into()],
             release_to: CodeStatus::Green.into(),
             stations: vec![public(HEALTH)],
             check_in_delay_ms: DAY,
@@ -59,6 +62,7 @@ impl City {
             ..Default::default()
         };
         ledger.submit(EntryKind::RegionRule, &GRANTERS, &[], &rule);
+        issue(&mut ledger, REGION, LATE..=LATE, CREATED_MS + 30 * DAY);
         City {
             ledger,
             people: Vec::new(),
@@ -141,13 +145,34 @@ impl City {
         let valid_until_ms = self.ledger.now + 30 * DAY;
         let body = v1::CodeIssue {
             region: REGION.to_owned(),
-            codes: codes(self.numbers(|_, _| true)),
+            codes: codes(self.numbers(|_, _| true).into_iter().chain([LATE])),
             valid_until_ms,
             renew: true,
             ..Default::default()
         };
         self.ledger
             .submit(EntryKind::CodeIssue, &[AUTHORITY], &[], &body);
+    }
+
+    /// What happens to the holder of [`LATE`] on this day. Returns what the code shows afterwards.
+    fn late_holder(&mut self, day: u64) -> &'static str {
+        let check_in = v1::CheckIn {
+            region: REGION.to_owned(),
+            codes: codes([LATE]),
+            observed_at_ms: self.ledger.now,
+        };
+        match day {
+            28 => drop(Order::of(CodeStatus::Yellow, &[(LATE, 1)]).give(&mut self.ledger)),
+            56..=60 => drop(
+                self.ledger
+                    .submit(EntryKind::CheckIn, &[HEALTH], &[], &check_in),
+            ),
+            _ => {}
+        }
+        let state = map::message(&self.ledger.state, NAMESPACE, &code(LATE).0);
+        CodeFacts::at(&state.unwrap().unwrap(), self.ledger.now)
+            .status
+            .key()
     }
 
     /// Erases the check-ins that are older than two weeks.
@@ -173,9 +198,9 @@ impl City {
     fn govern(&mut self, day: u64) {
         let ledger = &mut self.ledger;
         match day {
-            EDITION_DAY => {
+            EDITION_DAY | 58 => {
                 let body = v1::RulesChange {
-                    rules_version: 7,
+                    rules_version: ledger.header().rules_version + 1,
                     from_height: ledger.header().height + 2,
                 };
                 ledger.submit(EntryKind::RulesChange, &OFFICES, &[], &body);
@@ -257,6 +282,12 @@ fn one_gate_runs_through_a_year() {
         }
         // After the first of each, daily work costs no key.
         assert!(day <= 30 || city.map_keys() == keys, "day {day}");
+        let expected = match day {
+            28..=54 => "yellow",
+            55..=64 => "expired",
+            _ => "green",
+        };
+        assert_eq!(city.late_holder(day), expected, "day {day}");
         if day % 3 == 0 {
             city.order(city.green(day), day % 90 == 0);
         }
@@ -295,11 +326,12 @@ fn one_gate_runs_through_a_year() {
 
     assert_eq!(asked_on, [60, 130, 210, 215]);
     let header = city.ledger.header();
-    assert_eq!((header.epoch, header.rules_version), (4, 7));
+    assert_eq!((header.epoch, header.rules_version), (4, 8));
+    enter(&mut gate, &city.ledger, LATE, city.ledger.now);
     for n in city.numbers(|_, person| person.red_until_ms <= city.ledger.now) {
         enter(&mut gate, &city.ledger, n, city.ledger.now);
     }
     // An order has its state, and a counter for its day. The rest is what the members have decided.
     let (people, grown) = (city.people.len() - 20, city.map_keys() - keys_at_first);
-    assert!(grown <= people + 2 * city.orders + 20, "{grown} keys");
+    assert!(grown <= people + 2 * (city.orders + 1) + 20, "{grown} keys");
 }

@@ -10,6 +10,7 @@
 //! - `codes`: events about renewals, recognitions and rejections of orders, and about what edition 7 prevents.
 //! - `auditor`, `stories`: the command with its folder; ledgers for these tests.
 
+mod appeals;
 pub mod auditor;
 mod codes;
 mod copies;

@@ -268,6 +268,9 @@ pub const RUNS: &[Run] = &[
     // Proofs.
     run("evidence show", "recorded", "--file minutes.txt"),
     run("evidence show", "unknown", "{chain}"),
+    // This ledger has an earlier edition, and so no values.
+    run("kv get", "absent", "licence/17 --author Authority"),
+    run("kv history", "absent", "licence/17 --author Authority"),
     run("proof get entry", "", "{document} --out entry.proof"),
     run(
         "proof get entry",

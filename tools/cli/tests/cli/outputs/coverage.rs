@@ -56,6 +56,7 @@ pub const WRITING: &[&str] = &[
     "intake sync",
     "trust update",
     "evidence record",
+    "kv put",
     "member init",
     "member rekey",
     "member activate",

@@ -179,7 +179,7 @@ fn without_ages(line: &str) -> String {
 /// Without the numbers of a line that says how long something took.
 fn without_durations(line: &str) -> String {
     let name = line.split(' ').next().unwrap_or_default();
-    if !["seconds", "time", "took"].contains(&name) {
+    if !["age", "seconds", "time", "took"].contains(&name) {
         return line.to_owned();
     }
     let words = line.split(' ').map(|word| match word.parse::<f64>() {

@@ -241,7 +241,7 @@ fn applicants(people: u8) -> String {
 const REGISTERING: [&str; 2] = ["lottery tag", "lottery register"];
 const COMPARING: [&str; 2] = ["lottery audit-roster", "lottery roster"];
 const CHOOSING: [&str; 3] = ["lottery winners", "lottery sms", "lottery choose"];
-const CODES: [&str; 1] = ["code"];
+const CODES: [&str; 2] = ["code", "kv"];
 const DRAWING: [&str; 1] = ["lottery beacon"];
 const WINNING: [&str; 3] = ["lottery check", "lottery present", "lottery redeem"];
 const SETTINGS: [&str; 8] = [
@@ -424,6 +424,13 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     let line =
         format!("code renew --key authority.key --region {REGION} --valid-days 9 --from input");
     walk.list("code renew --from", &line, &codes, &["codes"]);
+    let line = "kv put --key health.key --public --from input";
+    walk.list(
+        "kv put --from",
+        line,
+        "name,value\n许可/17,有效\n许可/18,暂停\n",
+        &[],
+    );
     walk.has_walked("list", &CODES);
 }
 

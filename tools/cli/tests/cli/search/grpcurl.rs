@@ -132,6 +132,40 @@ fn a_receipt_is_verified_with_the_genesis_from_its_file_a_flag_or_a_node() {
 }
 
 #[test]
+fn an_inclusion_proof_is_verified_with_its_entry_and_the_checkpoint_that_it_leads_to() {
+    let (story, folder) = (Story::new(), TempDir::new().unwrap());
+    let (ledger, chain_id) = (&story.ledger, story.ledger.chain.id.to_string());
+    let mut later = ledger.clone();
+    later.grow(1);
+    let parts = |leaf: u64| {
+        let receipt = receipt(ledger, leaf)["receipt"].clone();
+        let entry = json!({"entry": {"entry": {"envelope": receipt["envelope"], "signatures": receipt["signatures"]}}});
+        (
+            entry,
+            receipt["inclusion"].clone(),
+            receipt["checkpoint"].clone(),
+        )
+    };
+    let (entry, path, own) = parts(1);
+    let newest = checkpoint(&later.checkpoint());
+    let with = |checkpoint: &Value| json!({"proof": path, "checkpoint": checkpoint});
+    let alone = |checkpoint: &Value| json!({"checkpoint": checkpoint});
+    for (answers, code) in [
+        (vec![entry.clone(), with(&own)], 0),
+        (vec![with(&own), entry.clone(), alone(&newest)], 0),
+        (vec![entry.clone(), with(&newest), alone(&own)], 0),
+        (vec![parts(0).0, with(&own)], 10),
+        (vec![with(&own), alone(&own)], 10),
+    ] {
+        let all = [vec![genesis(ledger)], answers].concat();
+        let file = save(&folder, "answers.json", &Vec::from_iter(&all));
+        cairn(&["proof", "verify", &file, "--chain-id", &chain_id])
+            .assert()
+            .code(code);
+    }
+}
+
+#[test]
 fn changes_of_members_that_an_answer_lacks_come_from_a_node() {
     let (story, folder) = (Story::new(), TempDir::new().unwrap());
     let receipt = story

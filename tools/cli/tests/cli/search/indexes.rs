@@ -161,3 +161,30 @@ fn without_a_second_institution_all_blocks_are_read() {
         }
     }
 }
+
+#[test]
+fn a_search_for_appeals_waits_for_the_second_index_or_reads_the_log() {
+    let case = crate::codes::court::Case::in_edition(8);
+    let (liar, slow) = (
+        hiding(Node::start(&case.ledger)),
+        Node::start(&case.ledger).of_member(2),
+    );
+    slow.hook(|backend, request: v1::ListLeavesRequest| {
+        std::thread::sleep(std::time::Duration::from_millis(600));
+        backend.list_leaves(request)
+    });
+    for nodes in [
+        vec![liar.url.clone(), slow.url.clone()],
+        vec![liar.url.clone()],
+    ] {
+        let settings = cairn_client::settings::Settings::new(case.ledger.chain.id, nodes);
+        let found = tokio::runtime::Runtime::new().unwrap().block_on(async {
+            let session = cairn_client::session::connect(&settings).await.unwrap();
+            let mut search = cairn_client::entries::KindSearch::new(v1::EntryKind::Appeal);
+            cairn_office::code::appeal::all(&session, &mut search)
+                .await
+                .unwrap()
+        });
+        assert_eq!(Vec::from_iter(found.iter().map(|it| it.id)), case.appeals);
+    }
+}

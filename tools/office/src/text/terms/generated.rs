@@ -101,6 +101,7 @@ pub static CAVEAT: Group = Group(&[
     ("callers", Text { zh: "数字是谁报的：这由公证处记录", en: "who called the digits: the notary recorded it" }),
     ("closed-seed", Text { zh: "各参与单位没有与登记单位或公证处串通挑选结果：这次摇号没有使用公共随机数", en: "that the contributors did not choose the result together with the registrar or the notary: there is no beacon" }),
     ("concurrent-draws", Text { zh: "主办方没有同时进行其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", en: "that the organiser ran no other lottery at the same time: older lotteries prove only the draws that are not certified" }),
+    ("earlier-versions", Text { zh: "较早版本的内容", en: "the values of earlier versions" }),
     ("handed-over", Text { zh: "选定的房源已经交付", en: "that the chosen flat was handed over" }),
     ("holder", Text { zh: "这个健康码属于谁", en: "whose code it is" }),
     ("holder-key", Text { zh: "领取的是中签者本人：生成领取密钥的一方（例如登记单位）也能签名", en: "that the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed" }),
@@ -115,11 +116,13 @@ pub static CAVEAT: Group = Group(&[
     ("private-beacon", Text { zh: "没有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", en: "that nobody knew the seed in advance: the beacon is private" }),
     ("record-incomplete", Text { zh: "更换房源、补选、放弃和递补都没有遗漏：较早开设的摇号，公开记录不能表明这一点", en: "that no replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that" }),
     ("redemptions", Text { zh: "谁已经领取：公开记录里没有领取的情况", en: "who redeemed a prize: a record contains no redemptions" }),
+    ("renewals", Text { zh: "健康码在每个状态期间一直有效：它可能曾经过期，后来才续期", en: "that the code was valid throughout a state: it may have expired, and have been renewed later" }),
     ("renunciation", Text { zh: "书面放弃出自中签者本人：这由两家单位记录", en: "that a winner wrote the renunciation: two institutions recorded it" }),
     ("replacements", Text { zh: "选定的房源没有被更换过：较早开设的摇号，证明里只有最后一套", en: "that no chosen flat was replaced: proofs of older lotteries show only the last one" }),
     ("roster", Text { zh: "名单上的人都有资格，并且没有人被漏登", en: "that the list contains the right people" }),
     ("row-owner", Text { zh: "这个编号属于谁", en: "whose number it is" }),
     ("truth", Text { zh: "记录的内容属实：只能证明它们是这样记录的", en: "that recorded statements are true, only that they were recorded in this form" }),
+    ("value", Text { zh: "不公开或已清除的内容", en: "the values that are withheld or erased" }),
 ]);
 
 /// The group `choice` of the table.

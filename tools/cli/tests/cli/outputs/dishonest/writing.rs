@@ -17,7 +17,8 @@ use crate::inbox::grant;
 use crate::scene::Scene;
 
 /// The RPCs that only these jobs use.
-pub const RPCS: [&str; 5] = [
+pub const RPCS: [&str; 6] = [
+    "BatchGetVersions",
     "SubmitEntry",
     "SubmitEntries",
     "SendMessage",
@@ -28,7 +29,8 @@ pub const RPCS: [&str; 5] = [
 /// Writes the files of a job, and returns its command lines.
 type Script = fn(&mut Scene) -> Vec<String>;
 
-const SCRIPTS: [(&str, Script); 8] = [
+const SCRIPTS: [(&str, Script); 9] = [
+    ("a register", register),
     ("a document", document),
     ("one entry", |scene| submit(scene, &["a"])),
     ("a rejected entry", |scene| submit(scene, &["a document"])),
@@ -102,6 +104,13 @@ pub fn submit(scene: &mut Scene, texts: &[&str]) -> Vec<String> {
         write!(line, " {}", scene.write(&format!("{at}.entry"), entry)).unwrap();
     }
     vec![line]
+}
+
+/// A value that is put again must not be recorded again, and the last one must not count as put before.
+fn register(scene: &mut Scene) -> Vec<String> {
+    let key = scene.key("health");
+    let put = |value: &str| format!("kv put licence {value} --public --key {key}");
+    ["valid", "valid", "void", "valid"].map(put).into()
 }
 
 fn issue(scene: &mut Scene) -> Vec<String> {

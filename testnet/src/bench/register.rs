@@ -1,0 +1,161 @@
+//! Measures values under names: `cairn kv put` against documents, and proofs in a small and in a large register.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_load::LoadGenerator;
+use cairn_proto::v1;
+
+use super::auditors::asked;
+use super::cpu;
+use super::load::Load;
+use super::usage::{self, Step, Usage};
+use crate::chaos::fill;
+use crate::harness::cairn::{Field, args};
+use crate::harness::cluster::Cluster;
+use crate::scene::Scene;
+use crate::steps::thousands;
+use crate::workload::client::Client;
+use crate::workload::rng::Rng;
+
+/// The names of the small register.
+const FEW: u64 = 1_000;
+/// The names of one list, and those of the large register that get further versions.
+const LIST: u64 = 100_000;
+/// The values of a name with a history.
+const VERSIONS: [&str; 3] = ["valid", "suspended", "valid"];
+/// The author of the register, and of the documents.
+const AUTHOR: &str = "organiser";
+
+struct Register<'a> {
+    scene: Scene,
+    cluster: &'a mut Cluster,
+    /// The load generator needs one.
+    code_file: PathBuf,
+    client: Client,
+    rng: Rng,
+    /// How long proofs are asked for.
+    time: Duration,
+}
+
+pub async fn run(
+    mut scene: Scene,
+    cluster: &mut Cluster,
+    names: u64,
+    time: Duration,
+) -> anyhow::Result<()> {
+    let nodes = Vec::from_iter(scene.plan.nodes.iter().map(|it| (it.raft_id, it.ports.grpc)));
+    let mut register = Register {
+        code_file: scene.issue("codes.csv", 1).await?,
+        client: Client::new(&scene.layout.genesis(), &scene.layout.key(AUTHOR), &nodes)?,
+        rng: Rng::new(0),
+        scene,
+        cluster,
+        time,
+    };
+    usage::print_header(register.cluster).await?;
+    for value in VERSIONS {
+        register.put("a small register", 0..FEW, value).await?;
+    }
+    let small = register.proofs(0, 1, FEW).await?;
+    for first in (FEW..names).step_by(LIST as usize) {
+        let end = names.min(first + LIST);
+        let name = format!("put up to {}", thousands(end));
+        register.put(&name, first..end, VERSIONS[0]).await?;
+    }
+
+    let count = LIST.min(names - FEW);
+    let stride = (names - FEW) / count;
+    let (mut documents, mut values) = (Vec::new(), Vec::new());
+    for value in &VERSIONS[1..] {
+        documents.push(register.documents(count).await?);
+        let numbers = (0..count).map(|at| FEW + at * stride);
+        values.push(register.put("as many versions", numbers, value).await?);
+    }
+    let large = register.proofs(FEW, stride, count).await?;
+    let ratio = |of: fn(&Usage) -> f64| {
+        documents.iter().map(of).sum::<f64>() / values.iter().map(of).sum::<f64>()
+    };
+    println!(
+        "\nput against documents: rate {:.2}, entries for a node's processor time {:.2}\n\
+         cost against the small register: get {:.2}, history {:.2}",
+        ratio(|it| it.seconds),
+        ratio(|it| it.cpu_seconds),
+        small[0] / large[0],
+        small[1] / large[1]
+    );
+    Ok(())
+}
+
+fn name(number: u64) -> String {
+    format!("licence/{number}")
+}
+
+impl Register<'_> {
+    async fn put(
+        &self,
+        row: &str,
+        numbers: impl Iterator<Item = u64>,
+        value: &str,
+    ) -> anyhow::Result<Usage> {
+        let (mut list, mut count) = ("name,value\n".to_owned(), 0);
+        for number in numbers {
+            writeln!(list, "{},{value}", name(number))?;
+            count += 1;
+        }
+        let layout = &self.scene.layout;
+        let (file, key) = (layout.codes("names.csv"), layout.key(AUTHOR));
+        fs::write(&file, list)?;
+        let step = Step::begin(self.cluster, &self.cluster.ids()).await?;
+        let command = args!["kv", "put", "--public", "--from", file, "--key", key];
+        let answer = self.scene.cairn.run(command).await?;
+        let usage = step.end(self.cluster, row, "").await?;
+        Field(&answer, "recorded").is(count)?;
+        Ok(usage)
+    }
+
+    /// In streams, and without the proofs that `kv put` verifies.
+    async fn documents(&self, count: u64) -> anyhow::Result<Usage> {
+        let members = self.cluster.ids();
+        let step = Step::begin(self.cluster, &members).await?;
+        fill(&self.client, &self.rng, &members, count).await?;
+        let name = format!("{} documents", thousands(count));
+        step.end(self.cluster, &name, "").await
+    }
+
+    /// Answers per second on one processor, of `GetValue` and `ListVersions` for `count` names from `first` on.
+    async fn proofs(&mut self, first: u64, stride: u64, count: u64) -> anyhow::Result<[f64; 2]> {
+        // All nodes will share the processor, so their compactions would count against the one that answers.
+        for id in self.cluster.ids() {
+            cpu::time_when_idle(self.cluster.pid(id).as_slice()).await;
+        }
+        let author = Bytes::from(hex::decode(self.scene.public(AUTHOR).await?)?);
+        // ListVersionsRequest begins with the same fields.
+        let message = asked(move |number| v1::GetValueRequest {
+            author: author.clone(),
+            name: name(first + number % count * stride),
+        });
+        let load = Load::for_codes(&self.scene, self.cluster, &self.code_file).await?;
+        let mut rates = [0.0; 2];
+        let methods = [
+            ("get", "/cairn.v1.KvService/GetValue"),
+            ("history", "/cairn.v1.KvService/ListVersions"),
+        ];
+        for ((row, path), rate) in methods.into_iter().zip(&mut rates) {
+            let readers = LoadGenerator {
+                path,
+                message: message.clone(),
+                ..load.saturating(false)
+            };
+            let step = Step::begin(self.cluster, &[load.node.raft_id]).await?;
+            *rate = load.together(vec![readers], self.time).await?.rate();
+            let remark = format!("{} a second", thousands(*rate as u64));
+            step.end(self.cluster, row, &remark).await?;
+        }
+        load.unpin()?;
+        Ok(rates)
+    }
+}

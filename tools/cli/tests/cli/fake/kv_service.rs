@@ -1,0 +1,57 @@
+//! The honest answers of `KvService`. The first page has two versions, so that short histories have several.
+
+use cairn_ledger::kv::prove::{Source, next_version};
+use cairn_ledger::kv::{NAMESPACE, name_hash};
+use cairn_ledger::map;
+use cairn_proto::v1;
+
+use super::node::{Answer, Backend, hash_of};
+
+impl Backend {
+    fn with_source<T>(&self, read: impl FnOnce(Source<'_>) -> T) -> T {
+        let (state, root) = (
+            &self.ledger.state,
+            hash_of(&self.ledger.header().map_root).unwrap(),
+        );
+        read(Source {
+            state,
+            prove: &|key| map::prove(state, &root, key),
+            checkpoint: self.ledger.checkpoint(),
+            epoch_changes: self.ledger.epoch_changes(),
+            bodies: self.bodies,
+        })
+    }
+
+    pub fn get_value(&self, request: v1::GetValueRequest) -> Answer<v1::GetValueResponse> {
+        let proof = self.with_source(|it| it.proof(request.author, request.name, 1));
+        Ok(v1::GetValueResponse { proof: proof.ok() })
+    }
+
+    pub fn list_versions(
+        &self,
+        request: v1::ListVersionsRequest,
+    ) -> Answer<v1::ListVersionsResponse> {
+        let key = name_hash(&request.author, &request.name);
+        let (proof, page) = self.with_source(|source| match request.from_version {
+            0 => (source.proof(request.author, request.name, 2).ok(), None),
+            from => (None, source.page(&key, from).ok()),
+        });
+        let last = proof.as_ref().map(|it| &it.pages[0]).or(page.as_ref());
+        Ok(v1::ListVersionsResponse {
+            next_from_version: last.map_or(0, next_version),
+            proof,
+            page,
+        })
+    }
+
+    pub fn batch_get_versions(
+        &self,
+        request: v1::BatchGetVersionsRequest,
+    ) -> Answer<v1::BatchGetVersionsResponse> {
+        let prove = |name: &bytes::Bytes| self.ledger.map_receipt(NAMESPACE, name).proof.unwrap();
+        Ok(v1::BatchGetVersionsResponse {
+            proofs: request.name_hashes.iter().map(prove).collect(),
+            checkpoint: Some(self.ledger.checkpoint()),
+        })
+    }
+}

@@ -1,0 +1,312 @@
+//! A register of licences: versions, repeated commands, races, privacy, and nodes that hide something.
+
+use std::fs;
+
+use cairn_client::system::now_ms;
+use cairn_ledger::kv::Put;
+use cairn_proto::v1::{self, EntryKind};
+use serde_json::{Value, json};
+
+use crate::command::{cairn, fails, json, stdout_of};
+use crate::fake::genesis::{AUTHORITY, FORMER_AUTHORITY, HEALTH, chain, key, public};
+use crate::fake::{Dishonest, Ledger, Lie, Node};
+use crate::scene::codes::{GRANTERS, HOUR};
+use crate::scene::live::Live;
+
+const NAME: &str = "licence/17";
+
+fn words(line: &str) -> Vec<&str> {
+    line.split(' ').collect()
+}
+
+fn put_line(live: &Live, rest: &str) -> String {
+    format!("kv put {rest} --key {}", live.key("health"))
+}
+
+/// The version, and whether it is new.
+fn put(live: &Live, rest: &str) -> Value {
+    let written = live.run(&words(&put_line(live, rest)));
+    json!([written["version"], written["is_new"]])
+}
+
+fn read_line(command: &str) -> String {
+    format!(
+        "kv {command} {NAME} --author {}",
+        hex::encode(public(HEALTH))
+    )
+}
+
+/// The text of each version, or why there is none.
+fn shown(facts: &Value) -> String {
+    let versions = facts["versions"].as_array().unwrap().iter();
+    let shown = versions.map(|it| it["text"].as_str().or(it["state"].as_str()).unwrap());
+    Vec::from_iter(shown).join(" ")
+}
+
+/// Records a public version without a command.
+fn record(ledger: &mut Ledger, value: &'static str, version: u64) {
+    let put = Put {
+        name: NAME.to_owned(),
+        value: value.into(),
+        is_public: true,
+        if_version: None,
+    };
+    let made = put
+        .draft(&ledger.chain.id, &public(HEALTH), &key(HEALTH), version)
+        .unwrap();
+    let body: v1::NamedValue = cairn_ledger::canonical::decode(&made.body).unwrap();
+    ledger.submit(EntryKind::NamedValue, &[HEALTH], &made.subject, &body);
+}
+
+#[test]
+fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
+    let live = Live::start();
+    fails(&live.args(&words(&read_line("get"))), 3);
+    for (rest, expected) in [
+        ("valid", json!([1, true])),
+        ("valid", json!([1, false])),
+        ("suspended --if-version 1", json!([2, true])),
+        ("valid", json!([3, true])),
+        // The outcome was unknown, and another version has followed since.
+        ("suspended --if-version 1", json!([2, false])),
+    ] {
+        assert_eq!(
+            put(&live, &format!("{NAME} {rest} --public")),
+            expected,
+            "{rest}"
+        );
+    }
+    for expected in [0, 2, 4] {
+        let line = put_line(
+            &live,
+            &format!("{NAME} revoked --public --if-version {expected}"),
+        );
+        let error = fails(&live.args(&words(&line)), 1);
+        assert!(
+            error.contains(&format!(
+                "at version 3, not at {expected} (VERSION_CONFLICT)"
+            )),
+            "{error}"
+        );
+    }
+    assert_eq!(live.kinds(), [EntryKind::NamedValue; 3]);
+
+    for (command, expected) in [("get", "valid"), ("history", "valid suspended valid")] {
+        let file = live.path("name.proof");
+        let online = live.run(&words(&format!("{} --out {file}", read_line(command))));
+        let offline = json(&["proof", "verify", &file, "--chain-id", &live.id()]);
+        assert_eq!(
+            (shown(&offline), &offline["version"]),
+            (expected.to_owned(), &json!(3))
+        );
+        assert_eq!(online["versions"], offline["versions"]);
+        assert_eq!(offline["has_all_versions"], command == "history");
+    }
+    let of_other = format!("kv get {NAME} --author Authority");
+    fails(&live.args(&words(&of_other)), 3);
+}
+
+#[test]
+fn a_writer_that_loses_a_race_is_told_so_unless_the_winner_has_its_value() {
+    for (value, wins) in [("suspended", false), ("revoked", true)] {
+        let live = Live::start();
+        let mut is_first = true;
+        live.node
+            .hook(move |backend, request: v1::BatchGetVersionsRequest| {
+                let answer = backend.batch_get_versions(request);
+                if std::mem::take(&mut is_first) {
+                    record(&mut backend.ledger, "revoked", 1);
+                }
+                answer
+            });
+        let line = put_line(&live, &format!("{NAME} {value} --public"));
+        if wins {
+            assert_eq!(json(&live.args(&words(&line)))["is_new"], false);
+        } else {
+            assert!(fails(&live.args(&words(&line)), 1).contains("VERSION_CONFLICT"));
+        }
+        assert_eq!(shown(&live.run(&words(&read_line("history")))), "revoked");
+    }
+}
+
+#[test]
+fn a_restricted_value_is_withheld_or_erased_and_never_absent() {
+    let live = Live::start();
+    let secret = format!("{NAME} positive --restricted");
+    assert_eq!(put(&live, &secret), json!([1, true]));
+    assert_eq!(put(&live, &secret), json!([1, false]), "without reading it");
+    let for_auditors = |command: &str| {
+        let auditors = Node::for_auditors(&live.node.ledger());
+        shown(&json(&auditors.args(&words(&read_line(command)))))
+    };
+    let file = live.path("public.proof");
+    let public = live.run(&words(&format!("{} --out {file}", read_line("get"))));
+    assert_eq!(
+        (shown(&public), for_auditors("get")),
+        ("withheld".to_owned(), "positive".to_owned())
+    );
+    let explained = json(&["proof", "verify", &file, "--chain-id", &live.id()]);
+    assert!(!explained.to_string().contains("positive") && explained["commitment"].is_string());
+    let out = live.path("value");
+    let error = fails(
+        &live.args(&words(&format!("{} --value-out {out}", read_line("get")))),
+        1,
+    );
+    assert!(
+        error.contains("withheld") && fs::metadata(out).is_err(),
+        "{error}"
+    );
+
+    live.node.change(|ledger| {
+        let erasure = v1::BodyErasure {
+            legal_basis: "article 47".to_owned(),
+            kind: EntryKind::NamedValue.into(),
+            through_height: ledger.header().height,
+            before_ms: ledger.now + 1,
+            ..Default::default()
+        };
+        ledger.submit(EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
+    });
+    assert_eq!(for_auditors("get"), "erased");
+    assert_eq!(put(&live, &secret), json!([2, true]));
+    assert_eq!(for_auditors("history"), "erased positive");
+}
+
+#[test]
+fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
+    let live = Live::start();
+    let line = |text: &str| {
+        put_line(
+            &live,
+            &format!("--from {} --public", live.write("list.csv", text)),
+        )
+    };
+    let error = fails(&live.args(&words(&line("name,value\na,1\nb,\na,3\n"))), 1);
+    assert!(
+        error.contains("line 3") && error.contains("as in line 2"),
+        "{error}"
+    );
+    assert_eq!(live.kinds(), []);
+
+    let counts = |text: &str| {
+        let result = live.run(&words(&line(text)));
+        json!([result["recorded"], result["unchanged"]])
+    };
+    assert_eq!(counts("name,value\na,1\nb,\"x, y\"\n"), json!([2, 0]));
+    assert_eq!(counts("name,value\na,2\nb,\"x, y\"\nc,3\n"), json!([2, 1]));
+    let error = fails(
+        &live.args(&words(&line("name,value,if_version\na,9,1\nd,4,0\ne,5,\n"))),
+        1,
+    );
+    assert!(
+        error.contains("1 of 3 values") && error.contains("\"a\" is at version 2"),
+        "{error}"
+    );
+    assert_eq!(live.kinds().len(), 6);
+}
+
+#[test]
+fn any_bytes_come_back_and_no_value_can_fake_a_line() {
+    let live = Live::start();
+    let (given, out) = (live.write("given", b"\xff\0\r\n"), live.path("out"));
+    put(&live, &format!("{NAME} --file {given} --public"));
+    live.run(&words(&format!("{} --value-out {out}", read_line("get"))));
+    assert_eq!(fs::read(out).unwrap(), fs::read(given).unwrap());
+    put(&live, &format!("{NAME} a\nversion\u{1b}[2J --public"));
+    let table = stdout_of(
+        &cairn(&live.args(&words(&read_line("history"))))
+            .assert()
+            .success(),
+    );
+    assert!(
+        !table.contains('\u{1b}') && table.matches("\nversion").count() == 2,
+        "{table}"
+    );
+}
+
+#[test]
+fn names_follow_the_author_to_its_new_key_and_an_id_of_nobody_proves_nothing() {
+    let live = Live::of(Ledger::current().set_up());
+    live.run(&words(&format!(
+        "kv put {NAME} valid --public --key {}",
+        live.key("authority")
+    )));
+    for author in [FORMER_AUTHORITY, AUTHORITY] {
+        let found = live.run(&words(&format!(
+            "kv get {NAME} --author {}",
+            hex::encode(public(author))
+        )));
+        assert_eq!(found["author"], hex::encode(public(FORMER_AUTHORITY)));
+        assert_eq!(found["text"], "valid");
+    }
+    let of_nobody = format!("kv get {NAME} --author {}", hex::encode(public(99)));
+    assert!(fails(&live.args(&words(&of_nobody)), 3).contains("neither the id nor a key"));
+}
+
+#[test]
+fn nothing_is_sent_without_a_choice_of_readers_or_to_an_earlier_edition() {
+    let live = Live::of(Ledger::of(chain("earlier", 7, now_ms())));
+    for (rest, code, why) in [
+        ("a b", 2, "--public"),
+        ("a\u{200b} b --public", 2, "not seen"),
+        ("a b --public", 1, "need edition 8"),
+    ] {
+        let error = fails(&live.args(&words(&put_line(&live, rest))), code);
+        assert!(error.contains(why), "{error}");
+    }
+    assert_eq!(live.node.submitted(), []);
+}
+
+#[test]
+fn a_node_cannot_hide_a_revocation() {
+    let mut ledger = Ledger::of(chain("register", 8, now_ms() - HOUR));
+    (1..)
+        .zip(["valid", "suspended", "valid"])
+        .for_each(|(version, value)| record(&mut ledger, value, version));
+    let before = Node::start(&ledger);
+    ledger.advance_to(now_ms());
+    record(&mut ledger, "revoked", 4);
+    let honest = Node::start(&ledger).of_member(2);
+    let all = "valid suspended valid revoked";
+
+    // With an old certificate it is named as old, and a second node is believed.
+    let old = cairn(&before.args(&words(&read_line("get"))))
+        .assert()
+        .success();
+    assert!(stdout_of(&old).contains("what happened since is unknown"));
+    let with_honest = |first: &Node| {
+        let (nodes, id) = (format!("{},{}", first.url, honest.url), ledger.chain.id);
+        shown(&json(&words(&format!(
+            "{} --node {nodes} --chain-id {id}",
+            read_line("history")
+        ))))
+    };
+    assert_eq!(with_honest(&before), all);
+    for lie in Lie::all("ListVersions")
+        .into_iter()
+        .filter(|lie| !lie.takes_time())
+    {
+        let liar = Dishonest::start(&honest, Some(("ListVersions", lie)));
+        assert_eq!(with_honest(&liar.node), all, "{lie:?}");
+    }
+
+    // Alone, and with a new certificate, it proves nothing.
+    let changes: [fn(&mut v1::ListVersionsResponse); 3] = [
+        |it| {
+            it.proof
+                .iter_mut()
+                .for_each(|it| drop(it.pages[0].versions.remove(0)))
+        },
+        |it| it.page.iter_mut().for_each(|it| drop(it.versions.pop())),
+        |it| it.page = None,
+    ];
+    for change in changes {
+        let liar = Node::start(&ledger);
+        liar.hook(move |backend, request: v1::ListVersionsRequest| {
+            let mut answer = backend.list_versions(request)?;
+            change(&mut answer);
+            Ok(answer)
+        });
+        fails(&liar.args(&words(&read_line("history"))), 10);
+    }
+}
