@@ -58,6 +58,16 @@ pub fn between<'a>(a: &'a CertifiedCheckpoint, b: &'a CertifiedCheckpoint) -> Op
     is_proven.then_some(rollback)
 }
 
+/// The rollback that `lower` proves with a higher one of the `known` certificates.
+pub(crate) fn below<'a>(
+    lower: &'a CertifiedCheckpoint,
+    known: impl IntoIterator<Item = &'a CertifiedCheckpoint>,
+) -> Option<Rollback<'a>> {
+    let height = lower.header().height;
+    let mut higher = known.into_iter().filter(|it| it.header().height > height);
+    higher.find_map(|it| between(lower, it))
+}
+
 /// The institutions that cosigned `held`, whose members `epochs` lack, and `newest` afterwards. If the members went
 /// back across a change, no node can prove that change any more, but they are still known by their keys.
 /// None unless there are two, so that one institution cannot raise an alarm.
@@ -154,7 +164,7 @@ impl fmt::Display for Rollback<'_> {
 pub struct Evidence {
     /// The ledger.
     pub chain: Chain,
-    /// The certificate that the file calls the lower one.
+    /// The certificate of the lower block.
     pub lower: CertifiedCheckpoint,
     /// The other one.
     pub higher: CertifiedCheckpoint,
@@ -198,9 +208,15 @@ pub fn read_file(pinned: &Hash, bytes: &[u8]) -> Result<Option<Evidence>, Eviden
     }
     let chain = Chain::from_bytes(&ledger.genesis)?;
     let epochs = Epochs::follow(&chain, &ledger.epoch_changes)?;
+    let lower = epochs.certify(&file::read(LOWER_LABEL, bytes)?)?;
+    let higher = epochs.certify(&ledger.checkpoint.unwrap_or_default())?;
+    // `between` takes either order, but people and other verifiers go by the labels.
+    if lower.header().height > higher.header().height {
+        return Err(FileError::Text.into());
+    }
     Ok(Some(Evidence {
-        lower: epochs.certify(&file::read(LOWER_LABEL, bytes)?)?,
-        higher: epochs.certify(&ledger.checkpoint.unwrap_or_default())?,
+        lower,
+        higher,
         chain,
     }))
 }

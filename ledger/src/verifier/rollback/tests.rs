@@ -208,6 +208,12 @@ fn evidence_is_verified_from_the_chain_id_alone() {
     assert!(read_file(&testing::chain().id, &bytes).is_err());
     assert!(read_file(&id, &bytes[..bytes.len() - 9]).is_err());
     assert!(read_file(&id, b"another file").unwrap().is_none());
+    let exchanged = Rollback {
+        lower: &higher,
+        higher: &lower,
+    };
+    let error = read_file(&id, &exchanged.write_file(&city.chain, &city.changes)).unwrap_err();
+    assert_eq!(error, FileError::Text.into());
     // The first of two parts with one label counts.
     let too_few = city.certify(&header, &[(MEMBERS[3], NOW)]);
     let edited = [file::write(LOWER_LABEL, &too_few), bytes].concat();

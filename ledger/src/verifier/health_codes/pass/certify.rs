@@ -165,9 +165,11 @@ impl MapCache {
         tolerance_ms: u64,
     ) -> Result<Certified, UncertifiedError> {
         let key = pass.certificate_key(map_root);
-        // Its epoch may have ended since it was cached.
+        // Since it was cached, its epoch may have ended, or a file with further proofs may have come.
         let checked = |it: &CertifiedCheckpoint| check_epoch(ledger, scanned, it, tolerance_ms);
-        if let Some(cached) = self.get(&key) {
+        if let Some(cached) = self.get(&key)
+            && rollback::below(cached, ledger.certificates()).is_none()
+        {
             return checked(cached);
         }
         let certificate = certificate(ledger, pass, map_root)?;
@@ -204,7 +206,7 @@ impl MapCache {
     fn insert(&mut self, key: Hash, certificate: CertifiedCheckpoint) {
         // These are verified again if they are shown again, and then rejected.
         self.recent
-            .retain(|(_, cached)| !is_rolled_back(cached, &certificate));
+            .retain(|(_, cached)| rollback::below(cached, [&certificate]).is_none());
         if self.recent.len() == MAX_WARM {
             self.recent.pop_front();
         }
@@ -222,23 +224,15 @@ impl MapCache {
         ledger: &TrustedLedger,
         certificate: &CertifiedCheckpoint,
     ) -> Option<u64> {
-        let recent = self.recent.iter().map(|(_, cached)| cached);
+        let cached = self.recent.iter().chain(&self.highest).map(|(_, it)| it);
+        let known = cached.chain(ledger.certificates());
         let position = Position::of(certificate);
-        let mut positions = ledger.pins().chain(recent.clone().map(Position::of));
+        let mut positions = ledger.pins().chain(known.clone().map(Position::of));
         if let Some(known) = positions.find(|known| known.contradicts(&position)) {
             return Some(known.height);
         }
-        let highest = self.highest.iter().map(|(_, highest)| highest);
-        let mut known = recent.chain(highest).chain([ledger.newest()]);
-        let higher = known.find(|known| is_rolled_back(certificate, known))?;
-        Some(higher.header().height)
+        rollback::below(certificate, known).map(|it| it.higher().header().height)
     }
-}
-
-/// Whether `certificate` is the lower one of a rollback that it proves with `other`.
-fn is_rolled_back(certificate: &CertifiedCheckpoint, other: &CertifiedCheckpoint) -> bool {
-    certificate.header().height < other.header().height
-        && rollback::between(certificate, other).is_some()
 }
 
 impl Pass {

@@ -107,12 +107,22 @@ impl City {
             rejection: Some(rejection),
             ..Default::default()
         });
-        let namespace = code::ORDER_REJECTION_NAMESPACE;
-        self.put_pairs([(map::map_key(namespace, &key), state)].into());
+        self.prove(code::ORDER_REJECTION_NAMESPACE, &key, state, at_ms)
+    }
+
+    /// Writes any state under a key; the proof of it, as a trust file has it.
+    pub fn prove(
+        &mut self,
+        namespace: &str,
+        key: &[u8],
+        state: Bytes,
+        at_ms: u64,
+    ) -> v1::MapReceipt {
+        self.put_pairs([(map::map_key(namespace, key), state)].into());
         let checkpoint = self.checkpoint(at_ms);
         v1::MapReceipt {
             epoch_changes: Vec::new(),
-            ..self.map_receipt(namespace, &key, &checkpoint)
+            ..self.map_receipt(namespace, key, &checkpoint)
         }
     }
 

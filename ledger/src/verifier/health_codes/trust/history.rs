@@ -149,11 +149,7 @@ pub(super) fn check(
 
 /// The alarm if `found` was cosigned after a higher block of its epoch, which may be the one that ended it.
 fn rolled_back(present: &Trust, known: &TrustedLedger, found: &TrustedLedger) -> Option<Alarm> {
-    let higher = match known.epochs.changes_after(found.newest.header().epoch) {
-        [] => known.newest.clone(),
-        [end, ..] => known.epochs.certify(end.checkpoint.as_ref()?).ok()?,
-    };
-    let proven = rollback::between(&higher, &found.newest).filter(|it| *it.higher() == higher)?;
+    let proven = rollback::below(&found.newest, known.certificates())?;
     let evidence = proven.write_file(&known.chain, known.epochs.changes_after(0));
     Some(Alarm::new(proven.to_string(), present, evidence))
 }

@@ -17,6 +17,7 @@ mod statements;
 mod update;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_proto::v1;
@@ -165,17 +166,16 @@ pub(crate) struct EpochEnd {
 }
 
 impl EpochEnd {
-    fn of(epochs: &Epochs, epoch: u64, change: &v1::EpochChange) -> Result<EpochEnd, CertifyError> {
-        let certified = epochs.certify(&change.checkpoint.clone().unwrap_or_default())?;
-        Ok(EpochEnd {
+    fn of(epoch: u64, certified: &CertifiedCheckpoint) -> EpochEnd {
+        EpochEnd {
             // Where others went on by a restart, the header says nothing of it.
             position: Position {
                 epoch,
                 changes_members: true,
-                ..Position::of(&certified)
+                ..Position::of(certified)
             },
             latest_as_of_ms: certified.latest_as_of_ms(),
-        })
+        }
     }
 }
 
@@ -187,6 +187,8 @@ pub struct TrustedLedger {
     /// By epoch.
     ends: Vec<EpochEnd>,
     newest: CertifiedCheckpoint,
+    /// The file's other certificates: those of changes and of proofs. Scanned changes share them.
+    others: Arc<[CertifiedCheckpoint]>,
 }
 
 impl TrustedLedger {
@@ -236,6 +238,11 @@ impl TrustedLedger {
         ends.chain([Position::of(&self.newest)])
     }
 
+    /// All certificates that the file has of this ledger.
+    pub(crate) fn certificates(&self) -> impl Iterator<Item = &CertifiedCheckpoint> + Clone {
+        std::iter::once(&self.newest).chain(self.others.iter())
+    }
+
     /// The ledger after a change of its newest members, and the end of their epoch. Its newest checkpoint stays.
     pub(crate) fn continued(
         &self,
@@ -244,8 +251,10 @@ impl TrustedLedger {
         let mut ledger = self.clone();
         ledger.epochs.extend(change)?;
         let next = ledger.epochs.newest().epoch;
-        let end = EpochEnd::of(&ledger.epochs, next - 1, change);
-        let mut end = end.map_err(|error| EpochError::Certificate { next, error })?;
+        let last = change.checkpoint.clone().unwrap_or_default();
+        let last = ledger.epochs.certify(&last);
+        let last = last.map_err(|error| EpochError::Certificate { next, error })?;
+        let mut end = EpochEnd::of(next - 1, &last);
         // Former keys can cosign the true block again with any time. They cannot change the block's own.
         let latest_ms = end.position.timestamp_ms.saturating_add(TOLERANCE_MS);
         end.latest_as_of_ms = end.latest_as_of_ms.min(latest_ms);
@@ -260,9 +269,12 @@ impl TrustedLedger {
         let members = |error| TrustError::Members { chain_id, error };
         let certificate = |error| TrustError::Certificate { chain_id, error };
         let epochs = Epochs::follow(&chain, &file.epoch_changes).map_err(members)?;
-        let mut ends = Vec::with_capacity(file.epoch_changes.len());
+        let (mut ends, mut others) = (Vec::new(), Vec::new());
         for (epoch, change) in (0..).zip(&file.epoch_changes) {
-            ends.push(EpochEnd::of(&epochs, epoch, change).map_err(certificate)?);
+            let last = change.checkpoint.clone().unwrap_or_default();
+            let last = epochs.certify(&last).map_err(certificate)?;
+            ends.push(EpochEnd::of(epoch, &last));
+            others.push(last);
         }
         let checkpoint = file.checkpoint.as_ref();
         let checkpoint = checkpoint.ok_or_else(|| members(EpochError::Missing("checkpoint")))?;
@@ -276,6 +288,7 @@ impl TrustedLedger {
             epochs,
             ends,
             newest,
+            others: others.into(),
         };
         let pins: Vec<Position> = ledger.pins().collect();
         match pins.windows(2).find(|pair| pair[0].contradicts(&pair[1])) {
@@ -335,14 +348,28 @@ impl Trust {
                 latest_ms,
             });
         }
-        Ok(Trust {
+        let mut trust = Trust {
             rejections,
             recognitions,
             other_recognitions: ProvenRecognition::read(&ledgers[0], &supplement.recognitions)?,
             supplement,
             ledgers,
             file,
-        })
+        };
+        trust.ledgers[0].others = trust.certificates_with_proofs();
+        Ok(trust)
+    }
+
+    /// The own ledger's other certificates, and those of the proofs, which are verified.
+    fn certificates_with_proofs(&self) -> Arc<[CertifiedCheckpoint]> {
+        let own = self.own();
+        let mut checkpoints = Vec::from_iter(self.proofs().flat_map(|it| &it.checkpoint));
+        // Most proofs share one.
+        checkpoints.dedup();
+        let certified = checkpoints
+            .into_iter()
+            .flat_map(|it| own.epochs.certify(it));
+        own.others.iter().cloned().chain(certified).collect()
     }
 
     /// Reads a trust file.

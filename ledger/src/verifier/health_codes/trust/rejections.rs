@@ -112,8 +112,13 @@ impl ProvenRecognition {
         let read = |receipt: &v1::MapReceipt| -> Result<ProvenRecognition, RejectionsError> {
             let state: v1::RecognitionState = proven(own, receipt)?;
             let has_ended = state.revoked || is_older(own, receipt);
+            // With a hash of another length, the same key would name another region.
+            let recognition = state.recognition.filter(|it| {
+                Hash::from_slice(&it.genesis_hash).is_some()
+                    && code::recognition_key(&it.genesis_hash, &it.region) == receipt.key
+            });
             Ok(ProvenRecognition {
-                recognition: state.recognition.ok_or(RejectionsError::NotThere)?,
+                recognition: recognition.ok_or(RejectionsError::NotThere)?,
                 ended_ms: has_ended.then(|| header_of(receipt).timestamp_ms),
                 is_revoked: state.revoked,
             })

@@ -200,6 +200,69 @@ fn rejections_count_only_as_the_own_ledgers_map_proves_them() {
     assert_eq!(error, RejectionsError::Fork(base_height(&trust)));
 }
 
+#[test]
+fn a_recognition_counts_only_under_the_key_that_its_fields_give() {
+    let (mut city, id) = (City::new("a"), code_of(7).0);
+    let key = code::recognition_key(&id, "440100");
+    for (genesis_hash, region, is_valid) in [
+        (&id[..], "440100", true),
+        (&id[..], "440300", false),
+        (&code_of(8).0[..], "440100", false),
+        (&key[..33], "40100", false),
+    ] {
+        let state = canonical::encode(&v1::RecognitionState {
+            recognition: Some(v1::Recognition {
+                genesis_hash: Bytes::copy_from_slice(genesis_hash),
+                region: region.to_owned(),
+                ..Default::default()
+            }),
+            ..Default::default()
+        });
+        let recognitions = vec![city.prove(code::RECOGNITION_NAMESPACE, &key, state, NOW)];
+        let mut named = alone(&mut city, NOW);
+        let supplement = v1::TrustSupplement {
+            recognitions: recognitions.clone(),
+            ..Default::default()
+        };
+        let supplemented = Trust::supplemented(named.clone(), supplement);
+        named.recognitions = recognitions;
+        let expected = (!is_valid).then_some(TrustError::Rejections(RejectionsError::NotThere));
+        assert_eq!(Trust::of(named).err(), expected);
+        assert_eq!(supplemented.err(), expected);
+    }
+}
+
+#[test]
+fn a_rejection_counts_only_under_the_key_that_its_fields_give() {
+    let (mut city, id) = (City::new("a"), code_of(7));
+    let state = city.reject("440100", &id, &id, NOW).proof.unwrap().value;
+    let key = code::order_rejection_key(&id.0, &id.0, "440300");
+    let moved = city.prove(code::ORDER_REJECTION_NAMESPACE, &key, state, NOW);
+    let mut file = alone(&mut city, NOW);
+    file.rejections = vec![moved];
+    let error = Trust::of(file).unwrap_err();
+    assert_eq!(error, RejectionsError::NotThere.into());
+}
+
+#[test]
+fn an_update_that_went_back_below_a_proof_of_the_file_raises_an_alarm() {
+    let mut city = City::new("a");
+    let mut back = city.clone();
+    city.height += 5;
+    let rejection = city.reject("440100", &code_of(7), &code_of(7), NOW);
+    // The newest block was cosigned again since, so it shows no rollback itself.
+    let mut ours = alone(&mut city, NOW + DAY);
+    ours.rejections = vec![rejection];
+    let ours = Trust::of(ours).unwrap();
+    let header = back.header(NOW - 1);
+    for (at_ms, is_fork) in [(NOW, false), (NOW + DAY, true)] {
+        let signers = Vec::from_iter(back.keys.iter().map(|key| (*key, at_ms)));
+        let theirs = file([back.trusted(&back.certify(&header, &signers))], NOW + DAY);
+        let next = NextTrust::from_file(ours.clone(), &Trust::of(theirs).unwrap());
+        assert_eq!(next.finish().unwrap_err().is_fork(), is_fork);
+    }
+}
+
 fn base_height(trust: &Trust) -> u64 {
     trust.own().newest().header().height
 }

@@ -86,6 +86,10 @@ fn other_passes_do_not_push_the_highest_certificate_out() {
         assert_eq!(rejection_of(&mut gate, &pass, NOW).reason(), "TOO_OLD");
     }
     assert_rolled_back(&mut gate, &story.rolled_back);
+    // Another block at the height of the highest one.
+    story.city.height -= 2;
+    let forked = story.city.pass_of(green(), NOW);
+    assert_eq!(rejection_of(&mut gate, &forked, NOW).reason(), "FORK");
 }
 
 #[test]
@@ -97,4 +101,30 @@ fn a_lower_block_from_clocks_that_were_ahead_does_not_close_the_gate() {
     let mut gate = Gate::new(city.trust(NOW - MINUTE), exact());
     assert_rolled_back(&mut gate, &ahead);
     passes(&mut gate, &city.pass_of(green(), NOW), NOW);
+}
+
+#[test]
+fn a_pass_below_a_change_of_members_in_the_trust_file_is_rejected() {
+    let mut story = story();
+    story.city.rotate(0, 120, NOW - MINUTE);
+    let mut gate = Gate::new(story.city.trust(NOW), GatePolicy::default());
+    assert_rolled_back(&mut gate, &story.rolled_back);
+    passes(&mut gate, &story.before, NOW);
+}
+
+#[test]
+fn a_pass_below_a_proof_in_the_trust_file_is_rejected_also_if_it_was_accepted_before() {
+    let mut story = story();
+    let (id, mut fork) = (story.city.chain.id, story.city.clone());
+    let rejection = story.city.reject("440300", &id, &id, NOW - MINUTE);
+    let mut gate = Gate::new(story.city.trust(NOW), exact());
+    passes(&mut gate, &story.rolled_back, NOW);
+    let mut file = gate.trust().file().clone();
+    file.rejections = vec![rejection];
+    gate.renew(Trust::of(file).unwrap());
+    assert_rolled_back(&mut gate, &story.rolled_back);
+    passes(&mut gate, &story.before, NOW);
+    // Another block at the height of the proof.
+    let forked = fork.pass_of(green(), NOW - MINUTE);
+    assert_eq!(rejection_of(&mut gate, &forked, NOW).reason(), "FORK");
 }
