@@ -6,6 +6,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod rejected;
+mod verdicts;
 
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use prost::Message;

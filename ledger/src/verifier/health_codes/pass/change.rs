@@ -82,6 +82,16 @@ fn check_of(bytes: &[u8]) -> [u8; 4] {
     [a, b, c, d]
 }
 
+/// A part with other bytes, and the checksum for them.
+#[cfg(test)]
+pub(crate) fn edited(text: &str, edit: fn(&mut Vec<u8>)) -> Option<String> {
+    let mut bytes = base45::decode(text.strip_prefix(PREFIX)?)?;
+    bytes.truncate(bytes.len() - 4);
+    edit(&mut bytes);
+    bytes.extend(check_of(&bytes));
+    Some(format!("{PREFIX}{}", base45::encode(&bytes)))
+}
+
 /// The content of one QR code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Part {
