@@ -33,6 +33,8 @@ compile() {
   rust=$(rustc --print sysroot) home=${CARGO_HOME:-$HOME/.cargo}
   program="${CARGO_TARGET_DIR:-../target}/$wasm/web/${1//-/_}.wasm"
   flags="--remap-path-prefix=$home=/cargo --remap-path-prefix=$rust=/rust"
+  # Unrolled rounds of SHA-2 would add 5 kB to the page's first visit.
+  flags+=' --cfg sha2_backend_soft="compact"'
   RUSTFLAGS=$flags cargo build --quiet --locked --profile web --target "$wasm" -p "$1"
 }
 

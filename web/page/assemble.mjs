@@ -9,10 +9,13 @@ import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
+import { numberExports } from "./exports.mjs";
 
 const [page, dist] = ["page/", "dist/"];
 const read = (name) => readFileSync(page + name, "utf8");
 const hash = (text) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+
+const [program, bindings] = numberExports(readFileSync("generated/cairn_bg.wasm"), readFileSync("generated/cairn.js", "utf8"));
 
 const bundle = async (entry) => {
   const built = await build({
@@ -26,21 +29,27 @@ const bundle = async (entry) => {
     legalComments: "inline",
     // Where the program would be loaded from if it did not lie in the page.
     define: { "import.meta.url": '"file:///"' },
+    plugins: [{ name: "bindings", setup: ({ onLoad }) => onLoad({ filter: /generated.cairn\.js$/ }, () => ({ contents: bindings })) }],
   });
   return built.outputFiles[0].text.trim().replaceAll("</script", "<\\/script");
 };
 
+// Brotli predicts a character by the class of the one before it. So common instructions that are alike share a class.
+const OPCODES = [0x20, 0x21, 0x22, 0x41, 0x10, 0x28, 0x36, 0x29, 0x37, 0x2d, 0x3a, 0x0d, 0x0c, 0x0b, 0x6a, 0x40, 0x00];
+const CLASSED = `([{%.,:;AEI"'=)> `;
+
 /**
  * Bytes as text that HTML leaves as it is and that servers compress almost as well as the bytes. Each is a character
- * above U+0100; the 94 most frequent ones, which stand first, are visible ASCII instead. Both ascend with the bytes, which
+ * above U+0100; 94 frequent ones, which stand first, are visible ASCII instead. Most ascend with the bytes, which
  * compresses better. `program` in main.ts reads it.
  */
 const textOf = (bytes) => {
   const often = new Array(256).fill(0);
   for (const byte of bytes) often[byte]++;
   const ascii = Array.from({ length: 95 }, (_, at) => 0x20 + at).filter((code) => code !== 0x3c);
-  const order = [...often.keys()].sort((a, b) => often[b] - often[a] || a - b).slice(0, ascii.length);
-  order.sort((a, b) => a - b);
+  const others = [...often.keys()].filter((byte) => !OPCODES.includes(byte)).sort((a, b) => often[b] - often[a] || a - b);
+  const ascending = others.slice(0, ascii.length - OPCODES.length).sort((a, b) => a - b);
+  const order = ascii.map((code) => OPCODES[CLASSED.indexOf(String.fromCharCode(code))] ?? ascending.shift());
   const codes = Array.from({ length: 256 }, (_, byte) => 0x100 + byte);
   const head = order.map((byte) => codes[byte]);
   order.forEach((byte, at) => (codes[byte] = ascii[at]));
@@ -78,12 +87,13 @@ const policy = [
   "base-uri 'none'",
   "form-action 'none'",
 ].join("; ");
-const parts = { policy, style, boot, script, program: textOf(readFileSync("generated/cairn_bg.wasm")) };
+const parts = { policy, style, boot, script, program: textOf(program) };
 const whole = read("index.html").replace(/{{(\w+)}}/g, (_, name) => parts[name]);
 
 rmSync(dist, { recursive: true, force: true });
 mkdirSync(dist);
-for (const name of ["app.webmanifest", "icon.svg", "sw.js"]) copyFileSync(page + name, dist + name);
+for (const name of ["app.webmanifest", "icon.svg"]) copyFileSync(page + name, dist + name);
+writeFileSync(`${dist}sw.js`, await bundle("sw.js"));
 
 const write = (name, text) => {
   const small = brotliCompressSync(text, {
