@@ -115,7 +115,11 @@ test("a restricted value is recognised when it is put again, and never taken for
   const withheld = await ledger.get(key.publicKey, "batch/2");
   assert.equal(withheld.state, "withheld");
   assert.throws(() => withheld.value, { name: "Refused", reason: "VALUE_WITHHELD" });
-  for (const options of [undefined, { public: "false" }]) await assert.rejects(ledger.put("batch/3", "passed", key, options), Usage);
+  for (const options of [undefined, { public: "false" }, { public: true, if_version: 0 }]) {
+    await assert.rejects(ledger.put("batch/3", "passed", key, options), Usage);
+  }
+  await assert.rejects(ledger.putMany([{ name: "batch/3", value: "passed", public: false }], key, { public: true }), Usage);
+  await assert.rejects(ledger.putMany(values, key, { public: true, ifVersion: 0 }), Usage);
 });
 
 test("a lottery is proven, and who asks for a row that is not there learns what is missing", async () => {

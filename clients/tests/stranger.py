@@ -228,6 +228,8 @@ class Stranger:
 
     def ask(self, method: Method, values: dict) -> bool:
         fields = self.json(method, values) or {}
+        if method.name == "ListVersions" and fields.get("version", 0) > 1:
+            self.ask(method, {**values, "from_version": 1})
         if "namespace" in values and fields:
             if fields["value"] is None:
                 # One of thousands of proofs of absence, whose file has all that gRPC would send.
@@ -243,7 +245,8 @@ class Stranger:
             return range(self.height + 1)
         if "leaf" in field.name:
             return range(self.size)
-        return [] if field.name.endswith("_ms") else range(3)
+        # For a version that no other follows, a node says that it may be behind.
+        return [] if field.name.endswith("_ms") or field.name == "from_version" else range(3)
 
     def candidates(self, field: Field) -> list:
         if field.name == "entry":

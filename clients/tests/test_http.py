@@ -148,9 +148,9 @@ class Http(LedgerTest):
                 schema = response["content"][answer.headers["content-type"]]["schema"]
                 self.assertEqual(faults(answer.fields, schema, schemas), [])
                 fields = schemas[schema["$ref"].rsplit("/", 1)[1]]["properties"]
-                # Which facts a value of the map has depends on its namespace.
+                # Which facts a value of the map has depends on its namespace, and only a later answer has a `page`.
                 if name != "GetMapProof":
-                    self.assertEqual(set(answer.fields), set(fields))
+                    self.assertEqual(set(answer.fields), set(fields) - {"page"})
 
     def test_proofs_can_be_verified_without_the_node(self) -> None:
         document, restricted, lottery = self.document, self.restricted, self.lottery

@@ -462,7 +462,7 @@ test("the holder of an expired code reads who can renew it, and a court reads it
   assert.match(await text(page, "[data-renewers]"), /Who can renew it.*湖滨区疫情防控办.*still restricted/);
   await isUsable(page, "holder-expired");
 
-  await net.cairn("audit", "code", code, "--out", out, "--node", `unix:${net.folder}/nodes/1/data/admin.sock`);
+  await net.lines("audit", "code", code, "--out", out, "--node", `unix:${net.folder}/nodes/1/data/admin.sock`);
   await page.goto(`${net.nodes()[0]}/#/check`);
   await page.setInputFiles("#file", out);
   assert.match(await text(page, ".states"), /All its states.*Green.*Yellow.*→ Green/);

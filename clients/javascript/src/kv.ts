@@ -19,7 +19,7 @@ export type Putting = {
    * it can be erased. Names can be guessed, so keep personal data out of them.
    */
   public: boolean;
-  /** The version that has to be the latest one; 0 for a new name. */
+  /** The value becomes the version after this one, unless it is that already; 0 for a new name. */
   ifVersion?: number;
 };
 
@@ -29,7 +29,7 @@ export type Item = { name: string; value: string | Bytes; ifVersion?: number };
 /** A certified version. `is_new` is false if another call had put the same value. */
 export type Written = { version: number; entry_id: string; leaf_index: number; is_new: boolean };
 
-/** What this needs of a connection. Each call has a deadline of its own. */
+/** What this needs of a connection. Each call has a deadline of its own. @internal */
 export type Connection = {
   chainId: string;
   known: Known;
@@ -42,6 +42,7 @@ export type Connection = {
   submit(entry: SignedEntry, until: number): Promise<{ entry_id: string; leaf_index: number }>;
 };
 
+/** @internal */
 export class Register {
   readonly #to: Connection;
   /** The size of a log that has all of this connection's versions. */
@@ -106,8 +107,11 @@ export class Register {
   async put(items: Item[], key: Key, options: Pick<Putting, "public">): Promise<Written[]> {
     // WebAssembly would read the text "false" as true, and publish the value.
     if (typeof options?.public !== "boolean") throw new Usage("say who may read the value: { public: true } or { public: false }");
+    const { public: _, ...others } = options;
+    none(others, "the options are public, and for a single value ifVersion");
     if (!Array.isArray(items)) throw new Usage("the values must be an array, each with name and value");
-    const jobs = items.map(({ name, value, ifVersion }) => {
+    const jobs = items.map(({ name, value, ifVersion, ...others }) => {
+      none(others, "a value has name, value and ifVersion");
       const content = typeof value === "string" ? new TextEncoder().encode(wellFormed("the value", value)) : bytes("the value", value);
       const wanted = checked(Usage, () => new WantedValue(wellFormed("the name", name), content, options.public, key.secret));
       return { name, wanted, ifVersion: ifVersion === undefined ? undefined : index("ifVersion", ifVersion) };
@@ -159,6 +163,12 @@ export class Register {
     if (found.version !== version || !has(found)) return wanted.conflict(version, latest.version);
     return { version, entry_id: found.entry_id, leaf_index: found.leaf_index, is_new: false };
   }
+}
+
+/** If a mistyped key were ignored, an old value could replace a newer one, or a restricted one could become public. */
+function none(others: object, known: string): void {
+  const [key] = Object.keys(others);
+  if (key !== undefined) throw new Usage(`${key} is unknown, so nothing was put: ${known}`);
 }
 
 /** Half of a surrogate pair would be recorded as another character. */

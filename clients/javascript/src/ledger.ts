@@ -345,7 +345,8 @@ export class Ledger {
    * nothing is recorded. Throws `Refused` with the reason "VERSION_CONFLICT" if another value came first.
    */
   async put(name: string, value: string | Bytes, key: Key, options: Putting): Promise<Written> {
-    const [written] = await this.putMany([{ name, value, ifVersion: options?.ifVersion }], key, options);
+    const { ifVersion, ...others } = { ...options };
+    const [written] = await this.putMany([{ name, value, ifVersion }], key, others);
     return written as Written;
   }
 

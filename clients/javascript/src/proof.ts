@@ -116,10 +116,10 @@ export class NamedValue extends Proof {
     throw new Refused(`version ${version} exists, but its value is ${state}: read state first`, `VALUE_${state.toUpperCase()}`);
   }
 
-  /** Like `value`, decoded as UTF-8. */
+  /** Like `value`, decoded as UTF-8. Throws `Usage` if it is no text. */
   get text(): string | null {
-    const { value } = this;
-    return value && new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(value);
+    if (this.value && this.facts["text"] === null) throw new Usage(`version ${this.version} is no text: read value`);
+    return this.facts["text"];
   }
 
   /** The versions in the proof, oldest first. */

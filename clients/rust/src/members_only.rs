@@ -87,6 +87,12 @@ impl Role {
             Ok(answer) => answer.into_parts().0,
             // A member that sheds reads still takes entries.
             Err(status) if is_from_member(&status) => status.metadata().clone(),
+            // No honest node says this of a status, and the caller would take it for the answer to its own question.
+            Err(status) if status.code() == Code::NotFound => {
+                return Err(Status::unavailable(
+                    "the node does not say whether it is a member",
+                ));
+            }
             Err(status) => return Err(status),
         };
         let member = headers

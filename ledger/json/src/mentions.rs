@@ -65,6 +65,7 @@ mod tests {
                 schema::Kind::Message(inner) => unlisted(inner, found),
                 schema::Kind::Bytes
                     if phrases.iter().any(|phrase| field.doc.contains(phrase))
+                        && !field.name.ends_with("_hash")
                         && !AUTHOR_FIELDS.contains(&field.name) =>
                 {
                     found.push(format!("{}.{}", schema.name, field.name));

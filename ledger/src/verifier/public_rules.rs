@@ -29,8 +29,8 @@ use crate::runtime::{rule, signers};
 /// The state has the map's values without its pages. Without a cache, any root but that of the empty map reads them.
 const ANY_ROOT: Hash = Hash([1; 32]);
 
-/// Only this state has the namespace. Its keys are the subjects of withheld bodies.
-const WITHHELD_NAMESPACE: &str = "withheld";
+/// A namespace that only this state has, and not the ledger's map. Its keys are the subjects of withheld bodies.
+const WITHHELD: &str = "withheld";
 
 /// How much of a kind's rule runs.
 #[derive(PartialEq)]
@@ -154,9 +154,9 @@ fn decide(
         Extent::WholeIfKnown => {
             let subject = &entry.envelope.subject;
             if entry.body.is_empty() {
-                ctx.map_put(WITHHELD_NAMESPACE, subject, entry.id.to_bytes());
+                ctx.map_put(WITHHELD, subject, entry.id.to_bytes());
             }
-            match ctx.map_get(WITHHELD_NAMESPACE, subject)? {
+            match ctx.map_get(WITHHELD, subject)? {
                 Some(_) => code::rules::authorise(ctx, &entry),
                 None => Ok(kinds::apply(ctx, &entry)??),
             }

@@ -47,7 +47,13 @@ pub async fn run(
     names: u64,
     time: Duration,
 ) -> anyhow::Result<()> {
-    let nodes = Vec::from_iter(scene.plan.nodes.iter().map(|it| (it.raft_id, it.ports.grpc)));
+    let nodes = Vec::from_iter(
+        scene
+            .plan
+            .nodes
+            .iter()
+            .map(|it| (it.raft_id, it.ports.grpc)),
+    );
     let mut register = Register {
         code_file: scene.issue("codes.csv", 1).await?,
         client: Client::new(&scene.layout.genesis(), &scene.layout.key(AUTHOR), &nodes)?,

@@ -17,7 +17,7 @@
 //!   `period` has the flags for a period, and `held` reads a checkpoint from an earlier visit.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
 //!   bars, `certificate` formats certificates, `fields` bodies and values, `restart` restarts, `review` changes of
-//!   members, `disclosure` what becomes public, and `age` warns of old answers.
+//!   members, `versions` values under names, `disclosure` what becomes public, and `age` warns of old answers.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -41,6 +41,7 @@ mod profile;
 mod progress;
 mod restart;
 mod review;
+mod versions;
 
 use std::process::ExitCode;
 use std::sync::{Mutex, PoisonError};

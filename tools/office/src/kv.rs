@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::text::nearest;
 use cairn_ledger::kv::Put;
 use csv::StringRecord;
 
@@ -37,6 +38,18 @@ pub fn read_list(
     Ok(puts)
 }
 
+/// What to do about a column that looks like an instruction. If it were left out like others, an old value could
+/// replace a newer one, or a restricted one could become public for ever.
+fn mistaken(column: &str) -> Option<&'static str> {
+    let column = column.to_lowercase();
+    let is_like = |names: &[&str]| nearest(names.iter().copied(), &column).is_some();
+    if column.contains("version") || column.contains("版本") || is_like(&[IF_VERSION]) {
+        return Some("call it if_version, or remove it");
+    }
+    is_like(&["public", "restricted", "visibility", "公开", "是否公开"])
+        .then_some("all values of a list have the same readers, so make a list for each kind")
+}
+
 fn rows(
     list: &ListSource,
     encoding: Option<Encoding>,
@@ -49,6 +62,14 @@ fn rows(
         .has(IF_VERSION)
         .then(|| table.column(IF_VERSION))
         .transpose()?;
+    for (at, column) in table.header().iter().enumerate() {
+        if let Some(advice) = mistaken(column).filter(|_| Some(at) != if_version) {
+            problems.add(
+                1,
+                format_args!("the column \"{column}\" would not count: {advice}"),
+            );
+        }
+    }
     let (mut puts, mut lines) = (Vec::new(), BTreeMap::new());
     let (mut rows, mut row) = (table.body_noting(name, problems)?, StringRecord::new());
     while let Some(line) = rows.next_row(&mut row)? {

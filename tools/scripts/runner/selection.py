@@ -42,7 +42,10 @@ GUARDED_BY = {
 STAGES = {
     # No stage runs these. They write test vectors, measure, or are started by a campaign.
     "manual": [
-        "cairn-ledger apps::health_codes::code::tests::vectors::write_the_vectors",
+        CODES + "edition_8::write_the_vectors",
+        CODES + "vectors::write_the_vectors",
+        "cairn-ledger apps::kv::tests::write_the_vectors",
+        "cairn-ledger tests::vectors::verdicts::write_the_vectors",
         "cairn-ledger apps::lottery::tests::edition_5::vectors::write_the_vectors",
         "cairn-ledger tests::vectors::print_the_vectors",
         "cairn-ledger tests::vectors::rejected::print_the_rejected_vectors",

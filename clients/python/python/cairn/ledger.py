@@ -206,8 +206,9 @@ class Ledger:
         With `public=True`, everybody can read name and value for ever. Otherwise only auditors and the nodes' operators can
         read the value, and it can be erased. Names can be guessed, so keep personal data out of them.
 
-        If the latest version has this value, nothing is recorded. `if_version` is the version that has to be the latest, or
-        0 for a new name. Raises `Refused` with the reason "VERSION_CONFLICT" if another value came first.
+        If the latest version has this value, nothing is recorded. With `if_version`, the value becomes the version after that
+        one, unless it is that already; 0 is for a new name. Raises `Refused` with the reason "VERSION_CONFLICT" if another value
+        came first.
         """
         if_versions = {} if if_version is None else {name: if_version}
         return self.put_many({name: value}, key, public=public, if_versions=if_versions)[name]

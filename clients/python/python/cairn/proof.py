@@ -102,9 +102,11 @@ class NamedValue(Proof):
 
     @property
     def text(self) -> str | None:
-        """Like `value`, decoded as UTF-8."""
-        value = self.value
-        return None if value is None else value.decode()
+        """Like `value`, decoded as UTF-8. Raises `Usage` if it is no text."""
+        text: str | None = self.facts["text"]
+        if self.value is not None and text is None:
+            raise Usage(f"version {self.version} is no text: read `value`")
+        return text
 
     def __iter__(self) -> Iterator[Version]:
         for facts in self.facts["versions"]:

@@ -43,6 +43,8 @@ pub struct Written {
     pub leaf_index: u64,
     /// Whether this call recorded it. Otherwise another call had put the same value.
     pub is_new: bool,
+    /// Whether a later version had replaced it before this call.
+    pub is_replaced: bool,
 }
 
 /// A version, or what came before it.
@@ -50,8 +52,8 @@ type Outcome = Result<Written, String>;
 
 /// Puts a value under a name of the author that signs with `key`, and waits until it is certified.
 ///
-/// If the latest version has this value, nothing is recorded. With `if_version`, that holds for the version after that
-/// one, whatever was put since. Fails with `VERSION_CONFLICT` if another value has taken the version.
+/// If the latest version has this value, nothing is recorded. With `if_version`, the version after that one is compared
+/// instead, whatever was put since. Fails with `VERSION_CONFLICT` if another value has taken the version.
 pub async fn put(session: &Session, put: &Put, key: &dyn Signer) -> Result<Written, Failure> {
     let mut all = put_all(session, std::slice::from_ref(put), key, &()).await?;
     Ok(all.swap_remove(0))
@@ -69,9 +71,7 @@ pub async fn put_all(
     Put::check_edition(checkpoint.header().rules_version).map_err(refused)?;
     let author = authors::signer(session, key).await?.ok_or_else(|| {
         let key = hex::encode(key.public_key());
-        let message = format!(
-            "the key {key} belongs to no author, or was replaced or revoked (SIGNER_UNKNOWN)"
-        );
+        let message = format!("the key {key} belongs to no author, or was replaced or revoked");
         refused((RejectReason::SignerUnknown, message))
     })?;
     clock::check_now(session).await?;
@@ -108,8 +108,7 @@ pub async fn put_all(
             count(all)
         ),
     };
-    let message =
-        format!("{which}: {named} (VERSION_CONFLICT); read the latest value, and decide again");
+    let message = format!("{which}: {named}; read the latest value, and decide again");
     Err(refused((RejectReason::VersionConflict, message)))
 }
 
@@ -130,8 +129,9 @@ fn check(puts: &[Put]) -> Result<(), Failure> {
 }
 
 fn refused((reason, message): (RejectReason, String)) -> Failure {
-    let reason = reject_reason(reason).to_owned();
-    Failure::Refused { reason, message }
+    let key = reject_reason(reason);
+    let reason = key.to_owned();
+    Failure::Refused { reason, message }.with_key(key)
 }
 
 struct Writer<'a> {
@@ -181,6 +181,7 @@ impl Writer<'_> {
                 entry_id: Hash::from_slice(&status.entry_id).unwrap_or_default(),
                 leaf_index: status.leaf_index,
                 is_new: true,
+                is_replaced: false,
             });
         }
 
@@ -238,6 +239,7 @@ impl Writer<'_> {
             entry_id: Hash::from_slice(&state.entry_id).unwrap_or_default(),
             leaf_index: state.leaf_index,
             is_new: false,
+            is_replaced: version < latest.version,
         }))
     }
 

@@ -48,8 +48,8 @@ impl Put {
             return Ok(());
         }
         let message = format!(
-            "values under names need edition {} of the rules, and the ledger uses edition {edition} \
-             (EDITION_TOO_EARLY); its members switch with: cairn rules propose",
+            "values under names need edition {} of the rules, and the ledger uses edition {edition}; \
+             its members switch with: cairn rules propose",
             NAMED_VALUES.first_edition()
         );
         Err((RejectReason::EditionTooEarly, message))

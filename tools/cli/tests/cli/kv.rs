@@ -7,7 +7,7 @@ use cairn_ledger::kv::Put;
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::{Value, json};
 
-use crate::command::{cairn, fails, json, stdout_of};
+use crate::command::{cairn, fails, json, stderr_of, stdout_of};
 use crate::fake::genesis::{AUTHORITY, FORMER_AUTHORITY, HEALTH, chain, key, public};
 use crate::fake::{Dishonest, Ledger, Lie, Node};
 use crate::scene::codes::{GRANTERS, HOUR};
@@ -61,7 +61,11 @@ fn record(ledger: &mut Ledger, value: &'static str, version: u64) {
 #[test]
 fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
     let live = Live::start();
-    fails(&live.args(&words(&read_line("get"))), 3);
+    let is_absent = |line: &str| {
+        let done = cairn(&live.args(&words(line))).assert().code(3);
+        stdout_of(&done).contains("its absence is proven")
+    };
+    assert!(is_absent(&read_line("get")));
     for (rest, expected) in [
         ("valid", json!([1, true])),
         ("valid", json!([1, false])),
@@ -76,6 +80,8 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
             "{rest}"
         );
     }
+    let replaced = put_line(&live, &format!("{NAME} valid --public --if-version 0"));
+    assert_eq!(live.run(&words(&replaced))["is_replaced"], true);
     for expected in [0, 2, 4] {
         let line = put_line(
             &live,
@@ -84,7 +90,7 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
         let error = fails(&live.args(&words(&line)), 1);
         assert!(
             error.contains(&format!(
-                "at version 3, not at {expected} (VERSION_CONFLICT)"
+                "at version 3, not at {expected}; read the latest value, and decide again (VERSION_CONFLICT)"
             )),
             "{error}"
         );
@@ -102,8 +108,7 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
         assert_eq!(online["versions"], offline["versions"]);
         assert_eq!(offline["has_all_versions"], command == "history");
     }
-    let of_other = format!("kv get {NAME} --author Authority");
-    fails(&live.args(&words(&of_other)), 3);
+    assert!(is_absent(&format!("kv get {NAME} --author Authority")));
 }
 
 #[test]
@@ -148,10 +153,8 @@ fn a_restricted_value_is_withheld_or_erased_and_never_absent() {
     let explained = json(&["proof", "verify", &file, "--chain-id", &live.id()]);
     assert!(!explained.to_string().contains("positive") && explained["commitment"].is_string());
     let out = live.path("value");
-    let error = fails(
-        &live.args(&words(&format!("{} --value-out {out}", read_line("get")))),
-        1,
-    );
+    let line = format!("{} --value-out {out}", read_line("get"));
+    let error = stderr_of(&cairn(&live.args(&words(&line))).assert().code(1));
     assert!(
         error.contains("withheld") && fs::metadata(out).is_err(),
         "{error}"
@@ -186,13 +189,20 @@ fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
         error.contains("line 3") && error.contains("as in line 2"),
         "{error}"
     );
+    for column in ["if_verison", "Expected_Version", "版本", "restricted"] {
+        let list = line(&format!("name,value,{column}\na,1,7\n"));
+        assert!(fails(&live.args(&words(&list)), 1).contains("would not count"));
+    }
     assert_eq!(live.kinds(), []);
 
     let counts = |text: &str| {
         let result = live.run(&words(&line(text)));
         json!([result["recorded"], result["unchanged"]])
     };
-    assert_eq!(counts("name,value\na,1\nb,\"x, y\"\n"), json!([2, 0]));
+    assert_eq!(
+        counts("name,value,verified\na,1,no\nb,\"x, y\",no\n"),
+        json!([2, 0])
+    );
     assert_eq!(counts("name,value\na,2\nb,\"x, y\"\nc,3\n"), json!([2, 1]));
     let error = fails(
         &live.args(&words(&line("name,value,if_version\na,9,1\nd,4,0\ne,5,\n"))),
@@ -240,7 +250,8 @@ fn names_follow_the_author_to_its_new_key_and_an_id_of_nobody_proves_nothing() {
         assert_eq!(found["text"], "valid");
     }
     let of_nobody = format!("kv get {NAME} --author {}", hex::encode(public(99)));
-    assert!(fails(&live.args(&words(&of_nobody)), 3).contains("neither the id nor a key"));
+    assert!(fails(&live.args(&words(&of_nobody)), 1).contains("neither the id nor a key"));
+    fails(&live.args(&["kv", "get", NAME, "--author", "Nobody"]), 1);
 }
 
 #[test]
@@ -291,6 +302,11 @@ fn a_node_cannot_hide_a_revocation() {
     }
 
     // Alone, and with a new certificate, it proves nothing.
+    for rpc in ["GetEntryStatus", "GetValue"] {
+        let liar = Dishonest::start(&honest, Some((rpc, Lie::Absence)));
+        let line = format!("{} --timeout 1", read_line("get"));
+        fails(&liar.node.args(&words(&line)), 1);
+    }
     let changes: [fn(&mut v1::ListVersionsResponse); 3] = [
         |it| {
             it.proof

@@ -155,7 +155,7 @@ fn a_body_that_is_not_canonical_is_rejected_in_every_kind() {
         );
         seen += 1;
     }
-    assert_eq!(seen, 19);
+    assert_eq!(seen, 20);
 }
 
 #[test]

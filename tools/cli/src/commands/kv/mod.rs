@@ -1,7 +1,7 @@
 //! `cairn kv`: an author's own register. `put` writes values under names, and `read` proves them.
 
 mod put;
-pub mod read;
+mod read;
 
 use clap::Subcommand;
 
@@ -13,9 +13,9 @@ use crate::global::Global;
 pub enum Command {
     /// Put a value, or a list of values, under your own names
     #[command(after_help = "\
-If the latest version has this value already, nothing is recorded, so a command can be repeated. If another writer
-takes the version first, the command fails with VERSION_CONFLICT. A name has up to 200 bytes, and a value 65,536.
-Names can be guessed, so keep personal data out of them.
+A command can be repeated: nothing is recorded if the latest version, or the one after --if-version, has this value
+already. If another value takes the version first, the command fails with VERSION_CONFLICT. A name has up to 200
+bytes, and a value 65,536. Names can be guessed, so keep personal data out of them.
 
 Examples:
   cairn kv put licence/17 valid --public --key office.key

@@ -41,7 +41,7 @@ pub struct Args {
     /// Only auditors and the nodes' operators can read the value, and it can be erased
     #[arg(long)]
     restricted: bool,
-    /// Put it only if this version is the latest one; 0 for a new name
+    /// Put it as the version after this one, or fail; 0 for a new name
     #[arg(long, value_name = "N", conflicts_with = "from")]
     if_version: Option<u64>,
     /// Your author key file
@@ -62,6 +62,8 @@ struct WrittenView<'a> {
     leaf_index: u64,
     /// False if another call had put the value.
     is_new: bool,
+    /// True if a later version had replaced it.
+    is_replaced: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -79,6 +81,7 @@ impl WrittenView<'_> {
             entry_id: written.entry_id.to_string(),
             leaf_index: written.leaf_index,
             is_new: written.is_new,
+            is_replaced: written.is_replaced,
         }
     }
 
@@ -88,9 +91,13 @@ impl WrittenView<'_> {
         } else {
             "recorded before"
         };
+        let since = match self.is_replaced {
+            true => ", which a later one has replaced",
+            false => "",
+        };
         vec![
             line(outcome, self.name),
-            line("version", self.version),
+            line("version", format!("{}{since}", self.version)),
             line("entry", &self.entry_id),
             line("leaf", self.leaf_index),
         ]

@@ -6,7 +6,6 @@ use cairn_client::author_search::AuthorKey;
 use cairn_client::kv::{self, Content, Proven, VerifiedName, Version};
 use cairn_client::session::{self, Session};
 use cairn_client::{file, system};
-use cairn_ledger::visible;
 use cairn_proto::v1::Role;
 use clap::Args;
 
@@ -15,10 +14,8 @@ use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, count, ledger_time, line, many};
-
-/// Tables show so many characters of a value.
-const MAX_SHOWN: usize = 400;
+use crate::output::{self, ledger_time, line};
+use crate::versions::{absence, author, row, value};
 
 /// A name of an author.
 #[derive(Debug, Args)]
@@ -77,8 +74,12 @@ impl Name {
 
     /// Fails after it has printed the proven absence.
     async fn show(&self, global: &Global, is_history: bool) -> Result<VerifiedName, Failure> {
-        let session = session::connect(&global.settings()?).await?;
-        let proven = self.prove(&session, is_history).await?;
+        // Exit code 3 is for the proven absence alone, and not for a mistyped author or a node's word.
+        let proved = self.prove(global, is_history).await;
+        let (session, proven) = proved.map_err(|failure| match failure.kind() {
+            Failure::NotFound(_) => Failure::Failed(format!("{failure}; so the value is unknown")),
+            _ => failure,
+        })?;
         let (mut facts, name) = (proven.facts(&session), proven.name);
         let as_of_ms = name.checkpoint.latest_as_of_ms();
         let age = system::now_ms().saturating_sub(as_of_ms) as f64 / 1000.0;
@@ -112,12 +113,14 @@ impl Name {
         }
     }
 
-    async fn prove(&self, session: &Session, is_history: bool) -> Result<Proven, Failure> {
-        let author = self.author.id(session, Role::Unspecified).await?;
-        match is_history {
-            true => kv::history(session, &author, &self.name).await,
-            false => kv::get(session, &author, &self.name).await,
-        }
+    async fn prove(&self, global: &Global, is_history: bool) -> Result<(Session, Proven), Failure> {
+        let session = session::connect(&global.settings()?).await?;
+        let author = self.author.id(&session, Role::Unspecified).await?;
+        let proven = match is_history {
+            true => kv::history(&session, &author, &self.name).await?,
+            false => kv::get(&session, &author, &self.name).await?,
+        };
+        Ok((session, proven))
     }
 }
 
@@ -144,66 +147,4 @@ fn table(version: &Version) -> Vec<(String, String)> {
             ),
         ),
     ]
-}
-
-/// A version, as one line of a table.
-pub fn row(version: &Version) -> (String, String) {
-    let (state, value) = (&version.state, value(&version.content));
-    let (time, leaf) = (ledger_time(state.timestamp_ms), state.leaf_index);
-    line(
-        &format!("version {}", state.version),
-        format!("{time}, leaf {leaf}: {value}"),
-    )
-}
-
-/// A text is in quotes, so that no value can pass for a withheld one, or for a further line.
-pub fn value(content: &Content) -> String {
-    let bytes = match content {
-        Content::Present(bytes) => bytes,
-        Content::Withheld => {
-            return "withheld: it is restricted to auditors and operators".to_owned();
-        }
-        Content::Erased(leaf) => return format!("erased, by leaf {leaf}"),
-    };
-    let size = many(bytes.len() as u64, "byte");
-    match str::from_utf8(bytes) {
-        Ok(text) if text.chars().count() <= MAX_SHOWN => format!("\"{}\"", visible::escape(text)),
-        Ok(text) => {
-            let beginning: String = text.chars().take(MAX_SHOWN).collect();
-            format!(
-                "\"{}\"… ({size}; -o json has all)",
-                visible::escape(&beginning)
-            )
-        }
-        Err(_) => format!("{size} that are no text; -o json has them"),
-    }
-}
-
-/// The author's name and id.
-pub fn author(name: &VerifiedName) -> String {
-    let id = hex::encode(&name.author);
-    match &name.author_name {
-        Some(called) => format!("{called} ({id})"),
-        None => format!("{id}, which is no author's id,"),
-    }
-}
-
-/// Says that the name has no value.
-pub fn absence(name: &VerifiedName) -> String {
-    format!(
-        "{} has no value under \"{}\"",
-        author(name),
-        visible::escape(&name.name)
-    )
-}
-
-/// Says how many versions there are.
-pub fn presence(name: &VerifiedName, latest: &Version) -> String {
-    format!(
-        "the latest version that {} has put under \"{}\" is number {}, whose value is {}",
-        author(name),
-        visible::escape(&name.name),
-        count(latest.state.version),
-        value(&latest.content)
-    )
 }

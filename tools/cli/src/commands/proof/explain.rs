@@ -29,11 +29,11 @@ use serde_json::Value;
 use super::applicant as sentences;
 use crate::certificate::{Certificate, list, role_label};
 use crate::commands::entry::EntryView;
-use crate::commands::kv::read as kv;
 use crate::commands::status_label::{effective_label, label};
 use crate::exit::Failure;
 use crate::fields;
 use crate::output::{WithFacts, count, entries, ledger_time, line, timestamp};
+use crate::versions;
 
 /// How the command verifies whose row it is.
 const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --identity TEXT, and \
@@ -258,14 +258,15 @@ pub fn code_history(
 pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
     let name = verify::kv(chain, given).map_err(rejected)?;
     let as_of = timestamp(name.checkpoint.latest_as_of_ms());
-    let said = name
-        .latest()
-        .map_or_else(|| kv::absence(&name), |latest| kv::presence(&name, latest));
+    let said = name.latest().map_or_else(
+        || versions::absence(&name),
+        |latest| versions::presence(&name, latest),
+    );
     let mut proven = vec![format!("as of {as_of}, {said}")];
     proven.extend(
         name.versions
             .iter()
-            .map(kv::row)
+            .map(versions::row)
             .map(|(version, said)| format!("{version}: {said}")),
     );
     if name.latest().is_some() && name.has_all_versions() {

@@ -239,7 +239,7 @@ fn commands_warn_of_what_only_edition_8_prevents() {
         let statement = live.write("statement.txt", "I was not there");
         assert_eq!(
             run(format!(
-                "code appeal {} --statement {statement} --key {authority}",
+                "code appeal --code {} --statement {statement} --key {authority}",
                 code(1)
             )),
             forbidden
@@ -275,6 +275,6 @@ fn commands_warn_of_what_only_edition_8_prevents() {
                 &narrow,
             )
         });
-        assert_eq!(run(format!("{reject} --revoke")), forbidden);
+        assert_eq!(run(format!("{reject} --end")), forbidden);
     }
 }

@@ -156,7 +156,8 @@ fn before_edition_7_commands_work_as_they_did_and_warn() {
             vec!["audit", "authority", &authority],
         ] {
             let (exit, _, stderr) = run(&city.args(&command));
-            let warns = stderr.contains("warning:") && stderr.contains("edition 7");
+            let names_edition = stderr.contains("edition 7") || stderr.contains("edition 8");
+            let warns = stderr.contains("warning:") && names_edition;
             assert_eq!((exit, warns), (0, edition == 6), "{command:?}: {stderr}");
         }
         let in_eight_days = (now_ms() + 8 * DAY).to_string();

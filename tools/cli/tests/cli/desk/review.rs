@@ -37,7 +37,8 @@ fn every_kind_says_what_it_does_and_whether_it_can_be_undone_before_anything_is_
     let beacon = hex::encode(beacon::chain_hash(&private_beacon()));
     for language in ["zh", "en"] {
         let desk = Desk::of(&live, language, &["notary"]);
-        for kind in kinds::all() {
+        // That kind has no form.
+        for kind in kinds::all().filter(|it| it.kind != cairn_proto::v1::EntryKind::NamedValue) {
             let name = kind_word(kind.kind);
             let sent = desk.submit(
                 &format!("/entry/{name}"),

@@ -20,6 +20,10 @@ fn the_form_of_every_restricted_kind_warns_before_it_publishes() {
     for kind in kinds::all() {
         let name = form::kind_word(kind.kind);
         let page = desk.get(&format!("/entry/{name}"));
+        if name == "named-value" {
+            assert!(page.starts_with("HTTP/1.1 422"), "it has no form");
+            continue;
+        }
         let is_restricted = kind.visibility == Visibility::Restricted;
         assert!(page.starts_with("HTTP/1.1 200"), "{page}");
         assert_eq!(page.contains("name=\"publish\""), is_restricted, "{name}");

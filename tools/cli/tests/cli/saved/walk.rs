@@ -425,12 +425,11 @@ fn holders_and_codes_are_read_however_they_were_saved() {
         format!("code renew --key authority.key --region {REGION} --valid-days 9 --from input");
     walk.list("code renew --from", &line, &codes, &["codes"]);
     let line = "kv put --key health.key --public --from input";
-    walk.list(
-        "kv put --from",
-        line,
-        "name,value\n许可/17,有效\n许可/18,暂停\n",
-        &[],
-    );
+    let values = "name,value\n许可/17,有效\n许可/18,暂停\n";
+    // From then on, each run that reads the same values finds the same versions.
+    walk.live.write("input", values);
+    walk.run(line, &[], &[]);
+    walk.list("kv put --from", line, values, &["values"]);
     walk.has_walked("list", &CODES);
 }
 

@@ -1,0 +1,71 @@
+//! Shows the versions under a name, for `cairn kv` and `cairn proof verify`.
+
+use cairn_client::kv::{Content, VerifiedName, Version};
+use cairn_ledger::visible;
+
+use crate::output::{count, ledger_time, line, many};
+
+/// Tables show so many characters of a value.
+const MAX_SHOWN: usize = 400;
+
+/// A version, as one line of a table.
+pub fn row(version: &Version) -> (String, String) {
+    let (state, value) = (&version.state, value(&version.content));
+    let (time, leaf) = (ledger_time(state.timestamp_ms), state.leaf_index);
+    line(
+        &format!("version {}", state.version),
+        format!("{time}, leaf {leaf}: {value}"),
+    )
+}
+
+/// A text is in quotes, so that no value can pass for a withheld one, or for a further line.
+pub fn value(content: &Content) -> String {
+    let bytes = match content {
+        Content::Present(bytes) => bytes,
+        Content::Withheld => {
+            return "withheld: it is restricted to auditors and operators".to_owned();
+        }
+        Content::Erased(leaf) => return format!("erased, by leaf {leaf}"),
+    };
+    let size = many(bytes.len() as u64, "byte");
+    match str::from_utf8(bytes) {
+        Ok(text) if text.chars().count() <= MAX_SHOWN => format!("\"{}\"", visible::escape(text)),
+        Ok(text) => {
+            let beginning: String = text.chars().take(MAX_SHOWN).collect();
+            format!(
+                "\"{}\"… ({size}; -o json has all)",
+                visible::escape(&beginning)
+            )
+        }
+        Err(_) => format!("{size} that are no text; -o json has them"),
+    }
+}
+
+/// The author's name and id.
+pub fn author(name: &VerifiedName) -> String {
+    let id = hex::encode(&name.author);
+    match &name.author_name {
+        Some(called) => format!("{called} ({id})"),
+        None => format!("{id}, which is no author's id,"),
+    }
+}
+
+/// Says that the name has no value.
+pub fn absence(name: &VerifiedName) -> String {
+    format!(
+        "{} has no value under \"{}\"",
+        author(name),
+        visible::escape(&name.name)
+    )
+}
+
+/// Says how many versions there are.
+pub fn presence(name: &VerifiedName, latest: &Version) -> String {
+    format!(
+        "the latest version that {} has put under \"{}\" is number {}, whose value is {}",
+        author(name),
+        visible::escape(&name.name),
+        count(latest.state.version),
+        value(&latest.content)
+    )
+}
