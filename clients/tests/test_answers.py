@@ -32,8 +32,9 @@ AGREED = (
     "signers.*.public_key",
     "effective_until_ms",
 )
-#: This kind needs a ledger whose nodes were all lost. test_verdicts.py verifies its receipt.
-NOT_RECORDED = {"membership-restart"}
+#: The first needs a ledger whose nodes were all lost, and test_verdicts.py verifies its receipt. The second needs a
+#: later edition, and each front end's own tests read it.
+NOT_RECORDED = {"membership-restart", "named-value"}
 Rows = Sequence[Situation]
 
 

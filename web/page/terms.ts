@@ -200,6 +200,7 @@ export const question = {
   "body": ["记录的内容是什么：证明里没有", "what the entry says: the proof does not contain it"],
   "closed-seed": ["各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数", "whether the contributors chose the result together with the registrar or the notary: there is no beacon"],
   "concurrent-draws": ["主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", "whether the organiser ran other lotteries at the same time: older lotteries prove only the draws that are not certified"],
+  "earlier-versions": ["较早版本的内容是什么", "what the earlier versions say"],
   "handed-over": ["选定的房源是否已经交付", "whether the chosen flat was handed over"],
   "holder-key": ["领取的是否是中签者本人：生成领取密钥的一方（例如登记单位）也能签名", "whether the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed"],
   "later-changes": ["这份证明生成之后是否有变化", "what changed after the proof was made"],
@@ -212,10 +213,12 @@ export const question = {
   "other-ranks": ["其他人的名次是否正确：重新计算摇号可以核对", "whether everybody else's rank is right: repeating the draw shows that"],
   "private-beacon": ["是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", "whether somebody knew the seed in advance: the beacon is private"],
   "record-incomplete": ["更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点", "whether a replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that"],
+  "renewals": ["健康码是否曾经过期，后来才续期", "whether the code had expired for a time, and was renewed later"],
   "renunciation": ["书面放弃是否出自中签者本人：这由两家单位记录", "whether the winner wrote the renunciation: two institutions recorded it"],
   "replacements": ["选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", "whether a chosen flat was replaced: proofs of older lotteries show only the last one"],
   "roster": ["名单上的人是否都有资格，是否有人被漏登", "whether the list contains the right people"],
   "truth": ["记录的内容是否属实", "whether what was recorded is true"],
+  "value": ["不公开或已清除的内容是什么", "what the withheld or erased values are"],
 } as const;
 
 export const rejectReason = {

@@ -426,6 +426,12 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     walk.list("code renew --from", &line, &codes, &["codes"]);
     let line = "kv put --key health.key --public --from input";
     let values = "name,value\n许可/17,有效\n许可/18,暂停\n";
+    // The command needs a recent certificate, however long the walk takes.
+    let node = &walk.live.node;
+    node.hook(|backend, request: v1::GetCheckpointRequest| {
+        backend.ledger.advance_to(cairn_client::system::now_ms());
+        backend.get_checkpoint(request)
+    });
     // From then on, each run that reads the same values finds the same versions.
     walk.live.write("input", values);
     walk.run(line, &[], &[]);

@@ -194,6 +194,8 @@ mod tests {
     #[test]
     fn the_signer_sees_every_field_except_two_checksums() {
         let mut next: Vec<&Schema> = kinds::all().map(|kind| (kind.body)()).collect();
+        // Nobody signs this one at a desk: it has no form, and takes no approval.
+        next.retain(|schema| schema.name != "NamedValue");
         let mut hidden = Vec::new();
         while let Some(schema) = next.pop() {
             for field in schema.fields {

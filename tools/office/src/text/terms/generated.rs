@@ -207,6 +207,7 @@ pub static QUESTION: Group = Group(&[
     ("body", Text { zh: "记录的内容是什么：证明里没有", en: "what the entry says: the proof does not contain it" }),
     ("closed-seed", Text { zh: "各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数", en: "whether the contributors chose the result together with the registrar or the notary: there is no beacon" }),
     ("concurrent-draws", Text { zh: "主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", en: "whether the organiser ran other lotteries at the same time: older lotteries prove only the draws that are not certified" }),
+    ("earlier-versions", Text { zh: "较早版本的内容是什么", en: "what the earlier versions say" }),
     ("handed-over", Text { zh: "选定的房源是否已经交付", en: "whether the chosen flat was handed over" }),
     ("holder-key", Text { zh: "领取的是否是中签者本人：生成领取密钥的一方（例如登记单位）也能签名", en: "whether the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed" }),
     ("later-changes", Text { zh: "这份证明生成之后是否有变化", en: "what changed after the proof was made" }),
@@ -219,10 +220,12 @@ pub static QUESTION: Group = Group(&[
     ("other-ranks", Text { zh: "其他人的名次是否正确：重新计算摇号可以核对", en: "whether everybody else's rank is right: repeating the draw shows that" }),
     ("private-beacon", Text { zh: "是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", en: "whether somebody knew the seed in advance: the beacon is private" }),
     ("record-incomplete", Text { zh: "更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点", en: "whether a replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that" }),
+    ("renewals", Text { zh: "健康码是否曾经过期，后来才续期", en: "whether the code had expired for a time, and was renewed later" }),
     ("renunciation", Text { zh: "书面放弃是否出自中签者本人：这由两家单位记录", en: "whether the winner wrote the renunciation: two institutions recorded it" }),
     ("replacements", Text { zh: "选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", en: "whether a chosen flat was replaced: proofs of older lotteries show only the last one" }),
     ("roster", Text { zh: "名单上的人是否都有资格，是否有人被漏登", en: "whether the list contains the right people" }),
     ("truth", Text { zh: "记录的内容是否属实", en: "whether what was recorded is true" }),
+    ("value", Text { zh: "不公开或已清除的内容是什么", en: "what the withheld or erased values are" }),
 ]);
 
 /// The group `reject_reason` of the table.
