@@ -13,6 +13,7 @@
 //! Keys are defined in `cairn_ledger::keyspace`, evidence is in [`crate::evidence`]. Blocks are not
 //! synced one by one: the Raft log keeps each block until a synced checkpoint covers it.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use bytes::Bytes;
@@ -96,6 +97,7 @@ impl From<StoreError> for StateError {
 pub struct StateStore {
     disk: Arc<RwLock<Arc<dyn Disk>>>,
     pub(crate) readers: Arc<Readers>,
+    version: Arc<AtomicU64>,
 }
 
 impl std::fmt::Debug for StateStore {
@@ -142,6 +144,7 @@ impl StateStore {
         Self {
             disk: Arc::new(RwLock::new(disk)),
             readers: Arc::default(),
+            version: Arc::default(),
         }
     }
 
@@ -153,15 +156,21 @@ impl StateStore {
         }
         let mut batch = Batch::with_capacity(writes.len() + 1);
         batch.put(&APPLIED[..], applied);
-        if !erased::any_in(writes) {
-            return Ok(self
-                .disk()
-                .write_block(batch, writes, Durability::Buffered)?);
+        if erased::any_in(writes) {
+            // Synced, so that no crash makes the bodies readable again.
+            self.disk().write_block(batch, writes, Durability::Synced)?;
+            self.readers.note_erasure();
+        } else {
+            self.disk()
+                .write_block(batch, writes, Durability::Buffered)?;
         }
-        // Synced, so that no crash makes the bodies readable again.
-        self.disk().write_block(batch, writes, Durability::Synced)?;
-        self.readers.note_erasure();
+        self.version.fetch_add(1, Ordering::Release);
         Ok(())
+    }
+
+    /// A number that has changed when [`Self::commit_block`] or [`Self::replace`] returns. It costs no read.
+    pub fn version(&self) -> u64 {
+        self.version.load(Ordering::Acquire)
     }
 
     /// Whether a snapshot from before an erasure is still in use. No compaction removes what it can read.
@@ -274,6 +283,7 @@ impl StateStore {
     /// Switches to the state on `disk`.
     pub fn replace(&self, disk: Arc<dyn Disk>) {
         *self.disk.write().unwrap_or_else(PoisonError::into_inner) = disk;
+        self.version.fetch_add(1, Ordering::Release);
     }
 }
 

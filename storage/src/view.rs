@@ -53,9 +53,13 @@ impl View {
     /// Like [`Self::prove`] for each key, with one read for all values.
     pub fn prove_many(&self, keys: &[Hash]) -> Result<Vec<v1::MapProof>, StateError> {
         let root = self.checkpoint.map_root();
-        self.cache
-            .prefetch(&self.snapshot, root, keys, keys.len())?;
+        self.cache.prefetch(&self.snapshot, root, keys)?;
         keys.iter().map(|key| self.prove(key)).collect()
+    }
+
+    /// Loads a further part of the map into the cache. Returns false if none is due.
+    pub fn fill_cache(&self) -> Result<bool, StateError> {
+        self.cache.fill(&self.snapshot, self.checkpoint.map_root())
     }
 
     /// Proves that the entries at these leaf indexes are in the log of the first `size` leaves,

@@ -54,13 +54,15 @@ impl Session {
         self.submit_queue(queue, accepted, progress).await
     }
 
-    /// Like [`Session::submit_all`], but waits for certificates, and goes on after a rejection.
+    /// Like [`Session::submit_all`], but waits for certificates, and goes on after a rejection. The entries do not
+    /// depend on each other, so a whole batch is in flight: small ones would otherwise get small blocks.
     #[doc(hidden)]
     pub async fn decide_all(
         &self,
         entries: Vec<v1::SignedEntry>,
     ) -> Result<Vec<v1::EntryStatus>, Failure> {
-        let queue = Queue::new(entries.into_iter(), WaitFor::Certified);
+        let mut queue = Queue::new(entries.into_iter(), WaitFor::Certified);
+        queue.window = BATCH_ENTRIES;
         self.submit_queue(queue, |_| Ok(()), &mut |_, _| {}).await
     }
 
@@ -98,7 +100,7 @@ impl Session {
         queue: &mut Queue<I>,
         progress: &mut Progress<'_>,
     ) -> Option<Answer> {
-        let (out, requests) = mpsc::channel(BATCH_ENTRIES + IN_FLIGHT);
+        let (out, requests) = mpsc::channel(BATCH_ENTRIES + queue.window);
         queue.waiting.iter().for_each(|entry| send(&out, entry));
         let mut out = Some(out);
         queue.fill(&mut out);
@@ -180,6 +182,8 @@ impl Session {
 /// Entries that are being submitted, from the oldest to the newest.
 struct Queue<I> {
     wait: WaitFor,
+    /// The most entries without an answer.
+    window: usize,
     answered: Vec<v1::EntryStatus>,
     /// Entries without a proof, with the status that a node has reported.
     claimed: Vec<(v1::SignedEntry, v1::EntryStatus)>,
@@ -214,6 +218,7 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
     fn new(entries: I, wait: WaitFor) -> Self {
         Queue {
             wait,
+            window: IN_FLIGHT,
             answered: Vec::new(),
             claimed: Vec::new(),
             waiting: VecDeque::new(),
@@ -235,7 +240,7 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
 
     /// Submits new entries up to the limit. Drops `out` after the last one, which ends the stream.
     fn fill(&mut self, out: &mut Option<RequestSender>) {
-        while self.waiting.len() < IN_FLIGHT
+        while self.waiting.len() < self.window
             && let Some(sender) = out.as_ref()
         {
             match self.next_kept() {

@@ -14,6 +14,7 @@ use cairn_ledger::state::Writes;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 
+use super::read_ahead::read_ahead;
 use crate::cosign::Cosigner;
 use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
@@ -142,6 +143,13 @@ impl Applier {
         ReadEntry {
             log_id: entry.log_id,
             content,
+        }
+    }
+
+    /// Loads the values that an entry will need, on several threads.
+    pub(crate) fn read_ahead(&self, entry: &ReadEntry) {
+        if let Content::Block { proposal, .. } = &entry.content {
+            read_ahead(&self.ledger, proposal);
         }
     }
 

@@ -2,6 +2,8 @@
 //!
 //! - `applier`: turns a committed log entry into a block, and writes it.
 //! - `installer`: replaces the state by a verified snapshot.
+//! - `read_ahead`: loads the values that a block will read.
 
 pub(crate) mod applier;
 pub(crate) mod installer;
+mod read_ahead;

@@ -26,6 +26,8 @@ pub(crate) struct RecentReads {
 /// The state, with the values that were read since one block. No value is older than that block.
 pub(crate) struct BlockReads {
     store: Arc<StateStore>,
+    /// That of the store, before anything was read.
+    version: Option<u64>,
     tip: Option<Bytes>,
     values: Mutex<HashMap<Vec<u8>, Option<Bytes>>>,
 }
@@ -33,27 +35,33 @@ pub(crate) struct BlockReads {
 impl RecentReads {
     pub(crate) fn new(store: Arc<StateStore>) -> Self {
         Self {
-            newest: Mutex::new(BlockReads::new(store, None)),
+            newest: Mutex::new(BlockReads::new(store, None, None)),
         }
     }
 
     /// The state, with all blocks that were applied before this call.
     pub(crate) fn state(&self) -> Result<Arc<BlockReads>, StateError> {
         let known = locked(&self.newest).clone();
-        let tip = known.store.get(&[keyspace::TIP])?;
-        if tip == known.tip {
+        let version = Some(known.store.version());
+        if version == known.version {
             return Ok(known);
         }
-        let state = BlockReads::new(known.store.clone(), tip);
+        let tip = known.store.get(&[keyspace::TIP])?;
+        let state = BlockReads::new(known.store.clone(), version, tip);
         *locked(&self.newest) = state.clone();
         Ok(state)
     }
 }
 
 impl BlockReads {
-    fn new(store: Arc<StateStore>, tip: Option<Bytes>) -> Arc<Self> {
+    fn new(store: Arc<StateStore>, version: Option<u64>, tip: Option<Bytes>) -> Arc<Self> {
         let values = Mutex::default();
-        Arc::new(Self { store, tip, values })
+        Arc::new(Self {
+            store,
+            version,
+            tip,
+            values,
+        })
     }
 
     /// Whether the state has no block yet, not even the genesis.
@@ -98,7 +106,7 @@ impl StateRead for BlockReads {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_storage::SimDisk;
+    use cairn_storage::{Batch, Durability, SimDisk};
 
     use super::*;
 
@@ -125,13 +133,19 @@ mod tests {
             [read(&QUOTA), read(&BODY)],
             [Some("1".into()), Some("1".into())]
         );
-        write(&store, &[&QUOTA, &BODY], "no block");
+        let mut batch = Batch::new();
+        for key in [&QUOTA[..], &BODY] {
+            batch.put(key, &b"no block"[..]);
+        }
+        store.disk().write(&batch, Durability::Buffered).unwrap();
         assert_eq!(
             [read(&QUOTA), read(&BODY)],
             [Some("1".into()), Some("no block".into())]
         );
         write(&store, &[&[keyspace::TIP], &QUOTA], "2");
         assert_eq!(read(&QUOTA), Some("2".into()));
+        store.replace(Arc::new(SimDisk::new()));
+        assert_eq!(read(&QUOTA), None);
     }
 
     #[test]

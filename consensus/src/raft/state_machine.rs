@@ -154,6 +154,7 @@ fn threads(applier: &Arc<Applier>) -> io::Result<mpsc::Sender<Job<Entry>>> {
                 let entries = entries
                     .into_iter()
                     .map(|entry| reader.read(entry))
+                    .inspect(|entry| reader.read_ahead(entry))
                     .collect();
                 let job = Job { entries, done };
                 let running = if jobs.is_empty() && given.load(Ordering::Acquire) == 0 {

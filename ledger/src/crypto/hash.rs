@@ -5,6 +5,7 @@
 //! Entry ids, body hashes and document hashes are plain BLAKE3, so that anybody can compute them with
 //! `b3sum`. The trees in `log` have the prefixes of RFC 9162 instead of a domain.
 
+use std::cmp::Ordering;
 use std::fmt;
 use std::mem;
 
@@ -12,7 +13,7 @@ use std::mem;
 const SHORT: usize = 256;
 
 /// A BLAKE3 hash, 32 bytes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub struct Hash(pub [u8; 32]);
 
 impl Hash {
@@ -35,6 +36,23 @@ impl Hash {
     /// The hash as a protobuf `bytes` value.
     pub fn to_bytes(self) -> bytes::Bytes {
         bytes::Bytes::copy_from_slice(&self.0)
+    }
+}
+
+/// The order of the bytes. Comparing numbers saves a call of `memcmp` at each step of a sort or search.
+impl Ord for Hash {
+    #[inline]
+    fn cmp(&self, other: &Hash) -> Ordering {
+        let first = |hash: &Hash| hash.0.first_chunk().copied().map(u64::from_be_bytes);
+        let rest = || self.0.cmp(&other.0);
+        first(self).cmp(&first(other)).then_with(rest)
+    }
+}
+
+impl PartialOrd for Hash {
+    #[inline]
+    fn partial_cmp(&self, other: &Hash) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 

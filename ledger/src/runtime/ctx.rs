@@ -311,17 +311,9 @@ impl<'a, 's> Ctx<'a, 's> {
         self.map_changes.insert(map::map_key(namespace, raw), value);
     }
 
-    /// Reads some of `all` the values that a later block will need. It changes no result.
-    pub(crate) fn prefetch(&self, keys: &[Hash], all: usize) -> Result<(), StateError> {
-        match self.purpose {
-            Purpose::Block { .. } => self.cache.prefetch(self.state, &self.map_root, keys, all),
-            Purpose::DryRun { .. } => Ok(()),
-        }
-    }
-
-    /// Frees memory for a rule that is about to change so many values.
-    pub(crate) fn make_room(&self, changes: usize) {
-        self.cache.make_room(changes);
+    /// Frees memory for a rule that is about to change the values of these keys.
+    pub(crate) fn make_room<'k>(&self, keys: impl ExactSizeIterator<Item = &'k Hash>) {
+        self.cache.make_room(keys);
     }
 
     /// Sets the map's values of many keys, each made with [`map::map_key`].

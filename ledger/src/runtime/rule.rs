@@ -55,7 +55,12 @@ pub struct Kind {
     pub(crate) later_rules: Option<Rule>,
     /// The reasons for which the rule gives no details, and the function that finds them later.
     pub(crate) explainer: Option<(&'static [RejectReason], Explainer)>,
+    /// The keys of the map that a node should read ahead of the rule.
+    pub(crate) reads: Reads,
 }
+
+/// The keys of the map for an envelope's subject and a body. Neither was checked, and no result depends on it.
+pub(crate) type Reads = fn(&[u8], &Bytes) -> Vec<Hash>;
 
 /// Finds the details of a rejection from a state and the entry's body. Returns an empty text if the
 /// state shows none. It may read a million records, so blocks never call it.
@@ -68,7 +73,7 @@ pub(crate) type Rule = fn(&mut Ctx<'_, '_>, &AuthenticatedEntry<'_>) -> Result<(
 impl Kind {
     /// The subject that the envelope must have for this `body`.
     pub fn subject(&self, body: &Bytes) -> Bytes {
-        subject((self.body)(), self.about, body)
+        named_field((self.body)(), self.about, body)
     }
 
     /// Who can read each field of a body with this visibility.
@@ -100,6 +105,10 @@ impl Kind {
         }
     }
 
+    pub(crate) const fn reading(self, reads: Reads) -> Kind {
+        Kind { reads, ..self }
+    }
+
     pub(crate) const fn explained(self, reasons: &'static [RejectReason], by: Explainer) -> Kind {
         Kind {
             explainer: Some((reasons, by)),
@@ -124,6 +133,7 @@ macro_rules! kind {
             erasable_since: $crate::data::edition::Feature::ORIGINAL,
             explainer: None,
             later_rules: None,
+            reads: |_, _| Vec::new(),
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;
                 let schema = <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema();
@@ -141,8 +151,9 @@ pub(crate) const fn first_name(names: &[&'static str]) -> Option<&'static str> {
     names.first().copied()
 }
 
-fn subject(schema: &Schema, about: Option<&str>, body: &Bytes) -> Bytes {
-    let named = schema.fields.iter().find(|field| about == Some(field.name));
+/// The bytes of the field with this name in a body, or none.
+pub(crate) fn named_field(schema: &Schema, name: Option<&str>, body: &Bytes) -> Bytes {
+    let named = schema.fields.iter().find(|field| name == Some(field.name));
     let found = named.and_then(|field| canonical::elements(body, field.tag).next());
     found.unwrap_or_default()
 }
@@ -153,7 +164,7 @@ pub(crate) fn check_subject(
     schema: &Schema,
     about: Option<&str>,
 ) -> Decided {
-    let subject = subject(schema, about, entry.body);
+    let subject = named_field(schema, about, entry.body);
     let wanted = about.unwrap_or("empty");
     require_with(
         entry.envelope.subject == subject,

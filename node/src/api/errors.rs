@@ -151,8 +151,11 @@ pub fn not_found(reason: &str, message: impl Into<String>) -> Status {
 
 /// The state could not be read. The cause is logged, and the client gets only a generic error.
 pub fn unreadable(error: &dyn std::fmt::Display) -> Status {
-    tracing::error!(%error, "a read failed");
-    crate::disk::scrubber::check_soon();
+    // Such a read is repeated on another thread.
+    if !cairn_storage::rocks::needs_disk() {
+        tracing::error!(%error, "a read failed");
+        crate::disk::scrubber::check_soon();
+    }
     let message = "this node cannot read its state; ask another one";
     Failure::new(Code::Internal, reason::STATE_UNREADABLE, message).into()
 }

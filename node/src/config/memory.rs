@@ -13,12 +13,15 @@ use super::ConfigError;
 const MIB: u64 = 1 << 20;
 /// Below this, the caches would be too small to help.
 const MIN_MIB: u64 = 256;
-/// The default is at most this, which holds the map of 13 million health codes with all its values.
+/// The default is at most this, which holds the map of 40 million health codes.
 const MAX_DEFAULT_MIB: u64 = 8_192;
 /// The default if the system does not say how much memory there is.
 const FALLBACK_MIB: u64 = 512;
-/// The memory reserved for everything but caches: this much, plus two fifths of the rest, for large orders.
+/// The memory reserved for the program and its connections.
 const RESERVED_MIB: u64 = 144;
+/// The databases and the entries in flight take this much, plus an eighth of the budget. A small budget leaves them
+/// three fifths instead. Large orders borrow from the cache of the map.
+const WORKING_MIB: u64 = 288;
 /// The keys of two of the largest orders.
 const MAX_CHANGES_BYTES: usize = 64 << 20;
 
@@ -47,12 +50,12 @@ impl MemoryBudget {
         }
     }
 
-    /// The smallest budget whose cache holds all leaves of a map with so many keys.
+    /// The smallest budget whose cache holds so many health codes with holders.
     pub fn needed_for(keys: u64) -> MemoryBudget {
-        let caches = (MapCache::bytes_needed(keys).div_ceil(MIB) * 3).div_ceil(2) + 1;
-        let mib = RESERVED_MIB + (caches * 5).div_ceil(3);
+        let cache = MapCache::bytes_needed(keys).div_ceil(MIB) + 1;
+        let rest = (cache * 5 / 2).min((cache + WORKING_MIB) * 8 / 7);
         MemoryBudget {
-            mib: mib.max(MIN_MIB),
+            mib: MIN_MIB.max(RESERVED_MIB + rest),
         }
     }
 
@@ -77,12 +80,17 @@ impl MemoryBudget {
 
     /// The bytes for the cache of the map.
     pub fn map_cache(self) -> usize {
-        self.caches() / 3 * 2
+        bytes(self.mib - RESERVED_MIB - self.working_mib())
     }
 
     /// The bytes for RocksDB's block cache and memtables, and for pages that are not stored yet.
     pub fn databases(self) -> usize {
-        self.caches() - self.map_cache()
+        bytes(((self.mib - RESERVED_MIB) / 5).min(self.working_mib() / 4 * 3))
+    }
+
+    fn working_mib(self) -> u64 {
+        let rest = self.mib - RESERVED_MIB;
+        (rest / 5 * 3).min(WORKING_MIB + rest / 8)
     }
 
     /// The bytes for the database of the index. It holds no pages, and so uses about half of them.
@@ -101,14 +109,13 @@ impl MemoryBudget {
         self.fraction(4)
     }
 
-    fn fraction(self, divisor: u64) -> usize {
-        usize::try_from(self.mib.saturating_mul(MIB) / divisor).unwrap_or(usize::MAX)
+    fn fraction(self, divisor: usize) -> usize {
+        bytes(self.mib) / divisor
     }
+}
 
-    fn caches(self) -> usize {
-        let mib = (self.mib - RESERVED_MIB) * 3 / 5;
-        usize::try_from(mib.saturating_mul(MIB)).unwrap_or(usize::MAX)
-    }
+fn bytes(mib: u64) -> usize {
+    usize::try_from(mib.saturating_mul(MIB)).unwrap_or(usize::MAX)
 }
 
 /// The machine's memory in bytes, or the lowest limit of this process's cgroups. `root` has `proc` and
@@ -191,9 +198,9 @@ mod tests {
         for (keys, mib) in [
             (0, 256),
             (1_000_000, 512),
-            (4_000_000, 1_024),
+            (3_000_000, 1_024),
             (13_000_000, 2_048),
-            (30_000_000, 4_096),
+            (25_000_000, 4_096),
         ] {
             let needed = MemoryBudget::needed_for(keys);
             assert!(needed.map_cache() as u64 >= MapCache::bytes_needed(keys));

@@ -200,6 +200,7 @@ impl Listeners {
                 tokio::spawn(publisher.run());
             }
             tokio::spawn(memory::watch(services.backend.clone(), config.memory));
+            tokio::spawn(super::cache_filler::run(services.backend.clone()));
             services.scrubber.clone().start(config.data.clone())?;
             tokio::spawn(reloader.follow(config));
             for (_, tls) in certificates {

@@ -7,10 +7,12 @@
 //! - `preflight`: the checks of the start.
 //! - `member`: the thread of Raft and the peers. `replica`: instead, the thread that follows a source.
 //! - `listeners`: the sockets for clients, and the threads that serve them.
+//! - `cache_filler`: loads the map into memory after a start.
 //! - `panics`: logs a panic, and stops a member whose consensus it hit.
 //! - `reload`: applies changed settings without a restart.
 //! - `systemd`: notifies systemd that the node is ready; `reporter` keeps its status there current.
 
+mod cache_filler;
 mod key_switch;
 mod listeners;
 mod member;

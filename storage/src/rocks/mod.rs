@@ -24,13 +24,15 @@
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
 //! `small_tables` (merging them), `priority` (of compactions), `checksums` (of whole files),
 //! `unreadable` (bad sectors), `read_only` (opening without a change), `replace` (the files of a Raft log),
-//! `files` (durable small files), `open` (closing before the process exits).
+//! `files` (durable small files), `open` (closing before the process exits), `cache_only` (reads that do not
+//! wait for the disk).
 
 #![expect(
     clippy::disallowed_methods,
     reason = "only the node uses these files, under the lock of its data folder"
 )]
 
+mod cache_only;
 mod checksums;
 mod compaction;
 mod database_versions;
@@ -50,17 +52,20 @@ mod tail_marker;
 mod unreadable;
 mod wal_gaps;
 
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::thread;
 
 use bytes::{Bytes, BytesMut};
 use rocksdb::statistics::{StatsLevel, Ticker};
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType,
-    DBPinnableSlice, DBRecoveryMode, DataBlockIndexType, Options, ReadOptions, WriteBatch,
-    WriteOptions,
+    DBPinnableSlice, DBRecoveryMode, DataBlockIndexType, ErrorKind, Options, ReadOptions, ReadTier,
+    WriteBatch, WriteOptions,
 };
 
+pub use self::cache_only::{from_memory, needs_disk};
 pub use self::checksums::check_file;
 pub use self::database_versions::{RocksDatabaseVersions, remove_leftover};
 use self::files::{disk_error, make_folder};
@@ -109,6 +114,9 @@ const TABLE_BYTES: u64 = 16 << 20;
 /// The largest number of values in one read, which holds all their blocks in memory. Larger
 /// requests are split, and their blocks are not cached.
 const READ_AT_ONCE: usize = 1_024;
+/// RocksDB reads one block after another. From so many keys on, as in a large order, several threads read.
+const PARALLEL_FROM: usize = 5_000;
+const READS_IN_FLIGHT: usize = 16;
 /// RocksDB's own text log, per file; two are kept.
 const INFO_LOG_BYTES: usize = 4 << 20;
 /// The one column family.
@@ -484,11 +492,17 @@ impl Reader<'_> {
         if let Some(snapshot) = self.snapshot {
             options.set_snapshot(snapshot);
         }
+        if cache_only::is_on() {
+            options.set_read_tier(ReadTier::BlockCache);
+        }
         options
     }
 
     fn failed(&self, error: &rocksdb::Error) -> DiskError {
-        disk_error("reading", self.path, error)
+        match error.kind() {
+            ErrorKind::Incomplete if cache_only::is_on() => cache_only::missed(),
+            _ => disk_error("reading", self.path, error),
+        }
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, DiskError> {
@@ -499,15 +513,41 @@ impl Reader<'_> {
     }
 
     fn multi_get(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, DiskError> {
+        if cache_only::is_on() {
+            // These end at the first key that needs a file.
+            return keys.iter().map(|key| self.get(key)).collect();
+        }
+        // Thousands of keys are in thousands of blocks, which would evict the blocks that single
+        // reads need. Allocating new memory for them also costs more than reading the blocks.
+        let is_cached = keys.len() < READ_AT_ONCE;
+        if keys.len() < PARALLEL_FROM {
+            return self.read_together(keys, is_cached);
+        }
+        thread::scope(|scope| {
+            let parts = keys.chunks(keys.len().div_ceil(READS_IN_FLIGHT));
+            let threads = Vec::from_iter(
+                parts.map(|part| scope.spawn(|| self.read_together(part, is_cached))),
+            );
+            let mut values = Vec::with_capacity(keys.len());
+            for thread in threads {
+                values.extend(thread.join().unwrap_or_else(|panic| resume_unwind(panic))?);
+            }
+            Ok(values)
+        })
+    }
+
+    fn read_together(
+        &self,
+        keys: &[Vec<u8>],
+        is_cached: bool,
+    ) -> Result<Vec<Option<Bytes>>, DiskError> {
         let Some(family) = self.db.cf_handle(COLUMN_FAMILY) else {
             return Err(DiskError::Unsupported {
                 what: "default column family",
             });
         };
         let mut options = self.options();
-        // Thousands of keys are in thousands of blocks, which would evict the blocks that single
-        // reads need. Allocating new memory for them also costs more than reading the blocks.
-        options.fill_cache(keys.len() < READ_AT_ONCE);
+        options.fill_cache(is_cached);
         let sorted = keys.is_sorted();
         let mut values = Vec::with_capacity(keys.len());
         for keys in keys.chunks(READ_AT_ONCE) {

@@ -97,7 +97,7 @@ pub struct Options {
     /// Measure an auditor's monitor instead, when the ledger has each of these numbers of entries
     #[arg(long, value_name = "LIST", value_delimiter = ',', conflicts_with_all = ["strangers", "tls", "auditors", "replica"])]
     follow: Vec<u64>,
-    /// Measure a ledger with this many health codes instead; it needs 1 GB of disk for each million
+    /// Measure a ledger with this many health codes instead; it needs 2 GB of disk for each million
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow"], value_parser = clap::value_parser!(u32).range(100..=30_000_000))]
     city: Option<u32>,
     /// Measure a ledger with this many entries instead, a tenth of them in blocks of their own

@@ -5,7 +5,7 @@
 
 use cairn_proto::v1::{self, RejectReason};
 
-use crate::data::edition;
+use crate::data::{edition, map};
 use crate::encoding::canonical;
 use crate::encoding::visible;
 use crate::runtime::ctx::Ctx;
@@ -18,8 +18,9 @@ pub const NAMESPACE: &str = "evidence";
 /// Longest media type, title and custodian, in bytes.
 const MAX_TEXT: usize = 200;
 
-pub(crate) static KINDS: [Kind; 1] =
-    [kind!(Evidence: Evidence, Public, about hash => record).erasable()];
+pub(crate) static KINDS: [Kind; 1] = [kind!(Evidence: Evidence, Public, about hash => record)
+    .erasable()
+    .reading(|hash, _| vec![map::map_key(NAMESPACE, hash)])];
 
 fn record(
     ctx: &mut Ctx<'_, '_>,

@@ -32,8 +32,11 @@ pub const MAX_NAME: usize = 200;
 pub const MAX_VALUE: usize = 65_536;
 const MAX_PADDING: usize = 1_024;
 
-pub(crate) static KINDS: [Kind; 1] =
-    [kind!(NamedValue: NamedValue, Restricted, about name_hash => put).erasable()];
+pub(crate) static KINDS: [Kind; 1] = [
+    kind!(NamedValue: NamedValue, Restricted, about name_hash => put)
+        .erasable()
+        .reading(|name_hash, _| vec![map::map_key(NAMESPACE, name_hash)]),
+];
 
 /// The subject of all entries under this name of the author with this id.
 pub fn name_hash(author: &[u8], name: &str) -> Hash {

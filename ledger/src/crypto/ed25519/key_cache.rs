@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::iter::successors;
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 
-use curve25519_dalek::constants::ED25519_BASEPOINT_POINT;
+use curve25519_dalek::constants::{ED25519_BASEPOINT_POINT, EIGHT_TORSION};
 use curve25519_dalek::edwards::{CompressedEdwardsY, EdwardsPoint};
 use curve25519_dalek::scalar::Scalar;
 use curve25519_dalek::traits::Identity as _;
@@ -28,6 +28,18 @@ const MAX_VALID_SIGNATURES: usize = 1_024;
 /// The multiples of the base point: 640 KiB, computed once.
 static BASE: LazyLock<Multiples> = LazyLock::new(|| Multiples::of(&ED25519_BASEPOINT_POINT, 8));
 
+/// A key whose signatures outnumber all others by so many gets wider digits, with which a signature takes 46 additions
+/// instead of 75. Computing its multiples takes as long as verifying 300 signatures.
+const BUSIEST_AFTER: u32 = 2_048;
+/// These multiples take 3.8 MiB, so only one key has them.
+const WIDE_BITS: usize = 11;
+static WIDE_BASE: LazyLock<Multiples> =
+    LazyLock::new(|| Multiples::of(&ED25519_BASEPOINT_POINT, WIDE_BITS));
+
+/// The encodings of the points of small order.
+static SMALL_ORDER: LazyLock<[[u8; 32]; 8]> =
+    LazyLock::new(|| EIGHT_TORSION.map(|point| point.compress().0));
+
 /// Verifies signatures and counts them by key.
 #[derive(Default)]
 pub(crate) struct KeyCache(Mutex<CacheState>);
@@ -40,6 +52,10 @@ struct CacheState {
     signed: HashMap<[u8; 32], (u32, u64)>,
     /// With the time of their last use.
     multiples: HashMap<[u8; 32], (Arc<Multiples>, u64)>,
+    /// The key that may have the most signatures, and its lead (Boyer and Moore's majority vote).
+    leading: ([u8; 32], u32),
+    /// The last key whose lead has reached [`BUSIEST_AFTER`], such as that of an office that records a list.
+    busiest: Option<([u8; 32], Arc<Multiples>)>,
     /// Valid signatures with their key and message.
     valid: HashMap<Vec<u8>, ([u8; 32], Vec<u8>)>,
 }
@@ -78,8 +94,8 @@ impl KeyCache {
             });
         }
         let encoded = EdwardsPoint::compress_batch_alloc(&points);
-        for ((place, point), encoded) in places.into_iter().zip(&points).zip(encoded) {
-            valid[place] = is_commitment(all[place].signature, point, &encoded);
+        for (place, encoded) in places.into_iter().zip(encoded) {
+            valid[place] = is_commitment(all[place].signature, &encoded);
         }
         valid
     }
@@ -129,6 +145,19 @@ impl KeyCache {
         state.now += 1;
         let (multiples, used) = state.multiples.get_mut(key)?;
         *used = state.now;
+        state.leading = match state.leading {
+            (leader, lead) if leader == *key => (leader, BUSIEST_AFTER.min(lead + 1)),
+            (_, 0) => (*key, 1),
+            (leader, lead) => (leader, lead - 1),
+        };
+        match &state.busiest {
+            Some((busiest, wide)) if busiest == key => return Some(wide.clone()),
+            _ if state.leading == (*key, BUSIEST_AFTER) => {
+                let wide = Multiples::of(&multiples.places[0][0], WIDE_BITS);
+                state.busiest = Some((*key, Arc::new(wide)));
+            }
+            _ => {}
+        }
         Some(multiples.clone())
     }
 
@@ -193,7 +222,7 @@ impl Multiples {
     /// Does the checks of `verify_strict` for a key that is canonical and not of small order.
     fn verify(&self, key: &[u8; 32], message: &[u8], signature: &[u8]) -> bool {
         let point = self.point(key, message, signature);
-        point.is_some_and(|point| is_commitment(signature, &point, &point.compress()))
+        point.is_some_and(|point| is_commitment(signature, &point.compress()))
     }
 
     /// \[S\]B - \[k\]A, which is the point R of a valid signature. `None` if the signature has another
@@ -206,7 +235,12 @@ impl Multiples {
         // This must not be computed as A times -k: if A has a component of small order, the result
         // differs.
         let product = self.add_to(EdwardsPoint::identity(), &k);
-        Some(BASE.add_to(-product, &s))
+        let base = if self.bits == WIDE_BITS {
+            &WIDE_BASE
+        } else {
+            &BASE
+        };
+        Some(base.add_to(-product, &s))
     }
 
     /// `sum` + \[scalar\]P.
@@ -218,8 +252,8 @@ impl Multiples {
         let mut carry = 0;
         for (place, multiples) in self.places.iter().enumerate() {
             let bit = place * self.bits;
-            let pair = u16::from_le_bytes([byte(bit / 8), byte(bit / 8 + 1)]);
-            let digit = usize::from(pair >> (bit % 8)) % range + carry;
+            let word = u32::from_le_bytes([0, 1, 2, 3].map(|at| byte(bit / 8 + at)));
+            let digit = ((word >> (bit % 8)) as usize & (range - 1)) + carry;
             let negative = digit > range / 2;
             let size = if negative { range - digit } else { digit };
             carry = usize::from(negative);
@@ -234,15 +268,14 @@ impl Multiples {
 }
 
 /// Whether a signature begins with R = `point`, which must not be of small order. R need not be decoded: it is
-/// compared with the point's encoding.
-fn is_commitment(signature: &[u8], point: &EdwardsPoint, encoded: &CompressedEdwardsY) -> bool {
-    signature.starts_with(encoded.as_bytes()) && !point.is_small_order()
+/// compared with the point's canonical encoding.
+fn is_commitment(signature: &[u8], point: &CompressedEdwardsY) -> bool {
+    signature.starts_with(&point.0) && !SMALL_ORDER.contains(&point.0)
 }
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use curve25519_dalek::constants::EIGHT_TORSION;
     use ed25519_dalek::{Signer as _, SigningKey};
     use proptest::prelude::*;
 
@@ -262,7 +295,7 @@ mod tests {
 
     #[test]
     fn the_least_and_the_greatest_scalar_have_their_digits() {
-        for bits in 2..=8 {
+        for bits in 2..=WIDE_BITS {
             let base = Multiples::of(&ED25519_BASEPOINT_POINT, bits);
             for scalar in [Scalar::ZERO, Scalar::ONE, -Scalar::ONE] {
                 let sum = base.add_to(EdwardsPoint::identity(), &scalar);
@@ -291,6 +324,31 @@ mod tests {
         }
         assert_eq!(keys.lock().multiples.len(), MAX_KEYS);
         assert!(keys.lock().signed.is_empty());
+    }
+
+    #[test]
+    fn the_busiest_key_gets_wide_digits_with_equal_results() {
+        let keys = KeyCache::default();
+        let secrets = [1, 2].map(|n| SigningKey::from_bytes(&[n; 32]));
+        let public = secrets.each_ref().map(|it| it.verifying_key().to_bytes());
+        public.iter().for_each(|key| keys.precompute(key));
+        let bits = || public.map(|key| keys.multiples(&key).unwrap().bits);
+        for _ in 0..2 * BUSIEST_AFTER {
+            assert_eq!(bits(), [6, 6], "they take turns");
+        }
+        for (at, expected) in [(0, [WIDE_BITS, 6]), (1, [6, WIDE_BITS])] {
+            let key = &public[at];
+            (0..3 * BUSIEST_AFTER).for_each(|_| drop(keys.multiples(key)));
+            assert_eq!(bits(), expected);
+            for bit in 0..512_usize {
+                let message = bit.to_le_bytes();
+                let mut signature = secrets[at].sign(&message).to_bytes();
+                assert!(keys.verify(key, &message, &signature));
+                assert!(!keys.verify(&public[1 - at], &message, &signature));
+                signature[bit / 8] ^= 1 << (bit % 8);
+                assert!(!keys.verify(key, &message, &signature));
+            }
+        }
     }
 
     #[test]

@@ -4,55 +4,68 @@
 //! value are the leaf's *details*. They save a read, and the cache drops them first. Inner hashes are
 //! computed when they are needed: about 18 for 12 leaves.
 
-use super::common::{HINTS, hint_of};
-use super::leaf::{Leaf, PREFIX, root_of_leaves};
+use super::leaf::{Leaf, PREFIX, Value, make_lean, prefix_of, root_of_leaves};
+use super::patterns::Patterns;
 use crate::crypto::hash::Hash;
 
 /// Longer values are not cached; they are read from the state each time.
-const MAX_VALUE: usize = 1 << 10;
+pub(super) const MAX_VALUE: usize = 1 << 10;
 /// The bucket's hash, and the number of its leaves.
 const HEAD: usize = Hash::LEN + 1;
-/// The prefix of the key, the length of the details (2), and the leaf's hash. In place of the length, a lean
-/// leaf has its hint plus [`HINTS`].
+/// The prefix of the key, the length of the packed value (2), and the leaf's hash.
 const LEAF: usize = PREFIX + 2 + Hash::LEN;
+/// Set in the length of a lean leaf.
+const LEAN: u16 = 1 << 15;
 const REST_OF_KEY: usize = Hash::LEN - PREFIX;
 
 /// The head, all leaves, and then their details.
 #[derive(Debug, Clone)]
 pub(super) struct Bucket(pub(super) Vec<u8>);
 
+/// The details of leaves, in the order in which a full cache drops them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Details {
+    /// Only a proof that another key is absent needs the rest of a key. Other callers know the key.
+    Keys,
+    Values,
+}
+
+/// The bytes of a bucket, and those of its details.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Sizes {
+    pub(super) all: u16,
+    pub(super) keys: u16,
+    pub(super) values: u16,
+}
+
 impl Bucket {
     /// The bucket of these sorted leaves, for a page at `depth`.
-    pub(super) fn new(leaves: &[Leaf<'_>], depth: usize) -> Bucket {
-        Bucket::encode(&root_of_leaves(leaves, depth), leaves)
+    pub(super) fn new(leaves: &[Leaf<'_>], depth: usize, patterns: &Patterns) -> Bucket {
+        Bucket::encode(&root_of_leaves(leaves, depth), leaves, patterns)
     }
 
-    fn encode(hash: &Hash, leaves: &[Leaf<'_>]) -> Bucket {
-        fn details<'a>(leaf: &'a Leaf<'_>) -> [&'a [u8]; 2] {
-            match (leaf.is_lean, leaf.value.len()) {
-                (true, _) => [&[], &[]],
-                (false, 0..=MAX_VALUE) => [&leaf.key.0[PREFIX..], leaf.value],
-                (false, _) => [&leaf.key.0[PREFIX..], &[]],
-            }
-        }
-        let len = |leaf: &Leaf<'_>| details(leaf).iter().map(|part| part.len()).sum::<usize>();
-        let all: usize = leaves.iter().map(len).sum();
-        let mut bytes = Vec::with_capacity(HEAD + LEAF * leaves.len() + all);
+    fn encode(hash: &Hash, leaves: &[Leaf<'_>], patterns: &Patterns) -> Bucket {
+        /// Enough for the details of most leaves.
+        const DETAILS: usize = 128;
+        let mut bytes = Vec::with_capacity(HEAD + (LEAF + DETAILS) * leaves.len());
         bytes.extend_from_slice(&hash.0);
         bytes.push(leaves.len() as u8);
-        for leaf in leaves {
-            bytes.extend_from_slice(&leaf.key.0[..PREFIX]);
-            let len = if leaf.is_lean {
-                HINTS + leaf.hint
-            } else {
-                len(leaf) as u16
-            };
-            bytes.extend_from_slice(&len.to_le_bytes());
-            bytes.extend_from_slice(&leaf.hash.0);
-        }
-        for [rest_of_key, value] in leaves.iter().filter(|leaf| !leaf.is_lean).map(details) {
-            bytes.extend_from_slice(rest_of_key);
-            bytes.extend_from_slice(value);
+        bytes.resize(HEAD + LEAF * leaves.len(), 0);
+        for (at, leaf) in leaves.iter().enumerate() {
+            if !leaf.is_lean {
+                bytes.extend_from_slice(&leaf.key.0[PREFIX..]);
+            }
+            let start = bytes.len();
+            match leaf.value {
+                Value::Plain(value) if value.len() <= MAX_VALUE => patterns.pack(value, &mut bytes),
+                Value::Packed(packed) => bytes.extend_from_slice(packed),
+                Value::Plain(_) | Value::Unread => {}
+            }
+            let len = (bytes.len() - start) as u16 | if leaf.is_lean { LEAN } else { 0 };
+            let head = &mut bytes[HEAD + LEAF * at..][..LEAF];
+            head[..PREFIX].copy_from_slice(&leaf.key.0[..PREFIX]);
+            head[PREFIX..PREFIX + 2].copy_from_slice(&len.to_le_bytes());
+            head[PREFIX + 2..].copy_from_slice(&leaf.hash.0);
         }
         Bucket(bytes)
     }
@@ -62,64 +75,76 @@ impl Bucket {
         Hash::from_slice(&self.0[..Hash::LEN]).unwrap_or_default()
     }
 
-    /// All leaves in the order of their keys.
-    pub(super) fn leaves(&self) -> impl ExactSizeIterator<Item = Leaf<'_>> {
-        let (leaves, mut rest) = self.0[HEAD..].split_at(LEAF * usize::from(self.0[Hash::LEN]));
-        leaves.as_chunks::<LEAF>().0.iter().map(move |bytes| {
-            let len = u16::from_le_bytes([bytes[PREFIX], bytes[PREFIX + 1]]);
-            let mut leaf = Leaf {
-                key: Hash::ZERO,
-                hash: Hash::from_slice(&bytes[PREFIX + 2..]).unwrap_or_default(),
-                value: &[],
-                is_lean: len >= HINTS,
-                hint: len.saturating_sub(HINTS),
-            };
-            leaf.key.0[..PREFIX].copy_from_slice(&bytes[..PREFIX]);
-            if !leaf.is_lean {
-                let details;
-                (details, rest) = rest.split_at(len.into());
-                leaf.key.0[PREFIX..].copy_from_slice(&details[..REST_OF_KEY]);
-                leaf.value = &details[REST_OF_KEY..];
-            }
-            leaf
+    /// The bytes of each leaf, whether it is lean, and the length of its value.
+    fn heads(&self) -> impl ExactSizeIterator<Item = (&[u8; LEAF], bool, u16)> {
+        let heads = &self.0[HEAD..][..LEAF * usize::from(self.0[Hash::LEN])];
+        heads.as_chunks::<LEAF>().0.iter().map(|head| {
+            let len = u16::from_le_bytes([head[PREFIX], head[PREFIX + 1]]);
+            (head, len & LEAN != 0, len & !LEAN)
         })
     }
 
-    /// The same bucket, with the details of one of its leaves.
-    pub(super) fn with_details(&self, known: &Leaf<'_>) -> Bucket {
-        let leaves = self.leaves();
-        let leaves = leaves.map(|leaf| {
-            if leaf.hash == known.hash {
-                *known
-            } else {
-                leaf
+    /// All leaves in the order of their keys.
+    pub(super) fn leaves(&self) -> impl ExactSizeIterator<Item = Leaf<'_>> {
+        let mut rest = &self.0[HEAD + LEAF * self.heads().len()..];
+        self.heads().map(move |(head, is_lean, len)| {
+            let mut key = Hash::ZERO;
+            key.0[..PREFIX].copy_from_slice(&head[..PREFIX]);
+            if !is_lean {
+                key.0[PREFIX..].copy_from_slice(&rest[..REST_OF_KEY]);
+                rest = &rest[REST_OF_KEY..];
             }
-        });
-        Bucket::encode(&self.hash(), &leaves.collect::<Vec<_>>())
+            let packed;
+            (packed, rest) = rest.split_at(len.into());
+            Leaf {
+                key,
+                hash: Hash::from_slice(&head[PREFIX + 2..]).unwrap_or_default(),
+                value: match packed {
+                    [] => Value::Unread,
+                    packed => Value::Packed(packed),
+                },
+                is_lean,
+            }
+        })
     }
 
-    /// The same bucket without details. `None` if two keys have the same prefix.
-    pub(super) fn lean(mut self) -> Option<Bucket> {
-        let lean_len = self.0.len() - Bucket::details_len(&self.0);
-        let (lean, rest) = self.0.split_at_mut(lean_len);
-        let (leaves, mut rest) = (lean[HEAD..].as_chunks_mut::<LEAF>().0, &*rest);
-        for leaf in &mut *leaves {
-            if let len @ ..HINTS = u16::from_le_bytes([leaf[PREFIX], leaf[PREFIX + 1]]) {
-                let details;
-                (details, rest) = rest.split_at(len.into());
-                leaf[PREFIX..PREFIX + 2]
-                    .copy_from_slice(&(HINTS + hint_of(&details[REST_OF_KEY..])).to_le_bytes());
+    /// Whether the value of every leaf is cached.
+    pub(super) fn has_values(&self) -> bool {
+        self.heads().all(|(.., len)| len > 0)
+    }
+
+    /// The same bucket, with the value of the leaf that has this hash. `None` if it has no such leaf.
+    pub(super) fn with_value(
+        &self,
+        hash: &Hash,
+        value: &[u8],
+        patterns: &Patterns,
+    ) -> Option<Bucket> {
+        let mut leaves = Vec::from_iter(self.leaves());
+        leaves.iter_mut().find(|leaf| leaf.hash == *hash)?.value = Value::Plain(value);
+        Some(Bucket::encode(&self.hash(), &leaves, patterns))
+    }
+
+    /// The same bucket with lean leaves, and without these details. The values of the keys with the sorted prefixes
+    /// `needed` stay. `None` if two keys have the same prefix.
+    pub(super) fn without(&self, details: Details, needed: &[u64]) -> Option<Bucket> {
+        let mut leaves = Vec::from_iter(self.leaves());
+        for leaf in &mut leaves {
+            if details == Details::Values && needed.binary_search(&prefix_of(&leaf.key)).is_err() {
+                leaf.value = Value::Unread;
             }
         }
-        let differ = leaves.is_sorted_by(|a, b| a[..PREFIX] != b[..PREFIX]);
-        self.0.truncate(lean_len);
-        differ.then_some(self)
+        make_lean(&mut leaves).then(|| Bucket::encode(&self.hash(), &leaves, &Patterns::default()))
     }
 
-    /// The length of the details in the bytes of a bucket, which may be empty.
-    pub(super) fn details_len(bytes: &[u8]) -> usize {
-        let leaves = bytes.get(Hash::LEN);
-        leaves.map_or(0, |leaves| bytes.len() - HEAD - LEAF * usize::from(*leaves))
+    pub(super) fn sizes(&self) -> Sizes {
+        let values = self.heads().map(|(.., len)| len).sum();
+        let details = self.0.len() - HEAD - LEAF * self.heads().len();
+        Sizes {
+            all: self.0.len() as u16,
+            keys: details as u16 - values,
+            values,
+        }
     }
 
     /// The bytes of so many buckets with so many leaves in all, without details.

@@ -1,16 +1,20 @@
 //! The cache of the map: pages that updates and reads have made or read.
 //!
-//! A page is verified before it is cached, and is used only for a subtree with its hash. So the cache
-//! serves any state, and needs no invalidation. An update replaces the page at each place that it
-//! changes. `shard` decides what a full cache gives up.
+//! A page is verified before it is cached, and is used only for a subtree with its hash. A value is used only if it
+//! gives the hash of its leaf. So the cache serves any state, needs no invalidation, and any thread may read ahead
+//! into it. An update replaces the page at each place that it changes. `shard` decides what a full cache gives up,
+//! and `fill` loads what it lacks.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use super::bucket::Bucket;
-use super::common::CommonValues;
-use super::leaf::{Leaf, PREFIX, leaves_of};
+use super::HAS_CACHE;
+use super::bucket::{Bucket, MAX_VALUE};
+use super::leaf::{Leaf, Value, leaves_of, make_lean, prefix_of};
 use super::page::{Branch, Place};
+use super::patterns::Patterns;
+use super::progress::Progress;
 use super::read_ahead::ReadAhead;
 use super::shard::{self, Page, Shard};
 use crate::crypto::hash::Hash;
@@ -19,37 +23,43 @@ use crate::data::state::{StateError, StateRead};
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;
 /// The memory that a change needs until its block is stored.
-const CHANGE_BYTES: usize = 800;
-/// The details of a health code whose status was changed.
-const DETAILS_BYTES: usize = 200;
+const CHANGE_BYTES: usize = 700;
 /// So many changes need no memory of the cache: programs have that much in reserve.
 const FEW_CHANGES: usize = 1 << 17;
 
 /// A cache of the map with a limited size.
 #[derive(Debug)]
 pub struct MapCache {
-    /// The size limit of a part in bytes.
+    /// The size of a part in bytes.
     share: usize,
+    /// What a large update leaves of it. Zero: the update has the memory of all buckets.
+    limit: AtomicUsize,
+    /// The root after the newest update. Once a reader has it, that update is stored, and its memory is free.
+    updated: Mutex<Option<Hash>>,
     shards: Vec<Mutex<Shard>>,
-    /// Whether a large update uses the memory of the buckets.
-    is_lent: AtomicBool,
-    pub(super) common: CommonValues,
+    /// Whether the part that was changed last is less than half full. New leaves then keep their whole keys.
+    is_roomy: AtomicBool,
+    pub(super) progress: Progress,
+    pub(super) patterns: Patterns,
 }
 
 impl MapCache {
     /// Creates a cache with about this many bytes at most; 0 disables it.
     pub fn new(bytes: usize) -> MapCache {
-        let share = bytes >> SHARD_BITS;
+        let share = if HAS_CACHE { bytes >> SHARD_BITS } else { 0 };
         let shards = usize::from(share > 0) << SHARD_BITS;
         MapCache {
             share,
+            limit: share.into(),
+            updated: Mutex::default(),
             shards: (0..shards).map(|_| Mutex::default()).collect(),
-            is_lent: AtomicBool::new(false),
-            common: CommonValues::new(bytes),
+            is_roomy: true.into(),
+            progress: Progress::default(),
+            patterns: (share > 0).then(Patterns::new).unwrap_or_default(),
         }
     }
 
-    /// The size with which adding a key to a map with so many keys needs no read.
+    /// The size with which proofs and changes of so many health codes with holders need no read.
     #[doc(hidden)]
     pub fn bytes_needed(keys: u64) -> u64 {
         shard::bytes_needed(keys)
@@ -60,25 +70,59 @@ impl MapCache {
     pub fn clear(&self) {
         self.shards()
             .for_each(|mut shard| *shard = Shard::default());
+        self.progress.restart();
     }
 
-    /// Prepares for so many changes at once. If they need more memory than the whole cache, they get that
-    /// of its buckets. All of them go: removing some would leave gaps that nothing else fits into.
-    pub(crate) fn make_room(&self, changes: usize) {
-        let is_large = changes > FEW_CHANGES.max((self.share << SHARD_BITS) / CHANGE_BYTES);
-        self.is_lent.store(is_large, Ordering::Relaxed);
-        if is_large {
-            self.shards().for_each(|mut shard| shard.drop_buckets());
+    /// Lends memory for changes of these keys, until the next call or [`Self::reclaim`]. It is that of other keys'
+    /// values. If the changes need more than half of the cache, they get the memory of all buckets.
+    pub(crate) fn make_room<'k>(&self, keys: impl ExactSizeIterator<Item = &'k Hash>) {
+        let mut updated = locked(&self.updated);
+        *updated = None;
+        let lent = keys.len().saturating_sub(FEW_CHANGES);
+        let lent = lent.saturating_mul(CHANGE_BYTES) >> SHARD_BITS;
+        let limit = match lent <= self.share / 2 {
+            true => self.share - lent,
+            false => 0,
+        };
+        if !self.set_limit(limit) || limit == self.share {
+            return;
+        }
+        if limit == 0 {
+            return self.shards().for_each(|mut shard| shard.drop_buckets());
+        }
+        let mut needed = Vec::from_iter(keys.map(prefix_of));
+        needed.sort_unstable();
+        self.shards()
+            .for_each(|mut shard| shard.lend(limit, &needed));
+    }
+
+    pub(super) fn note_update(&self, root: Hash) {
+        *locked(&self.updated) = Some(root);
+    }
+
+    /// Takes the memory back if the map with this root is the result of the update that has borrowed it.
+    pub(super) fn reclaim(&self, root: &Hash) {
+        let updated = locked(&self.updated);
+        if *updated == Some(*root) {
+            self.set_limit(self.share);
         }
     }
 
-    pub(super) fn keeps_buckets(&self) -> bool {
-        self.share > 0 && !self.is_lent.load(Ordering::Relaxed)
+    /// Returns whether the limit has changed.
+    fn set_limit(&self, limit: usize) -> bool {
+        let is_new = HAS_CACHE && self.limit.swap(limit, Relaxed) != limit;
+        if is_new {
+            self.progress.restart();
+        }
+        is_new
     }
 
-    pub(super) fn keeps_details_of(&self, keys: usize) -> bool {
-        let kept = (self.share << SHARD_BITS) / shard::DETAILS_DIVISOR;
-        self.keeps_buckets() && keys <= kept / DETAILS_BYTES
+    pub(super) fn keeps_buckets(&self) -> bool {
+        HAS_CACHE && self.limit.load(Relaxed) > 0
+    }
+
+    pub(super) fn is_lent(&self) -> bool {
+        self.limit.load(Relaxed) < self.share
     }
 
     /// The page at `place`, whose subtree is not empty and has the hash `hash`.
@@ -89,80 +133,101 @@ impl MapCache {
         hash: &Hash,
         siblings: &mut ReadAhead,
     ) -> Result<Page, StateError> {
-        if let Some(page) = self
-            .shard(place)
-            .and_then(|(shard, at)| shard.find(at, hash))
-        {
-            return Ok(page);
+        match self.cached(place, hash) {
+            Some(page) => Ok(page),
+            None => self.load(state, place, hash, siblings),
         }
+    }
+
+    pub(super) fn cached(&self, place: &Place, hash: &Hash) -> Option<Page> {
+        let (shard, at) = self.shard(place)?;
+        shard.find(at, hash)
+    }
+
+    /// Like [`Self::page`], but reads it in any case.
+    pub(super) fn load(
+        &self,
+        state: &dyn StateRead,
+        place: &Place,
+        hash: &Hash,
+        siblings: &mut ReadAhead,
+    ) -> Result<Page, StateError> {
         let stored = match siblings.known(place) {
             Some(_) => None,
             None => state.get(&place.state_key())?,
         };
         let page = match stored {
             Some(stored) => Page::Branch(Branch::read(place, stored, hash)?),
-            None => {
-                let pairs = siblings.bucket(state, place)?;
-                // A sample is enough to find the common values again after a start.
-                self.common
-                    .note(pairs.iter().take(1).map(|(_, value)| &value[..]));
-                self.bucket(place, leaves_of(&pairs))
-            }
+            None => self.bucket(place, leaves_of(&siblings.bucket(state, place)?)),
         };
         place.expect(hash, &page.hash())?;
-        if let Some((mut shard, at)) = self.shard_for(place, &page) {
-            shard.add(at, page.clone(), self.share);
+        if self.keeps(&page) {
+            self.change(place, |shard, at| shard.add(at, &page, self.share));
         }
         Ok(page)
     }
 
-    /// The bucket of these sorted leaves. Those with a common value are lean, which leaves the memory for
-    /// details to the values that would cost a read.
+    /// The bucket of these sorted leaves.
     pub(super) fn bucket(&self, place: &Place, mut leaves: Vec<Leaf<'_>>) -> Page {
-        let can_be_lean = self.keeps_buckets()
-            && place.number().is_some()
-            && leaves.is_sorted_by(|a, b| a.key.0[..PREFIX] != b.key.0[..PREFIX]);
-        if can_be_lean {
-            for leaf in &mut leaves {
-                if let Some(hint) = self.common.hint_for(leaf.value) {
-                    leaf.make_lean(hint);
-                }
-            }
+        if self.keeps_buckets() && place.number().is_some() && !self.is_roomy.load(Relaxed) {
+            make_lean(&mut leaves);
         }
-        Page::Bucket(Bucket::new(&leaves, place.depth))
+        Page::Bucket(Bucket::new(&leaves, place.depth, &self.patterns))
     }
 
     /// Replaces the page at `place`, and returns its hash.
-    pub(super) fn put(&self, place: &Place, page: Page) -> Hash {
-        let hash = page.hash();
-        if let Some((mut shard, at)) = self.shard_for(place, &page) {
-            shard.put(at, page, self.share);
+    pub(super) fn put(&self, place: &Place, page: &Page) -> Hash {
+        if self.keeps(page) {
+            self.change(place, |shard, at| shard.put(at, page));
         }
-        hash
+        page.hash()
     }
 
-    /// Keeps the verified key and value of a leaf, if the bucket at `place` still has that leaf.
-    pub(super) fn put_details(&self, place: &Place, leaf: &Leaf<'_>) {
-        if let Some((mut shard, at)) = self.shard(place)
-            && let Some(Page::Bucket(bucket)) = shard.at(at)
-        {
-            shard.put(at, Page::Bucket(bucket.with_details(leaf)), self.share);
+    /// Keeps the verified value of a leaf that lacks it, if the bucket at `place` still has that leaf.
+    pub(super) fn put_value(&self, place: &Place, leaf: &Leaf<'_>, value: &[u8]) {
+        if leaf.value != Value::Unread || value.len() > MAX_VALUE {
+            return;
         }
+        self.change(place, |shard, at| {
+            if let Some(Page::Bucket(bucket)) = shard.at(at)
+                && let Some(bucket) = bucket.with_value(&leaf.hash, value, &self.patterns)
+            {
+                shard.put(at, &Page::Bucket(bucket));
+            }
+        });
     }
 
     /// Whether the cache can keep more at `place` without giving up something else.
     pub(super) fn has_room(&self, place: &Place) -> bool {
         let shard = self.shard(place);
-        shard.is_some_and(|(shard, _)| shard.bytes() < self.share / 32 * 31)
+        shard.is_some_and(|(shard, _)| shard.bytes() < self.limit.load(Relaxed) / 32 * 31)
     }
 
     pub(super) fn shards(&self) -> impl Iterator<Item = MutexGuard<'_, Shard>> {
-        self.shards.iter().map(locked)
+        self.shards.iter().filter(|_| HAS_CACHE).map(locked)
+    }
+
+    fn keeps(&self, page: &Page) -> bool {
+        matches!(page, Page::Branch(_)) || self.keeps_buckets()
+    }
+
+    /// Changes the part for a place, and keeps it within its limit.
+    fn change(&self, place: &Place, change: impl FnOnce(&mut Shard, u64)) {
+        let Some((mut shard, at)) = self.shard(place) else {
+            return;
+        };
+        change(&mut shard, at);
+        let limit = match self.limit.load(Relaxed) {
+            0 => self.share,
+            limit => limit,
+        };
+        self.progress.note(shard.shrink_to(limit));
+        self.is_roomy.store(shard.bytes() < limit / 2, Relaxed);
     }
 
     /// The part for a place, and the place's number. `None` if its page is never cached.
     fn shard(&self, place: &Place) -> Option<(MutexGuard<'_, Shard>, u64)> {
-        let number = place.number()?;
+        let number = place.number().filter(|_| HAS_CACHE)?;
         let mut part = usize::from(place.first_byte() >> (u8::BITS - SHARD_BITS));
         // Bulk work goes through the keys in order, and each of its blocks should use all parts. Siblings
         // stay together.
@@ -171,13 +236,8 @@ impl MapCache {
         }
         Some((locked(self.shards.get(part)?), number))
     }
-
-    fn shard_for(&self, place: &Place, page: &Page) -> Option<(MutexGuard<'_, Shard>, u64)> {
-        let is_kept = matches!(page, Page::Branch(_)) || self.keeps_buckets();
-        self.shard(place).filter(|_| is_kept)
-    }
 }
 
-fn locked(shard: &Mutex<Shard>) -> MutexGuard<'_, Shard> {
-    shard.lock().unwrap_or_else(PoisonError::into_inner)
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 
-use super::leaf::{Leaf, root_of_leaves};
+use super::leaf::{Leaf, Value, root_of_leaves};
 use super::page::{Branch, Place, WIDTH};
 use crate::crypto::hash::Hash;
 use crate::data::keyspace;
@@ -143,7 +143,7 @@ impl<'a> Values<'a> {
         if !wanted(&key) {
             return Ok(None);
         }
-        let leaf = Leaf::new(key, value).with(key, &[]);
+        let leaf = Leaf::new(key, value).with(Value::Unread);
         self.batch.next();
         self.taken += 1;
         Ok(Some(leaf))

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::common::CommonValues;
+use super::patterns::Patterns;
 use super::{bit, leaf_hash, node_hash, value_hash, value_key};
 use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
@@ -16,12 +16,18 @@ pub(super) const PREFIX: usize = 6;
 pub(super) struct Leaf<'v> {
     pub(super) key: Hash,
     pub(super) hash: Hash,
-    /// The value, or empty if it was not read. Values are never empty.
-    pub(super) value: &'v [u8],
-    /// Whether `key` has zeros after its prefix. No other key of the map has that prefix.
+    pub(super) value: Value<'v>,
+    /// Whether only the prefix of `key` is known. No other key of the map has that prefix.
     pub(super) is_lean: bool,
-    /// Of a lean leaf: the hint for its value.
-    pub(super) hint: u16,
+}
+
+/// What is known of a leaf's value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Value<'v> {
+    Unread,
+    Plain(&'v [u8]),
+    /// As the cache holds it (`patterns`).
+    Packed(&'v [u8]),
 }
 
 impl<'v> Leaf<'v> {
@@ -29,9 +35,8 @@ impl<'v> Leaf<'v> {
         Leaf {
             key,
             hash: leaf_hash(&key, &value_hash(value)),
-            value,
+            value: Value::Plain(value),
             is_lean: false,
-            hint: 0,
         }
     }
 
@@ -40,27 +45,25 @@ impl<'v> Leaf<'v> {
         self.key.0[..PREFIX] == key.0[..PREFIX] && (self.is_lean || self.key == *key)
     }
 
-    /// This leaf with the key and the value that were read for it.
-    pub(super) fn with<'w>(&self, key: Hash, value: &'w [u8]) -> Leaf<'w> {
+    /// This leaf with another form of its value.
+    pub(super) fn with<'w>(&self, value: Value<'w>) -> Leaf<'w> {
         Leaf {
-            key,
+            key: self.key,
             hash: self.hash,
             value,
-            is_lean: false,
-            hint: 0,
+            is_lean: self.is_lean,
         }
     }
 
-    /// Drops the details. No other key of the map may have this key's prefix.
-    pub(super) fn make_lean(&mut self, hint: u16) {
-        self.key.0[PREFIX..].fill(0);
-        (self.value, self.is_lean, self.hint) = (&[], true, hint);
-    }
-
-    /// The value, if this is the lean leaf of `key` and of a common value.
-    pub(super) fn guess(&self, common: &CommonValues, key: &Hash) -> Option<Bytes> {
-        let value = self.is_lean.then(|| common.guess(self.hint))??;
-        (Leaf::new(*key, &value).hash == self.hash).then_some(value)
+    /// The whole key and the value, if the value is cached, and the key is known or `likely`. They count only if
+    /// they give the leaf's hash, so the cache cannot return an older value.
+    pub(super) fn cached(&self, patterns: &Patterns, likely: &Hash) -> Option<(Hash, Bytes)> {
+        let key = if self.is_lean { *likely } else { self.key };
+        let value = match self.value {
+            Value::Packed(packed) if self.matches(&key) => patterns.unpack(packed)?,
+            _ => return None,
+        };
+        (Leaf::new(key, &value).hash == self.hash).then(|| (key, value.into()))
     }
 
     /// Reads and verifies the whole key and the value. It is fastest if the key is `likely`.
@@ -95,6 +98,21 @@ impl<'v> Leaf<'v> {
             detail: "it is not the one that its leaf has the hash of".to_owned(),
         })
     }
+}
+
+/// The bytes of a key that a lean leaf has, as a number.
+pub(super) fn prefix_of(key: &Hash) -> u64 {
+    let bytes = key.0[..PREFIX].iter();
+    bytes.fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+/// Drops the rest of each key from the leaves of a bucket. Returns false instead if two have the same prefix.
+pub(super) fn make_lean(leaves: &mut [Leaf<'_>]) -> bool {
+    let differ = leaves.is_sorted_by(|a, b| a.key.0[..PREFIX] != b.key.0[..PREFIX]);
+    for leaf in leaves {
+        leaf.is_lean |= differ;
+    }
+    differ
 }
 
 /// Sorted leaves that share their first `depth` bits, split by the next one.

@@ -13,9 +13,11 @@
 mod bucket;
 mod cache;
 mod check;
-mod common;
+mod fill;
 mod leaf;
 mod page;
+mod patterns;
+mod progress;
 mod proof;
 mod read;
 mod read_ahead;
@@ -43,6 +45,8 @@ static VALUE: Domain = Domain::new("cairn v1 map value");
 static LEAF: Domain = Domain::new("cairn v1 map leaf");
 static NODE: Domain = Domain::new("cairn v1 map node");
 
+/// Browsers need no cache. As a constant, this leaves its code out of what they load.
+const HAS_CACHE: bool = !cfg!(target_family = "wasm");
 /// Bits of a key: no path is longer.
 const KEY_BITS: usize = 256;
 /// The top bit of a hash's first byte: set in leaves, clear in nodes.

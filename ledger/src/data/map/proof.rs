@@ -152,16 +152,13 @@ impl Path {
             let Some(leaf) = self.find_leaf(&bucket, key) else {
                 break;
             };
-            if !leaf.value.is_empty() {
-                return Ok(Some((leaf.key, Bytes::copy_from_slice(leaf.value))));
-            }
-            if let Some(value) = leaf.guess(&cache.common, key) {
-                return Ok(Some((*key, value)));
+            if let Some(cached) = leaf.cached(&cache.patterns, key) {
+                return Ok(Some(cached));
             }
             let (found, value) = leaf.read(state, key)?;
-            // The next proof is for somebody else, so these details are worth no others.
-            if leaf.is_lean && cache.has_room(&place) {
-                cache.put_details(&place, &leaf.with(found, &value));
+            // The next proof is for somebody else, so this value is worth no other.
+            if cache.has_room(&place) {
+                cache.put_value(&place, &leaf, &value);
             }
             return Ok(Some((found, value)));
         }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::cache::MapCache;
-use super::leaf::Leaf;
+use super::leaf::{Leaf, Value};
 use super::page::Place;
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
@@ -101,24 +101,20 @@ impl MapCache {
         search.finish()
     }
 
-    /// Reads values into the cache ahead of their use, if it can keep `all` that will be used together.
+    /// Reads values into the cache ahead of their use, unless it has all or keeps none.
     #[doc(hidden)]
     pub fn prefetch(
         &self,
         state: &dyn StateRead,
         root: &Hash,
         keys: &[Hash],
-        all: usize,
     ) -> Result<(), StateError> {
         /// A store does not cache the filters that a read of thousands of keys loads.
         const AT_ONCE: usize = 512;
-        if self.keeps_details_of(all) {
+        if self.keeps_buckets() && !self.progress.is_complete() {
             for positions in in_order(keys.iter()).chunks(AT_ONCE) {
-                self.get_many(
-                    state,
-                    root,
-                    &Vec::from_iter(positions.iter().map(|at| keys[*at])),
-                )?;
+                let keys = Vec::from_iter(positions.iter().map(|at| keys[*at]));
+                self.get_many(state, root, &keys)?;
             }
         }
         Ok(())
@@ -160,15 +156,12 @@ impl Search<'_> {
             }
             Page::Bucket(bucket) => {
                 for &at in positions {
-                    match bucket.leaves().find(|leaf| leaf.matches(&keys[at])) {
-                        None => {}
-                        Some(leaf @ Leaf { value: [], .. }) => {
-                            self.values[at] = leaf.guess(&self.cache.common, &keys[at]);
-                            if self.values[at].is_none() {
-                                self.unread.push((at, *place, Leaf { value: &[], ..leaf }));
-                            }
-                        }
-                        Some(leaf) => self.values[at] = Some(Bytes::copy_from_slice(leaf.value)),
+                    let Some(leaf) = bucket.leaves().find(|leaf| leaf.matches(&keys[at])) else {
+                        continue;
+                    };
+                    match leaf.cached(&self.cache.patterns, &keys[at]) {
+                        Some((_, value)) => self.values[at] = Some(value),
+                        None => self.unread.push((at, *place, leaf.with(Value::Unread))),
                     }
                 }
             }
@@ -188,9 +181,7 @@ impl Search<'_> {
         let found = self.state.multi_get(&wanted.collect::<Vec<_>>())?;
         for ((at, place, leaf), value) in self.unread.into_iter().zip(found) {
             let (key, value) = leaf.verify(self.state, self.keys[at], value)?;
-            if leaf.is_lean {
-                self.cache.put_details(&place, &leaf.with(key, &value));
-            }
+            self.cache.put_value(&place, &leaf, &value);
             self.values[at] = (key == self.keys[at]).then_some(value);
         }
         Ok(self.values)

@@ -4,24 +4,37 @@
 //! nothing says which bucket is needed next, and they take turns.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::hash::{BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasherDefault, Hasher};
 use std::mem;
 
-use super::bucket::Bucket;
+use super::bucket::{Bucket, Details};
 use super::page::{Branch, MAX_LEAVES, WIDTH};
-use super::siblings::Siblings;
+use super::siblings::{PIECE, Siblings};
 use crate::crypto::hash::Hash;
 
 /// The memory of a cached branch.
 const BRANCH_BYTES: usize = 1_024;
 /// The memory of an entry of the table, which is partly empty.
 const ENTRY_BYTES: usize = size_of::<Entry>() * 2;
-/// Details keep this fraction, so that an update finds those that its block has just read.
-pub(super) const DETAILS_DIVISOR: usize = 16;
+/// The mean size of a packed value among health codes with holders: 45 bytes, and 118 for the tenth that has had an order.
+const CODE_BYTES: u64 = 53;
+/// The rests of keys keep this fraction, so that it is worth copying buckets to drop them.
+const KEYS_DIVISOR: usize = 256;
+/// Values keep this fraction, so that an update finds those that its block has just read.
+const VALUES_DIVISOR: usize = 16;
 /// Buckets keep this fraction, however many branches there are.
 const BUCKETS_DIVISOR: usize = 4;
 /// Pages of other states get at most this fraction.
-const OTHERS_DIVISOR: usize = 64;
+const OTHERS_DIVISOR: usize = 128;
+
+/// What a part of the cache has given up, apart from the rests of keys.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Loss {
+    #[default]
+    Nothing,
+    Values,
+    Pages,
+}
 
 /// A page in memory.
 #[derive(Debug, Clone)]
@@ -39,16 +52,18 @@ impl Page {
     }
 }
 
-/// The size of a cache from which a map with so many keys loses no bucket.
+/// The size of a cache that holds so many health codes with their values.
 pub(super) fn bytes_needed(keys: u64) -> u64 {
-    let (mut branches, mut buckets) = (0, 1);
-    while keys > buckets * MAX_LEAVES as u64 {
-        (branches, buckets) = (branches + buckets, buckets * WIDTH as u64);
+    // Sizes vary, so the buckets of a level become branches while their mean size goes through this range.
+    let (first, last) = (MAX_LEAVES as u64 * 3 / 4, MAX_LEAVES as u64 * 5 / 4);
+    let (mut branches, mut level) = (0, 1);
+    while keys > level * first {
+        branches += level.min((keys - level * first) / (last - first));
+        level *= WIDTH as u64;
     }
-    // Allocations are rounded up by an eighth, on average.
-    let lean =
-        branches * (BRANCH_BYTES + ENTRY_BYTES) as u64 + Bucket::lean_len(buckets, keys) / 8 * 9;
-    lean + lean / (DETAILS_DIVISOR as u64 - 2) + lean / OTHERS_DIVISOR as u64
+    let buckets = Bucket::lean_len(branches * (WIDTH as u64 - 1), keys) + keys * CODE_BYTES;
+    let all = branches * (BRANCH_BYTES + ENTRY_BYTES + PIECE / 2) as u64 + buckets;
+    all + all / 50
 }
 
 /// What is cached of a branch and the buckets right below it.
@@ -62,18 +77,37 @@ struct Entry {
 #[derive(Debug, Default)]
 pub(super) struct Shard {
     /// In a tree, each search for one of a city's pages missed the processor's caches several times.
-    entries: HashMap<u64, Entry, BuildHasherDefault<DefaultHasher>>,
+    entries: HashMap<u64, Entry, BuildHasherDefault<PlaceHasher>>,
     /// The keys of `entries`, in order.
     places: BTreeSet<u64>,
     branches: usize,
     bucket_bytes: usize,
-    detail_bytes: usize,
-    /// The entries from which on buckets lose their details, and are removed.
-    next_lean: u64,
+    /// By [`Details`].
+    detail_bytes: [usize; 2],
+    /// The entries from which on buckets lose their [`Details`], and are removed.
+    next_smaller: [u64; 2],
     next_removed: u64,
     /// Pages whose place has another one: readers of an earlier state need them for a moment.
     others: BTreeMap<(u64, Hash), Page>,
     other_bytes: usize,
+}
+
+/// Places are the first bits of hashes, so mixing them is enough.
+#[derive(Default)]
+struct PlaceHasher(u64);
+
+impl Hasher for PlaceHasher {
+    fn write(&mut self, bytes: &[u8]) {
+        bytes.iter().for_each(|byte| self.write_u64((*byte).into()));
+    }
+
+    fn write_u64(&mut self, place: u64) {
+        self.0 = (self.0 ^ place).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    }
+
+    fn finish(&self) -> u64 {
+        self.0 ^ self.0 >> 32
+    }
 }
 
 /// The place of a page's parent, and its slot there.
@@ -112,14 +146,12 @@ impl Shard {
     }
 
     /// Replaces the page at a place.
-    pub(super) fn put(&mut self, place: u64, page: Page, limit: usize) {
+    pub(super) fn put(&mut self, place: u64, page: &Page) {
         let (parent, slot) = parent_of(place);
         match page {
             Page::Branch(branch) => {
-                if self
-                    .change(place, |entry| entry.branch.replace(branch))
-                    .is_none()
-                {
+                let old = self.change(place, |entry| entry.branch.replace(branch.clone()));
+                if old.is_none() {
                     self.change(parent, |entry| entry.buckets.set(slot, None));
                 }
             }
@@ -127,27 +159,47 @@ impl Shard {
                 if self.entries.contains_key(&place) {
                     self.change(place, mem::take);
                 }
-                self.change(parent, |entry| entry.buckets.set(slot, Some(&bucket)));
+                self.change(parent, |entry| entry.buckets.set(slot, Some(bucket)));
             }
         }
-        self.shrink_to(limit);
     }
 
-    /// Adds a page without replacing the one at its place, which is probably newer.
-    pub(super) fn add(&mut self, place: u64, page: Page, limit: usize) {
-        if self.at(place).is_none() {
-            return self.put(place, page, limit);
+    /// Adds a page that was read, perhaps from an older state. Updates keep the branches up to date, so a bucket gets
+    /// its place if the branch above names it. Another page gets it unless one with another hash is there.
+    pub(super) fn add(&mut self, place: u64, page: &Page, limit: usize) {
+        let (parent, slot) = parent_of(place);
+        let above = self.entries.get(&parent).and_then(|it| it.branch.as_ref());
+        let newest = match (page, above) {
+            (Page::Bucket(_), Some(above)) => Some(above.slot(slot)),
+            _ => self.at(place).map(|held| held.hash()),
+        };
+        if newest.is_none_or(|hash| hash == page.hash()) {
+            return self.put(place, page);
         }
         if self.other_bytes > limit / OTHERS_DIVISOR {
             self.drop_others();
         }
         self.other_bytes += ENTRY_BYTES
-            + match &page {
+            + match page {
                 Page::Branch(_) => BRANCH_BYTES,
                 Page::Bucket(bucket) => bucket.0.len(),
             };
-        self.others.insert((place, page.hash()), page);
-        self.shrink_to(limit);
+        self.others.insert((place, page.hash()), page.clone());
+    }
+
+    /// Drops values to get below `limit`, but not those of the keys with the sorted prefixes `needed`.
+    pub(super) fn lend(&mut self, limit: usize, needed: &[u64]) {
+        let mut from = 0;
+        while self.bytes() > limit
+            && let Some(&place) = self.places.range(from..).next()
+        {
+            self.change(place, |entry| {
+                entry.buckets = entry.buckets.without(Details::Values, needed)
+            });
+            from = place + 1;
+        }
+        // The update goes through the keys in order, so what it displaces is behind it.
+        self.next_smaller = [0; 2];
     }
 
     pub(super) fn drop_buckets(&mut self) {
@@ -165,49 +217,58 @@ impl Shard {
             [
                 it.branch.iter().len(),
                 it.buckets.bytes(),
-                it.buckets.details_len(),
+                it.buckets.bytes_of(Details::Keys),
+                it.buckets.bytes_of(Details::Values),
             ]
         };
         let entry = self.entries.entry(place).or_default();
         let (before, result, after) = (sizes(entry), change(entry), sizes(entry));
-        let counters = [
-            &mut self.branches,
-            &mut self.bucket_bytes,
-            &mut self.detail_bytes,
-        ];
+        let [keys, values] = &mut self.detail_bytes;
+        let counters = [&mut self.branches, &mut self.bucket_bytes, keys, values];
         for (at, counter) in counters.into_iter().enumerate() {
             *counter = *counter + after[at] - before[at];
         }
-        if after == [0; 3] {
+        if after == [0; 4] {
             self.entries.remove(&place);
             self.places.remove(&place);
-        } else if before == [0; 3] {
+        } else if before == [0; 4] {
             self.places.insert(place);
         }
         result
     }
 
-    fn shrink_to(&mut self, limit: usize) {
+    pub(super) fn shrink_to(&mut self, limit: usize) -> Loss {
+        let mut loss = Loss::Nothing;
         while self.bytes() > limit {
-            if self.detail_bytes > limit / DETAILS_DIVISOR {
-                self.make_next_lean();
+            let [keys, values] = self.detail_bytes;
+            if keys > limit / KEYS_DIVISOR {
+                self.drop_next(Details::Keys);
+            } else if values > limit / VALUES_DIVISOR {
+                self.drop_next(Details::Values);
+                loss = loss.max(Loss::Values);
             } else if self.bucket_bytes > limit / BUCKETS_DIVISOR {
                 self.remove_next();
+                loss = Loss::Pages;
             } else if let Some(&deepest) = self.places.last() {
                 self.change(deepest, mem::take);
+                loss = Loss::Pages;
             } else {
                 self.drop_others();
             }
         }
+        loss
     }
 
-    /// Drops the details below one branch. Returns whether there were any.
-    pub(super) fn make_next_lean(&mut self) -> bool {
-        let Some(place) = self.next(self.next_lean, Siblings::details_len) else {
+    /// Drops these details below one branch. Returns whether there were any.
+    pub(super) fn drop_next(&mut self, details: Details) -> bool {
+        let from = self.next_smaller[details as usize];
+        let Some(place) = self.next(from, |buckets| buckets.bytes_of(details)) else {
             return false;
         };
-        self.change(place, |entry| entry.buckets = entry.buckets.lean());
-        self.next_lean = place + 1;
+        self.change(place, |entry| {
+            entry.buckets = entry.buckets.without(details, &[])
+        });
+        self.next_smaller[details as usize] = place + 1;
         true
     }
 
@@ -222,7 +283,7 @@ impl Shard {
     }
 
     /// The first entry from `place` on, or else from the beginning, whose buckets have any such bytes.
-    fn next(&self, place: u64, bytes: fn(&Siblings) -> usize) -> Option<u64> {
+    fn next(&self, place: u64, bytes: impl Fn(&Siblings) -> usize) -> Option<u64> {
         let mut places = self.places.range(place..).chain(&self.places).copied();
         places.find(|place| bytes(&self.entries[place].buckets) > 0)
     }

@@ -1,73 +1,91 @@
-//! The cached buckets below one branch, in one allocation.
+//! The cached buckets below one branch, one after another in pieces of one size.
 //!
-//! With an allocation each, growing buckets left gaps that took a third more memory.
+//! Allocations that grow with their buckets are rounded up by a tenth, and leave gaps that nothing else fits into.
 
-use super::bucket::Bucket;
+use super::bucket::{Bucket, Details, Sizes};
 use super::page::WIDTH;
 
-/// Up to sixteen buckets, one after another.
+/// Not the size of a branch: the allocator would put both on the same pages, and could not return these to the system
+/// when a large update borrows the memory of values.
+pub(super) const PIECE: usize = 1_280;
+
+/// Up to sixteen buckets.
 #[derive(Debug, Default)]
 pub(super) struct Siblings {
-    bytes: Vec<u8>,
-    /// Bucket i lies between the elements i and i + 1.
-    bounds: [u32; WIDTH + 1],
-    details_len: usize,
+    #[expect(clippy::vec_box, reason = "each piece is an allocation of its own")]
+    pieces: Vec<Box<[u8; PIECE]>>,
+    sizes: [Sizes; WIDTH],
 }
 
 impl Siblings {
     /// The memory that they take.
     pub(super) fn bytes(&self) -> usize {
-        self.bytes.capacity()
+        self.pieces.len() * (PIECE + size_of::<usize>())
     }
 
-    /// The bytes of all details.
-    pub(super) fn details_len(&self) -> usize {
-        self.details_len
+    /// The bytes of these details.
+    pub(super) fn bytes_of(&self, details: Details) -> usize {
+        let of = |sizes: &Sizes| match details {
+            Details::Keys => usize::from(sizes.keys),
+            Details::Values => usize::from(sizes.values),
+        };
+        self.sizes.iter().map(of).sum()
     }
 
     /// A copy of a bucket, so that its reader needs no lock.
     pub(super) fn get(&self, slot: usize) -> Option<Bucket> {
-        let bytes = &self.bytes[self.bounds[slot] as usize..self.bounds[slot + 1] as usize];
-        (!bytes.is_empty()).then(|| Bucket(bytes.to_vec()))
+        let (start, len) = (self.start(slot), usize::from(self.sizes[slot].all));
+        (len > 0).then(|| Bucket(self.read(start, start + len)))
     }
 
     /// Replaces or removes a bucket.
     pub(super) fn set(&mut self, slot: usize, bucket: Option<&Bucket>) {
         let new = bucket.map_or(&[][..], |bucket| &bucket.0);
-        let (start, end) = (self.bounds[slot] as usize, self.bounds[slot + 1] as usize);
-        self.details_len += Bucket::details_len(new);
-        self.details_len -= Bucket::details_len(&self.bytes[start..end]);
-        let (old_len, new_end) = (self.bytes.len(), start + new.len());
-        let len = old_len - end + new_end;
-        if len > old_len {
-            self.bytes.reserve_exact(size_class(len) - old_len);
-            self.bytes.resize(len, 0);
+        let (start, end) = (self.start(slot), self.start(slot + 1));
+        if start + new.len() != end {
+            let behind = self.read(end, self.start(WIDTH));
+            let len = start + new.len() + behind.len();
+            self.pieces
+                .resize_with(len.div_ceil(PIECE), || Box::new([0; PIECE]));
+            self.write(start + new.len(), &behind);
         }
-        self.bytes.copy_within(end..old_len, new_end);
-        self.bytes[start..new_end].copy_from_slice(new);
-        self.bytes.truncate(len);
-        self.bytes.shrink_to(size_class(len));
-        for bound in &mut self.bounds[slot + 1..] {
-            *bound = *bound - end as u32 + new_end as u32;
-        }
+        self.write(start, new);
+        self.sizes[slot] = bucket.map(Bucket::sizes).unwrap_or_default();
     }
 
-    /// These buckets without their details.
-    pub(super) fn lean(&self) -> Siblings {
-        let mut lean = Siblings::default();
-        lean.bytes
-            .reserve_exact(size_class(self.bytes.len() - self.details_len));
+    /// Like [`Bucket::without`] for each.
+    pub(super) fn without(&self, details: Details, needed: &[u64]) -> Siblings {
+        let mut smaller = Siblings::default();
         for slot in 0..WIDTH {
-            if let Some(bucket) = self.get(slot).and_then(Bucket::lean) {
-                lean.bytes.extend_from_slice(&bucket.0);
-            }
-            lean.bounds[slot + 1] = lean.bytes.len() as u32;
+            let bucket = self
+                .get(slot)
+                .and_then(|bucket| bucket.without(details, needed));
+            smaller.set(slot, bucket.as_ref());
         }
-        lean
+        smaller
     }
-}
 
-/// What an allocation of `len` bytes really takes: jemalloc has four sizes for each doubling.
-fn size_class(len: usize) -> usize {
-    len.next_multiple_of((len.next_power_of_two() / 8).max(16))
+    fn start(&self, slot: usize) -> usize {
+        let before = self.sizes[..slot].iter();
+        before.map(|sizes| usize::from(sizes.all)).sum()
+    }
+
+    fn read(&self, mut at: usize, end: usize) -> Vec<u8> {
+        let mut bytes = Vec::with_capacity(end - at);
+        while at < end {
+            let len = (end - at).min(PIECE - at % PIECE);
+            bytes.extend_from_slice(&self.pieces[at / PIECE][at % PIECE..][..len]);
+            at += len;
+        }
+        bytes
+    }
+
+    fn write(&mut self, mut at: usize, mut bytes: &[u8]) {
+        while !bytes.is_empty() {
+            let part;
+            (part, bytes) = bytes.split_at(bytes.len().min(PIECE - at % PIECE));
+            self.pieces[at / PIECE][at % PIECE..][..part.len()].copy_from_slice(part);
+            at += part.len();
+        }
+    }
 }

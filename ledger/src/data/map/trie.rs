@@ -28,7 +28,7 @@ pub fn update(
     old_root: &Hash,
     changes: BTreeMap<Hash, Bytes>,
 ) -> Result<(Hash, Writes), StateError> {
-    cache.make_room(changes.len());
+    cache.make_room(changes.keys());
     let leaves: Vec<Leaf<'_>> = changes
         .iter()
         .map(|(key, value)| {
@@ -36,18 +36,17 @@ pub fn update(
             Leaf::new(*key, value)
         })
         .collect();
-    cache.common.note(leaves.iter().map(|leaf| leaf.value));
     let mut pages = Pages {
         state,
         cache,
         branches: Vec::new(),
     };
     let root = match &leaves[..] {
-        [] => Ok(*old_root),
-        all => pages.change(&Place::ROOT, old_root, all, &mut ReadAhead::default()),
+        [] => *old_root,
+        all => pages.change(&Place::ROOT, old_root, all, &mut ReadAhead::default())?,
     };
     drop(leaves);
-    cache.make_room(0);
+    cache.note_update(root);
     // Sorted like the state, so that inserting them is fast.
     let mut writes: Writes = pages.branches.into_iter().flatten().collect();
     writes.extend(
@@ -55,7 +54,7 @@ pub fn update(
             .into_iter()
             .map(|(key, value)| (value_key(&key), value)),
     );
-    Ok((root?, writes))
+    Ok((root, writes))
 }
 
 /// The pages that an update creates.
@@ -90,7 +89,7 @@ impl Pages<'_> {
             return self.change_branch(place, &Branch::empty(), &leaves);
         }
         let bucket = self.cache.bucket(place, leaves.into_owned());
-        Ok(self.cache.put(place, bucket))
+        Ok(self.cache.put(place, &bucket))
     }
 
     fn change_branch(
@@ -110,7 +109,7 @@ impl Pages<'_> {
             self.branches.resize_with(level + 1, Writes::new);
         }
         self.branches[level].push((place.state_key(), branch.stored()));
-        Ok(self.cache.put(place, Page::Branch(branch)))
+        Ok(self.cache.put(place, &Page::Branch(branch)))
     }
 
     /// Merges a bucket's leaves with sorted changes. If a key is in both, the change counts.
@@ -125,11 +124,11 @@ impl Pages<'_> {
             while let Some(change) = changes.peek() {
                 // Only the whole key says whether the change replaces this leaf.
                 if leaf.is_lean && leaf.matches(&change.key) {
-                    let key = match leaf.guess(&self.cache.common, &change.key) {
-                        Some(_) => change.key,
-                        None => leaf.read(self.state, &change.key)?.0,
+                    (leaf.key, _) = match leaf.cached(&self.cache.patterns, &change.key) {
+                        Some(cached) => cached,
+                        None => leaf.read(self.state, &change.key)?,
                     };
-                    leaf = leaf.with(key, &[]);
+                    leaf.is_lean = false;
                 }
                 match changes.next_if(|change| change.key < leaf.key) {
                     Some(earlier) => merged.push(*earlier),

@@ -15,6 +15,7 @@ use crate::data::admission::{self, Admitted};
 use crate::data::chain::Chain;
 use crate::data::entry;
 use crate::encoding::canonical;
+use crate::engine::kinds;
 
 /// The field number of `Proposal.certificate`.
 const CERTIFICATE: u32 = 3;
@@ -108,6 +109,17 @@ impl Proposal {
         Some((named.log_index, Hash::from_slice(&named.hash)?))
     }
 
+    /// Keys of the map that its rules, or those of later blocks, will probably read.
+    #[doc(hidden)]
+    pub fn keys_to_read(&self) -> Vec<Hash> {
+        let keys = |entry: &Admitted| {
+            let kind = kinds::of(entry.envelope.kind())?;
+            Some((kind.reads)(&entry.envelope.subject, entry.body()))
+        };
+        let admitted = self.entries.iter().flat_map(|entry| &entry.admitted);
+        admitted.filter_map(keys).flatten().collect()
+    }
+
     /// The newest certificate that the leader had.
     pub fn certificate(&self) -> Option<&v1::Checkpoint> {
         self.fields.certificate.as_ref()
@@ -136,7 +148,37 @@ fn verify(chain: &Chain, entries: &mut [ProposedEntry], known: &dyn Fn(&Hash) ->
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
-    use crate::testing::Ledger;
+    use crate::apps::evidence;
+    use crate::apps::health_codes::code;
+    use crate::data::map::map_key;
+    use crate::testing::{self, Ledger};
+
+    #[test]
+    fn documents_and_the_codes_of_every_kind_that_lists_them_are_read_ahead() {
+        let ledger = Ledger::new();
+        let keys = |entry| {
+            Proposal::of(&ledger.chain, ledger.proposal(vec![entry]), &|_| false).keys_to_read()
+        };
+        let document = map_key(evidence::NAMESPACE, &testing::document(1).0);
+        assert_eq!(keys(ledger.evidence(1)), [document]);
+        let (codes, mut listing) = ([[1; 32], [2; 32]], 0);
+        for kind in kinds::all() {
+            let mut fields = (kind.body)().fields.iter();
+            let Some(field) = fields.find(|field| field.name == "codes") else {
+                continue;
+            };
+            let mut body = Vec::new();
+            prost::encoding::bytes::encode(field.tag, &codes.concat(), &mut body);
+            let draft = entry::Draft {
+                body: body.into(),
+                ..ledger.draft(kind.kind, &[], &())
+            };
+            let expected = codes.map(|it| map_key(code::NAMESPACE, &it));
+            assert_eq!(keys(ledger.compose(draft, testing::NOTARY, &[])), expected);
+            listing += 1;
+        }
+        assert_eq!(listing, 3);
+    }
 
     #[test]
     fn an_entrys_bytes_are_those_of_the_payload_and_what_its_message_encodes_to() {

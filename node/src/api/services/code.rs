@@ -9,6 +9,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
 use tonic::{Request, Response, Status};
 
+use super::disk_reads::answer;
 use super::reader::{Reader, hash, page_size, proven};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{invalid, unreadable};
@@ -45,11 +46,15 @@ impl CodeStatusService for CodeApi {
     ) -> Result<Response<v1::GetStatusResponse>, Status> {
         let code = request.into_inner().code;
         hash("code", &code)?;
-        let receipt = Reader::newest(&self.backend)?.map_receipt(NAMESPACE, code)?;
-        Ok(Response::new(v1::GetStatusResponse {
-            state: proven(receipt.proof.as_ref())?,
-            receipt: Some(receipt),
-        }))
+        let reader = Reader::newest(&self.backend)?;
+        answer(move || {
+            let receipt = reader.map_receipt(NAMESPACE, code.clone())?;
+            Ok(v1::GetStatusResponse {
+                state: proven(receipt.proof.as_ref())?,
+                receipt: Some(receipt),
+            })
+        })
+        .await
     }
 
     async fn batch_get_status(
@@ -66,13 +71,13 @@ impl CodeStatusService for CodeApi {
         let reader = Reader::newest(&self.backend)?;
         let key = |code: &bytes::Bytes| hash("codes", code).map(|_| map_key(NAMESPACE, code));
         let keys: Vec<_> = codes.iter().map(key).collect::<Result<_, _>>()?;
-        Ok(Response::new(v1::BatchGetStatusResponse {
-            proofs: reader
-                .view
-                .prove_many(&keys)
-                .map_err(|error| unreadable(&error))?,
-            checkpoint: Some(reader.checkpoint()),
-        }))
+        answer(move || {
+            Ok(v1::BatchGetStatusResponse {
+                proofs: reader.map_proofs(&keys)?,
+                checkpoint: Some(reader.checkpoint()),
+            })
+        })
+        .await
     }
 
     async fn get_history(

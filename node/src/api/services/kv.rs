@@ -8,6 +8,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::kv_service_server::KvService;
 use tonic::{Code, Request, Response, Status};
 
+use super::disk_reads::answer;
 use super::reader::{Reader, hash};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, reason};
@@ -24,27 +25,30 @@ pub struct KvApi {
 
 impl KvApi {
     /// Checks the name, logs the read, and then `read`s from the newest view.
-    fn read<R, T>(
+    async fn read<R: Sync, T: Send + 'static>(
         &self,
         request: &Request<R>,
         (author, name): (&[u8], &str),
-        read: impl FnOnce(Source<'_>, &Hash) -> Result<T, StateError>,
-    ) -> Result<T, Status> {
+        read: impl Fn(Source<'_>, &Hash) -> Result<T, StateError> + Send + 'static,
+    ) -> Result<Response<T>, Status> {
         hash("author", author)?;
         check_name(name)
             .map_err(|why| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, why))?;
         let key = name_hash(author, name);
         self.restricted
             .read(request, format_args!("the values under {key}"))?;
-        let reader = Reader::newest(&self.backend)?;
-        let source = Source {
-            state: &*reader.view,
-            prove: &|key| reader.view.prove(key),
-            checkpoint: reader.checkpoint(),
-            epoch_changes: reader.epoch_changes()?,
-            bodies: self.restricted.bodies(),
-        };
-        read(source, &key).map_err(errors::state)
+        let (reader, bodies) = (Reader::newest(&self.backend)?, self.restricted.bodies());
+        answer(move || {
+            let source = Source {
+                state: &*reader.view,
+                prove: &|key| reader.view.prove(key),
+                checkpoint: reader.checkpoint(),
+                epoch_changes: reader.epoch_changes()?,
+                bodies,
+            };
+            read(source, &key).map_err(errors::state)
+        })
+        .await
     }
 }
 
@@ -54,33 +58,41 @@ impl KvService for KvApi {
         &self,
         request: Request<v1::GetValueRequest>,
     ) -> Result<Response<v1::GetValueResponse>, Status> {
-        let v1::GetValueRequest { author, name } = request.get_ref();
-        let proof = self.read(&request, (author, name), |source, _| {
-            source.proof(author.clone(), name.clone(), 1)
-        })?;
-        Ok(Response::new(v1::GetValueResponse { proof: Some(proof) }))
+        let asked = request.get_ref();
+        let v1::GetValueRequest { author, name } = asked.clone();
+        self.read(&request, (&asked.author, &asked.name), move |source, _| {
+            let proof = source.proof(author.clone(), name.clone(), 1)?;
+            Ok(v1::GetValueResponse { proof: Some(proof) })
+        })
+        .await
     }
 
     async fn list_versions(
         &self,
         request: Request<v1::ListVersionsRequest>,
     ) -> Result<Response<v1::ListVersionsResponse>, Status> {
+        let asked = request.get_ref();
         let v1::ListVersionsRequest {
             author,
             name,
             from_version,
-        } = request.get_ref();
-        let mut answer = v1::ListVersionsResponse::default();
-        self.read(&request, (author, name), |source, key| {
-            match from_version {
-                0 => {
-                    answer.proof =
-                        Some(source.proof(author.clone(), name.clone(), PAGE_VERSIONS)?)
+        } = asked.clone();
+        let read = self.read(
+            &request,
+            (&asked.author, &asked.name),
+            move |source, key| {
+                let mut answer = v1::ListVersionsResponse::default();
+                match from_version {
+                    0 => {
+                        answer.proof =
+                            Some(source.proof(author.clone(), name.clone(), PAGE_VERSIONS)?)
+                    }
+                    from => answer.page = Some(source.page(key, from)?),
                 }
-                from => answer.page = Some(source.page(key, *from)?),
-            }
-            Ok(())
-        })?;
+                Ok(answer)
+            },
+        );
+        let mut answer = read.await?.into_inner();
         if answer
             .page
             .as_ref()
@@ -111,9 +123,12 @@ impl KvService for KvApi {
             .map(|it| Ok(latest_key(&hash("name_hashes", it)?)));
         let keys = keys.collect::<Result<Vec<Hash>, Status>>()?;
         let reader = Reader::newest(&self.backend)?;
-        Ok(Response::new(v1::BatchGetVersionsResponse {
-            proofs: reader.view.prove_many(&keys).map_err(errors::state)?,
-            checkpoint: Some(reader.checkpoint()),
-        }))
+        answer(move || {
+            Ok(v1::BatchGetVersionsResponse {
+                proofs: reader.map_proofs(&keys)?,
+                checkpoint: Some(reader.checkpoint()),
+            })
+        })
+        .await
     }
 }

@@ -24,6 +24,7 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::answers::Answers;
 use super::blocks::{self, Blocks};
+use super::disk_reads::answer;
 use super::equivocations;
 use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader, hash, page_size};
 use super::submit::Submission;
@@ -88,34 +89,33 @@ impl LedgerApi {
     fn core(&self) -> Result<&Core, Status> {
         Ok(&self.submission()?.core)
     }
+}
 
-    /// The leaf that a request names, if the view covers it.
-    fn leaf(&self, reader: &Reader, key: Option<Key>) -> Result<u64, Status> {
-        let size = reader.header().tree_size;
-        let covered = |leaf: u64, what: String| {
-            if leaf < size {
-                return Ok(leaf);
-            }
-            let other_nodes_hint = other_nodes_hint(self.core()?);
-            let message = format!(
-                "{what} is not covered by the newest certified checkpoint{other_nodes_hint}"
-            );
-            Err(not_found(reason::ENTRY_NOT_FOUND, message))
-        };
-        match key.ok_or_else(|| invalid("key", "entry_id or leaf_index is missing"))? {
-            Key::Leaf(leaf) => covered(leaf, format!("leaf {leaf}")),
-            Key::Id(id) => {
-                let id = hash("entry_id", &id)?;
-                let status = self.core()?.entry_status(&id).map_err(errors::state)?;
-                match status.state() {
-                    // The view can lag behind the certificate, for example while its state is rebuilt.
-                    v1::EntryState::Certified => {
-                        check_size_reached(reader, status.leaf_index + 1)?;
-                        Ok(status.leaf_index)
-                    }
-                    v1::EntryState::Committed => covered(status.leaf_index, format!("entry {id}")),
-                    _ => covered(u64::MAX, format!("entry {id}")),
+/// The leaf that a request names, if the view covers it.
+fn leaf(core: &Core, reader: &Reader, key: Option<Key>) -> Result<u64, Status> {
+    let size = reader.header().tree_size;
+    let covered = |leaf: u64, what: String| {
+        if leaf < size {
+            return Ok(leaf);
+        }
+        let other_nodes_hint = other_nodes_hint(core);
+        let message =
+            format!("{what} is not covered by the newest certified checkpoint{other_nodes_hint}");
+        Err(not_found(reason::ENTRY_NOT_FOUND, message))
+    };
+    match key.ok_or_else(|| invalid("key", "entry_id or leaf_index is missing"))? {
+        Key::Leaf(leaf) => covered(leaf, format!("leaf {leaf}")),
+        Key::Id(id) => {
+            let id = hash("entry_id", &id)?;
+            let status = core.entry_status(&id).map_err(errors::state)?;
+            match status.state() {
+                // The view can lag behind the certificate, for example while its state is rebuilt.
+                v1::EntryState::Certified => {
+                    check_size_reached(reader, status.leaf_index + 1)?;
+                    Ok(status.leaf_index)
                 }
+                v1::EntryState::Committed => covered(status.leaf_index, format!("entry {id}")),
+                _ => covered(u64::MAX, format!("entry {id}")),
             }
         }
     }
@@ -169,6 +169,7 @@ fn missing_leaf(leaf: u64) -> Status {
 }
 
 /// How a request names an entry.
+#[derive(Clone)]
 enum Key {
     Id(Bytes),
     Leaf(u64),
@@ -307,15 +308,19 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetEntryStatusRequest>,
     ) -> Result<Response<v1::GetEntryStatusResponse>, Status> {
         let id = hash("entry_id", &request.into_inner().entry_id)?;
-        let status = self.core()?.entry_status(&id).map_err(errors::state)?;
-        let awaited_cosigners = match status.state() {
-            v1::EntryState::Committed => awaited_cosigners(self.core()?, status.height),
-            _ => Vec::new(),
-        };
-        Ok(Response::new(v1::GetEntryStatusResponse {
-            awaited_cosigners,
-            status: Some(status),
-        }))
+        let core = self.core()?.clone();
+        answer(move || {
+            let status = core.entry_status(&id).map_err(errors::state)?;
+            let awaited_cosigners = match status.state() {
+                v1::EntryState::Committed => awaited_cosigners(&core, status.height),
+                _ => Vec::new(),
+            };
+            Ok(v1::GetEntryStatusResponse {
+                awaited_cosigners,
+                status: Some(status),
+            })
+        })
+        .await
     }
 
     async fn get_genesis(
@@ -363,11 +368,14 @@ impl LedgerService for LedgerApi {
         let old = request.into_inner().old_size;
         let reader = Reader::newest(&self.backend)?;
         check_size_reached(&reader, old)?;
-        let proof = (old > 0).then(|| consistency(&reader, old, reader.header().tree_size));
-        Ok(Response::new(v1::GetCheckpointResponse {
-            checkpoint: Some(reader.checkpoint()),
-            consistency: proof.transpose()?,
-        }))
+        answer(move || {
+            let proof = (old > 0).then(|| consistency(&reader, old, reader.header().tree_size));
+            Ok(v1::GetCheckpointResponse {
+                checkpoint: Some(reader.checkpoint()),
+                consistency: proof.transpose()?,
+            })
+        })
+        .await
     }
 
     async fn watch_checkpoints(
@@ -390,14 +398,16 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetEntryRequest>,
     ) -> Result<Response<v1::GetEntryResponse>, Status> {
-        let reader = Reader::newest(&self.backend)?;
-        let key = request.get_ref().key.clone();
-        let leaf = self.leaf(&reader, key.map(Key::from))?;
+        let (reader, core) = (Reader::newest(&self.backend)?, self.core()?.clone());
+        let (key, bodies) = (request.get_ref().key.clone(), self.restricted.bodies());
+        let found = answer(move || {
+            let leaf = leaf(&core, &reader, key.clone().map(Key::from))?;
+            entry(&reader, leaf, bodies)
+        });
+        let entry = found.await?.into_inner();
         self.restricted
-            .read(&request, format_args!("entry {leaf}"))?;
-        Ok(Response::new(v1::GetEntryResponse {
-            entry: Some(entry(&reader, leaf, self.restricted.bodies())?),
-        }))
+            .read(&request, format_args!("entry {}", entry.leaf_index))?;
+        Ok(Response::new(v1::GetEntryResponse { entry: Some(entry) }))
     }
 
     async fn list_entries(
@@ -443,22 +453,25 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetInclusionProofRequest>,
     ) -> Result<Response<v1::GetInclusionProofResponse>, Status> {
-        let reader = Reader::newest(&self.backend)?;
+        let (reader, core) = (Reader::newest(&self.backend)?, self.core()?.clone());
         let request = request.into_inner();
-        let leaf = self.leaf(&reader, request.key.map(Key::from))?;
-        check_size_reached(&reader, request.tree_size)?;
-        let size = match request.tree_size {
-            0 => reader.header().tree_size,
-            size if size <= leaf => {
-                let what = format!("a tree of {size} leaves has no leaf {leaf}");
-                return Err(invalid("tree_size", what));
-            }
-            size => size,
-        };
-        Ok(Response::new(v1::GetInclusionProofResponse {
-            proof: Some(inclusion(&reader, leaf, size)?),
-            checkpoint: Some(reader.checkpoint()),
-        }))
+        answer(move || {
+            let leaf = leaf(&core, &reader, request.key.clone().map(Key::from))?;
+            check_size_reached(&reader, request.tree_size)?;
+            let size = match request.tree_size {
+                0 => reader.header().tree_size,
+                size if size <= leaf => {
+                    let what = format!("a tree of {size} leaves has no leaf {leaf}");
+                    return Err(invalid("tree_size", what));
+                }
+                size => size,
+            };
+            Ok(v1::GetInclusionProofResponse {
+                proof: Some(inclusion(&reader, leaf, size)?),
+                checkpoint: Some(reader.checkpoint()),
+            })
+        })
+        .await
     }
 
     async fn batch_get_inclusion_proofs(
@@ -474,13 +487,16 @@ impl LedgerService for LedgerApi {
         }
         let reader = Reader::newest(&self.backend)?;
         let size = reader.header().tree_size;
-        for leaf in &leaves {
-            self.leaf(&reader, Some(Key::Leaf(*leaf)))?;
+        for index in &leaves {
+            leaf(self.core()?, &reader, Some(Key::Leaf(*index)))?;
         }
-        Ok(Response::new(v1::BatchGetInclusionProofsResponse {
-            proofs: inclusions(&reader, &leaves, size)?,
-            checkpoint: Some(reader.checkpoint()),
-        }))
+        answer(move || {
+            Ok(v1::BatchGetInclusionProofsResponse {
+                proofs: inclusions(&reader, &leaves, size)?,
+                checkpoint: Some(reader.checkpoint()),
+            })
+        })
+        .await
     }
 
     async fn get_consistency_proof(
@@ -497,34 +513,40 @@ impl LedgerService for LedgerApi {
         if request.new_size == 0 || request.old_size <= new {
             check_size_reached(&reader, new.max(request.old_size))?;
         }
-        Ok(Response::new(v1::GetConsistencyProofResponse {
-            proof: Some(consistency(&reader, request.old_size, new)?),
-        }))
+        answer(move || {
+            let proof = consistency(&reader, request.old_size, new)?;
+            Ok(v1::GetConsistencyProofResponse { proof: Some(proof) })
+        })
+        .await
     }
 
     async fn get_receipt(
         &self,
         request: Request<v1::GetReceiptRequest>,
     ) -> Result<Response<v1::GetReceiptResponse>, Status> {
-        let reader = Reader::newest(&self.backend)?;
-        let leaf = self.leaf(&reader, request.into_inner().key.map(Key::from))?;
-        let found = apply::read_signed(&*reader.view, leaf).map_err(errors::state)?;
-        let (entry, height) = found.ok_or_else(|| missing_leaf(leaf))?;
-        // The first certificate after the entry gives the earliest time by which it existed.
-        let first = self.core()?.first_checkpoint_of(height);
-        let checkpoint = first.map_err(errors::state)?;
-        let checkpoint = checkpoint.unwrap_or_else(|| reader.checkpoint());
-        let header = canonical::decode::<v1::Header>(&checkpoint.header);
-        let header = header.map_err(|e| errors::unreadable(&e))?;
-        Ok(Response::new(v1::GetReceiptResponse {
-            receipt: Some(v1::Receipt {
-                envelope: entry.envelope,
-                signatures: entry.signatures,
-                inclusion: Some(inclusion(&reader, leaf, header.tree_size)?),
-                checkpoint: Some(checkpoint),
-                epoch_changes: reader.epoch_changes_up_to(header.epoch)?,
-            }),
-        }))
+        let (reader, core) = (Reader::newest(&self.backend)?, self.core()?.clone());
+        let key = request.into_inner().key.map(Key::from);
+        answer(move || {
+            let leaf = leaf(&core, &reader, key.clone())?;
+            let found = apply::read_signed(&*reader.view, leaf).map_err(errors::state)?;
+            let (entry, height) = found.ok_or_else(|| missing_leaf(leaf))?;
+            // The first certificate after the entry gives the earliest time by which it existed.
+            let first = core.first_checkpoint_of(height);
+            let checkpoint = first.map_err(errors::state)?;
+            let checkpoint = checkpoint.unwrap_or_else(|| reader.checkpoint());
+            let header = canonical::decode::<v1::Header>(&checkpoint.header);
+            let header = header.map_err(|e| errors::unreadable(&e))?;
+            Ok(v1::GetReceiptResponse {
+                receipt: Some(v1::Receipt {
+                    envelope: entry.envelope,
+                    signatures: entry.signatures,
+                    inclusion: Some(inclusion(&reader, leaf, header.tree_size)?),
+                    checkpoint: Some(checkpoint),
+                    epoch_changes: reader.epoch_changes_up_to(header.epoch)?,
+                }),
+            })
+        })
+        .await
     }
 
     async fn get_block(
@@ -588,9 +610,10 @@ impl LedgerService for LedgerApi {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
         let reader = Reader::newest(&self.backend)?;
-        let receipt = reader.map_receipt(namespace, key.clone())?;
+        let (edition, asked) = (reader.header().rules_version, request.get_ref().clone());
+        let receipt = answer(move || reader.map_receipt(&asked.namespace, asked.key.clone()));
+        let receipt = receipt.await?.into_inner();
         // A proof of absence has only hashes of its neighbour, so nothing else needs withholding.
-        let edition = reader.header().rules_version;
         let is_pending =
             |proof: &v1::MapProof| rewrite::is_pending(edition, namespace, &proof.value);
         if receipt.proof.as_ref().is_some_and(is_pending) {

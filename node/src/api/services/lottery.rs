@@ -7,6 +7,7 @@ use cairn_proto::v1::lottery_service_server::LotteryService;
 use prost::Message as _;
 use tonic::{Code, Request, Response, Status};
 
+use super::disk_reads::answer;
 use super::reader::{ByteBudget, MAX_LIST_BYTES, Page, Reader, hash, page_size, proven};
 use crate::api::errors::{self, Failure, not_found, reason};
 use crate::backend::Backend;
@@ -41,12 +42,16 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::GetLotteryResponse>, Status> {
         let id = request.into_inner().lottery_id;
         hash("lottery_id", &id)?;
-        let receipt = Reader::newest(&self.backend)?.map_receipt(NAMESPACE, id)?;
-        // Unset if the lottery does not exist, which the receipt then proves.
-        Ok(Response::new(v1::GetLotteryResponse {
-            lottery: proven(receipt.proof.as_ref())?,
-            receipt: Some(receipt),
-        }))
+        let reader = Reader::newest(&self.backend)?;
+        answer(move || {
+            let receipt = reader.map_receipt(NAMESPACE, id.clone())?;
+            // Unset if the lottery does not exist, which the receipt then proves.
+            Ok(v1::GetLotteryResponse {
+                lottery: proven(receipt.proof.as_ref())?,
+                receipt: Some(receipt),
+            })
+        })
+        .await
     }
 
     async fn list_lotteries(
@@ -90,23 +95,24 @@ impl LotteryService for LotteryApi {
         let id = hash("lottery_id", &request.lottery_id)?;
         let reader = Reader::newest(&self.backend)?;
         let root = hash("map_root", &reader.header().map_root)?;
-        let proof = prove::prove_applicant(&*reader.view, &root, &id, request.serial)
-            .map_err(|e| errors::unreadable(&e))?;
-        let Some(mut proof) = proof else {
-            if prove::lottery(&*reader.view, &id)
-                .map_err(errors::state)?
-                .is_none()
-            {
-                return Err(unknown(&id));
-            }
-            let message = format!("lottery {id} has no serial {}", request.serial);
-            return Err(not_found(reason::SERIAL_NOT_FOUND, message));
-        };
-        proof.checkpoint = Some(reader.checkpoint());
-        proof.epoch_changes = reader.epoch_changes()?;
-        Ok(Response::new(v1::GetApplicantProofResponse {
-            proof: Some(proof),
-        }))
+        answer(move || {
+            let proof = prove::prove_applicant(&*reader.view, &root, &id, request.serial)
+                .map_err(|e| errors::unreadable(&e))?;
+            let Some(mut proof) = proof else {
+                if prove::lottery(&*reader.view, &id)
+                    .map_err(errors::state)?
+                    .is_none()
+                {
+                    return Err(unknown(&id));
+                }
+                let message = format!("lottery {id} has no serial {}", request.serial);
+                return Err(not_found(reason::SERIAL_NOT_FOUND, message));
+            };
+            proof.checkpoint = Some(reader.checkpoint());
+            proof.epoch_changes = reader.epoch_changes()?;
+            Ok(v1::GetApplicantProofResponse { proof: Some(proof) })
+        })
+        .await
     }
 
     async fn list_results(

@@ -7,6 +7,7 @@
 //! - `admin`, `replica_admin`: the operator's calls, on a member and on a replica.
 //! - `inbox`: drafts and other messages between institutions.
 //! - `reader`: the certified view, pages and request fields, for all reads.
+//! - `disk_reads`: how a short read waits for the disk without holding up others.
 //! - `answers`: how every stream ends when the node stops.
 
 pub mod admin;
@@ -14,6 +15,7 @@ mod answers;
 pub mod audit;
 mod blocks;
 pub mod code;
+mod disk_reads;
 mod equivocations;
 pub mod inbox;
 pub mod index;

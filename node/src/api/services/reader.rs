@@ -104,6 +104,11 @@ impl Reader {
         proof.map_err(|e| errors::unreadable(&e))
     }
 
+    /// The proofs of these hashed keys.
+    pub fn map_proofs(&self, keys: &[Hash]) -> Result<Vec<v1::MapProof>, Status> {
+        self.view.prove_many(keys).map_err(errors::state)
+    }
+
     /// A value with everything needed to verify it offline.
     pub fn map_receipt(&self, namespace: &str, key: Bytes) -> Result<v1::MapReceipt, Status> {
         Ok(v1::MapReceipt {

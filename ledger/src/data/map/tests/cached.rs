@@ -1,7 +1,11 @@
 //! The cache changes no result, stays within its size, and saves reads.
 
 use std::cell::Cell;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+use std::thread;
 
+use super::super::bucket::Details;
 use super::*;
 use crate::data::state::StateRead;
 
@@ -35,11 +39,35 @@ fn naive_proof(pairs: &Pairs, key: &Hash) -> v1::MapProof {
     proof
 }
 
-/// Drops all details, as a full cache does over time.
-fn make_lean(cache: &MapCache) {
+/// Drops these details of all leaves, as a full cache does over time.
+fn drop_all(cache: &MapCache, details: Details) {
     cache
         .shards()
-        .for_each(|mut shard| while shard.make_next_lean() {});
+        .for_each(|mut shard| while shard.drop_next(details) {});
+}
+
+fn fill(cache: &MapCache, state: &dyn StateRead, root: &Hash) {
+    while cache.fill(state, root).unwrap() {}
+}
+
+/// A value like that of a health code with a holder.
+fn code(holder: u32, sequence: u64) -> Bytes {
+    crate::encoding::canonical::encode(&v1::CodeState {
+        sequence,
+        valid_from_ms: 1_800_000_000_000 + u64::from(holder),
+        valid_until_ms: 1_900_000_000_000 + u64::from(holder),
+        holder: key(holder).to_bytes(),
+        ..Default::default()
+    })
+}
+
+fn key(number: u32) -> Hash {
+    map_key("test", &number.to_be_bytes())
+}
+
+fn codes(numbers: impl IntoIterator<Item = u32>, sequence: u64) -> Pairs {
+    let pair = |number| (key(number), code(number, sequence));
+    numbers.into_iter().map(pair).collect()
 }
 
 fn size(cache: &MapCache) -> usize {
@@ -64,11 +92,11 @@ proptest! {
         steps in prop::collection::vec((
             prop_oneof![
                 3 => prop::collection::btree_map(similar_keys(), any::<[u8; 2]>().prop_map(|it| Bytes::from(it.to_vec())), 0..25),
-                2 => prop::collection::btree_map(similar_keys(), (0_u8..3).prop_map(|it| Bytes::from(vec![it])), 0..60),
+                2 => prop::collection::btree_map(similar_keys(), (0_u32..3, 1_u64..3).prop_map(|(holder, sequence)| code(holder, sequence)), 0..60),
                 1 => pairs(120),
             ],
             prop::collection::vec(similar_keys(), 6),
-            0..7,
+            0..9,
         ), 1..8),
         bytes in prop::sample::select(vec![64, 60_000, 150_000, 400_000, 16 << 20]),
     ) {
@@ -77,8 +105,9 @@ proptest! {
         for (batch, mut asked, event) in steps {
             let disturb = || match event {
                 0 => cache.clear(),
-                1 => cache.make_room(usize::MAX),
-                2..6 => make_lean(&cache),
+                1 => cache.make_room(std::iter::repeat_n(&Hash::ZERO, usize::MAX)),
+                2..4 => drop_all(&cache, Details::Keys),
+                4..7 => drop_all(&cache, Details::Values),
                 _ => {}
             };
             asked.extend(batch.keys().take(4));
@@ -87,6 +116,9 @@ proptest! {
                 let values: Vec<_> = asked.iter().map(|key| all.get(key).cloned()).collect();
                 assert_eq!(cache.get_many(state, root, &asked), Ok(values));
                 disturb();
+                if event % 3 == 0 {
+                    fill(&cache, state, root);
+                }
                 for key in &asked {
                     assert_eq!(cache.prove(state, root, key), Ok(naive_proof(all, key)));
                 }
@@ -132,46 +164,167 @@ impl StateRead for Counted {
     }
 }
 
+impl Counted {
+    fn of(state: MemoryState) -> Counted {
+        Counted(state, 0.into(), 0.into())
+    }
+
+    /// The single reads and the scans since the last call.
+    fn reads(&self) -> (usize, usize) {
+        (self.1.take(), self.2.take())
+    }
+
+    /// The reads for the proofs of some of the first `keys` keys.
+    fn reads_for_proofs(&self, cache: &MapCache, root: &Hash, keys: u32) -> (usize, usize) {
+        self.reads();
+        for number in (0..keys).step_by(7) {
+            assert!(
+                !cache
+                    .prove(self, root, &key(number))
+                    .unwrap()
+                    .value
+                    .is_empty()
+            );
+        }
+        self.reads()
+    }
+}
+
 #[test]
-fn with_the_needed_size_a_new_key_costs_no_read_and_a_change_or_a_proof_one() {
+fn with_the_needed_size_codes_with_holders_cost_no_read_also_after_a_start() {
     const KEYS: u32 = 80_000;
     // The parts of so small a cache are filled unevenly.
-    let cache = MapCache::new(MapCache::bytes_needed(KEYS.into()) as usize / 4 * 5);
-    let (mut state, mut root) = (
-        Counted(MemoryState::default(), 0.into(), 0.into()),
-        Hash::ZERO,
-    );
-    let key = |number: u32| map_key("test", &number.to_be_bytes());
-    let mut write = |first: u32, count: u32, value: u8| {
-        let keys: Vec<Hash> = (first..first + count).map(key).collect();
+    let bytes = MapCache::bytes_needed(KEYS.into()) as usize / 10 * 11;
+    let cache = MapCache::new(bytes);
+    let (mut state, mut root) = (Counted::of(MemoryState::default()), Hash::ZERO);
+    let mut write = |pairs: Pairs| {
+        let keys = Vec::from_iter(pairs.keys().copied());
         cache.get_many(&state, &root, &keys).unwrap();
-        let pairs = keys.into_iter().map(|key| (key, vec![value; 100].into()));
         let writes;
-        (root, writes) = update(&state, &cache, &root, pairs.collect()).unwrap();
+        (root, writes) = update(&state, &cache, &root, pairs).unwrap();
         state.0.commit(writes);
-        (state.1.take(), state.2.take())
+        state.reads()
     };
     for first in (0..KEYS).step_by(2_000) {
-        assert_eq!(write(first, 2_000, 1), (0, 0));
+        assert_eq!(write(codes(first..first + 2_000, 1)), (0, 0));
     }
-    make_lean(&cache);
-    assert_eq!(write(0, 100, 2), (100, 0));
+    assert_eq!(write(codes(0..1_000, 2)), (0, 0));
+    drop_all(&cache, Details::Values);
+    assert_eq!(write(codes(0..100, 3)), (100, 0));
     for reads in [1, 0] {
         cache.prove(&state, &root, &key(700)).unwrap();
-        assert_eq!((state.1.take(), state.2.take()), (reads, 0));
-    }
-    for (all, reads) in [(KEYS as usize, 0), (1, 1), (1, 0)] {
-        cache.prefetch(&state, &root, &[key(701)], all).unwrap();
-        assert_eq!(state.1.take(), reads);
+        assert_eq!(state.reads(), (reads, 0));
+        cache.prefetch(&state, &root, &[key(701)]).unwrap();
+        assert_eq!(state.reads(), (reads, 0));
     }
     assert!(approximate_len(&state).unwrap().abs_diff(KEYS.into()) < 4_000);
 
-    let full = size(&cache);
-    cache.make_room(100_000);
-    assert_eq!(size(&cache), full);
-    cache.make_room(1_000_000);
-    cache.prove(&state, &root, &key(700)).unwrap();
-    assert!(size(&cache) < full / 5);
+    for (bytes, fits) in [(bytes, true), (bytes / 4 * 3, false), (bytes / 4, false)] {
+        let started = MapCache::new(bytes);
+        fill(&started, &state, &root);
+        let is_read = state.reads_for_proofs(&started, &root, KEYS) != (0, 0);
+        assert_eq!((started.is_complete(), is_read), (fits, !fits), "{bytes}");
+        assert!(size(&started) <= bytes);
+    }
+}
+
+#[test]
+fn memory_that_a_large_update_has_borrowed_is_filled_again_once_it_is_stored() {
+    const KEYS: u32 = 30_000;
+    let (before, old_root) = grown(&[codes(0..KEYS, 1)]);
+    let bytes = MapCache::bytes_needed(KEYS.into()) as usize / 4 * 5;
+    // 700 bytes for each change beyond the first 131,072.
+    for (lent, left) in [(0, bytes), (bytes / 3, bytes / 4 * 3), (bytes, bytes / 5)] {
+        let cache = MapCache::new(bytes);
+        fill(&cache, &before, &old_root);
+        let changes = codes((0..KEYS).step_by(5), 2);
+        let keys = Vec::from_iter(changes.keys().copied());
+        let borrow =
+            || cache.make_room((0..(1 << 17) + lent / 700).map(|at| &keys[at % keys.len()]));
+        borrow();
+        let counted = Counted::of(before.clone());
+        cache.get_many(&counted, &old_root, &keys).unwrap();
+        assert_eq!(counted.reads() == (0, 0), lent < bytes / 2, "{lent}");
+        let (root, writes) = update(&before, &cache, &old_root, changes).unwrap();
+        borrow();
+        cache.note_update(root);
+        fill(&cache, &before, &old_root);
+        assert!(size(&cache) <= left + 1_000, "{lent}");
+        assert_eq!(cache.is_complete(), lent == 0);
+
+        let mut after = Counted::of(before.clone());
+        after.0.commit(writes);
+        fill(&cache, &after, &root);
+        // A slow reader of the old state displaces nothing.
+        for number in 0..KEYS / 10 {
+            cache.prove(&before, &old_root, &key(number)).unwrap();
+        }
+        assert_eq!(
+            after.reads_for_proofs(&cache, &root, KEYS),
+            (0, 0),
+            "{lent}"
+        );
+    }
+}
+
+#[test]
+fn a_value_that_was_read_ahead_replaces_no_newer_one_and_survives_no_replaced_state() {
+    const KEYS: u32 = 1_500;
+    const BLOCKS: u32 = 75;
+    let keys = &Vec::from_iter((0..KEYS).map(key));
+    // The smaller cache has room for most leaves, but not for their values.
+    for bytes in [400_000, 16 << 20] {
+        let (cache, cold) = (&MapCache::new(bytes), MapCache::new(0));
+        let mut all = codes(0..KEYS, 1);
+        let (mut state, mut root) = grown(std::slice::from_ref(&all));
+        let published = &Mutex::new((Arc::new(state.clone()), root));
+        let (is_done, rounds) = (&AtomicBool::new(false), &AtomicUsize::new(0));
+        let read_ahead = |part: usize| {
+            while !is_done.load(Ordering::Relaxed) {
+                let (state, root) = published.lock().unwrap().clone();
+                // So that blocks overtake it.
+                thread::yield_now();
+                match part {
+                    0 => (0..64).for_each(|_| _ = cache.fill(&*state, &root).unwrap()),
+                    _ => drop(cache.get_many(&*state, &root, &keys[part * 300..]).unwrap()),
+                }
+                rounds.fetch_add(1, Ordering::Relaxed);
+            }
+        };
+        let mut apply = || {
+            for block in 0..BLOCKS {
+                let sequence = u64::from(block) + 2;
+                if block % 25 == 24 {
+                    all = codes(0..KEYS, sequence);
+                    (state, root) = grown(std::slice::from_ref(&all));
+                    cache.clear();
+                } else if block % 3 == 0 {
+                    drop_all(cache, Details::Values);
+                }
+                let changes = codes((block % 7..KEYS).step_by(7), sequence + 1_000);
+                let read = Vec::from_iter(changes.keys().copied());
+                let values = read.iter().map(|key| all.get(key).cloned()).collect();
+                assert_eq!(cache.get_many(&state, &root, &read), Ok(values));
+                let updated = update(&state, cache, &root, changes.clone());
+                assert_eq!(updated, update(&state, &cold, &root, changes.clone()));
+                let writes;
+                (root, writes) = updated.unwrap();
+                state.commit(writes);
+                all.extend(changes);
+                *published.lock().unwrap() = (Arc::new(state.clone()), root);
+            }
+            assert_eq!(root, naive(&all));
+        };
+        thread::scope(|scope| {
+            for part in 0..3 {
+                scope.spawn(move || read_ahead(part));
+            }
+            let applied = scope.spawn(&mut apply).join();
+            is_done.store(true, Ordering::Relaxed);
+            applied.unwrap();
+        });
+        assert!(rounds.load(Ordering::Relaxed) > 0);
+    }
 }
 
 #[test]
@@ -179,7 +332,7 @@ fn buckets_that_are_needed_together_cost_one_scan_for_their_branch() {
     // These have 256 branches with buckets below them.
     let mut all = hashed(30_000);
     let (state, root) = grown(std::slice::from_ref(&all));
-    let state = Counted(state, 0.into(), 0.into());
+    let state = Counted::of(state);
     let keys: Vec<Hash> = all.keys().step_by(10).copied().collect();
     let values = keys.iter().map(|key| all.get(key).cloned()).collect();
     let found = MapCache::new(16 << 20).get_many(&state, &root, &keys);
@@ -211,7 +364,7 @@ fn damage_below_a_cache_is_an_error_and_is_not_kept() {
             let cache = MapCache::new(1 << 20);
             if damaged == value_key(&key) {
                 cache.prove(&whole, &root, &key).unwrap();
-                make_lean(&cache);
+                drop_all(&cache, Details::Values);
             }
             let (mut pairs, mut state) = (whole.pairs().clone(), MemoryState::default());
             pairs.remove(&damaged);
@@ -226,37 +379,4 @@ fn damage_below_a_cache_is_an_error_and_is_not_kept() {
             );
         }
     }
-}
-
-#[test]
-fn a_value_that_many_keys_have_is_not_read_and_is_taken_for_no_other() {
-    // Its table has so few slots that unique values get guesses, too.
-    let cache = MapCache::new(1 << 20);
-    let value =
-        |number: u32| Bytes::from(if number < 900 { number % 3 } else { number }.to_string());
-    let key = |number: u32| map_key("test", &number.to_be_bytes());
-    let all: Pairs = (0..1_000)
-        .map(|number| (key(number), value(number)))
-        .collect();
-    let mut state = Counted(MemoryState::default(), 0.into(), 0.into());
-    let (root, writes) = update(&state, &cache, &Hash::ZERO, all.clone()).unwrap();
-    state.0.commit(writes);
-    make_lean(&cache);
-    for number in 850..1_000 {
-        assert_eq!(
-            cache.prove(&state, &root, &key(number)),
-            Ok(naive_proof(&all, &key(number)))
-        );
-        assert_eq!(
-            cache.get_many(&state, &root, &[key(number)]),
-            Ok(vec![Some(value(number))])
-        );
-        assert_eq!(state.1.take(), usize::from(number >= 900), "{number}");
-    }
-    let changes: Pairs = (0..100).map(|number| (key(number), "new".into())).collect();
-    let (root, _) = update(&state, &cache, &root, changes.clone()).unwrap();
-    assert_eq!(
-        (root, state.1.take()),
-        (naive(&all.into_iter().chain(changes).collect()), 0)
-    );
 }

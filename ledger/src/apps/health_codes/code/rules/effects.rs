@@ -150,7 +150,6 @@ pub(super) fn compute(
     last: &v1::StatusChunk,
 ) -> Result<Effects, RuleError> {
     let (order, now_ms) = (order_of(state)?, ctx.timestamp_ms);
-    ctx.make_room(order.count as usize);
     let chunks = chunks(ctx.state, state, last)?;
     let changes = changes(&chunks);
     let leaf = |change: &Change<'_>| change_leaf(change.code, change.expected);
@@ -160,6 +159,7 @@ pub(super) fn compute(
         RejectReason::OrderMismatch,
     )?;
     drop(leaves);
+    ctx.make_room(changes.iter().map(|change| &change.key));
     let mut changed = Vec::with_capacity(changes.len());
     let mut replaced = Vec::with_capacity(changes.len());
     let (mut rejected, mut ends_early) = (Vec::new(), false);

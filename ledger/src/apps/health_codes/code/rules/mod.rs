@@ -17,6 +17,8 @@ mod recognition;
 mod regions;
 mod renewal;
 
+use bytes::Bytes;
+use cairn_proto::schema::Described;
 use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
 use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key};
@@ -29,7 +31,7 @@ use crate::runtime::rejection::{
     Decided, Rejection, RuleError, require, require_field, require_with,
 };
 use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, decode_body, kind, no_approvals};
+use crate::runtime::rule::{Kind, decode_body, kind, named_field, no_approvals};
 
 #[doc(hidden)]
 pub use appeals::Filer;
@@ -55,11 +57,14 @@ pub const MAX_TEXT: usize = 500;
 pub(crate) static KINDS: [Kind; 13] = [
     kind!(CodeIssue: CodeIssue, Restricted => issue::issue)
         .bulk()
+        .reading(|_, body| listed_keys::<v1::CodeIssue>(body))
         .erasable(),
     // Restricted like its chunks, although the map shows the order to everybody.
     kind!(StatusOrder: StatusOrder, Restricted => orders::order),
     kind!(StatusChunk: StatusChunk, Restricted, about order_id => orders::chunk)
         .bulk()
+        // Other entries wait for the block of the last chunk, which reads the codes of all.
+        .reading(|_, body| listed_keys::<v1::StatusChunk>(body))
         .erasable()
         .admitted_by(orders::admit_chunk)
         .explained(&effects::CODE_REASONS, effects::explain_rejected),
@@ -68,6 +73,7 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(RegionRule: RegionRule, Public => regions::set),
     kind!(CheckIn: CheckIn, Restricted => check_ins::record)
         .bulk()
+        .reading(|_, body| listed_keys::<v1::CheckIn>(body))
         .erasable(),
     kind!(Appeal: Appeal, Restricted, about order_id => appeals::appeal)
         .erasable_since(edition::ERASABLE_APPEALS),
@@ -166,6 +172,12 @@ fn codes_of(bytes: &[u8]) -> Result<&[[u8; 32]], Rejection> {
 fn keys_of(codes: &[[u8; 32]]) -> Vec<Hash> {
     let key = |code: &[u8; 32]| map::map_key(NAMESPACE, code);
     codes.iter().map(key).collect()
+}
+
+/// The map keys of the codes that a body lists.
+fn listed_keys<M: Described>(body: &Bytes) -> Vec<Hash> {
+    let codes = named_field(M::schema(), Some("codes"), body);
+    keys_of(codes.as_chunks().0)
 }
 
 fn text(text: &str) -> bool {

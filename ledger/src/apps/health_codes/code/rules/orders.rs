@@ -203,8 +203,6 @@ pub(super) fn chunk(
         }
         Some(effects)
     } else {
-        // Other entries wait for the block of the last chunk, so the earlier blocks do its reads.
-        ctx.prefetch(&keys_of(codes), order.count as usize)?;
         None
     };
 

@@ -1,9 +1,13 @@
 //! Measures a ledger with the health codes of a city, with the ordinary commands.
 //!
-//! Of more than three members, the last one starts at the end, with an empty folder.
+//! Every code has a holder, and a tenth have had an order. `day` measures the daily work at a million codes, and again
+//! with all. Of more than three members, the last one starts at the end, with an empty folder.
+
+mod day;
 
 use std::cell::Cell;
 use std::ffi::OsString;
+use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -11,8 +15,6 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use serde_json::Value;
 
-use super::cpu;
-use super::load::Load;
 use super::replica::{CATCH_UP, certified_height};
 use super::usage::{self, Step, Usage};
 use crate::harness::cairn::{Field, args};
@@ -38,16 +40,11 @@ struct City<'a> {
     issued: usize,
     /// At most a million random ones of the issued codes.
     sample: Vec<String>,
+    /// Codes that the newest order has made yellow.
+    yellow: Vec<String>,
     rng: Rng,
     /// How long status proofs are asked for.
     time: Duration,
-}
-
-/// What is compared between the first million and the whole city.
-struct Day {
-    order_seconds: f64,
-    /// Status proofs per second, of a member and of a replica.
-    proofs: [f64; 2],
 }
 
 pub async fn run(
@@ -80,32 +77,23 @@ pub async fn run(
         members,
         issued: 0,
         sample: Vec::new(),
+        yellow: Vec::new(),
         rng: Rng::new(0),
         time,
     };
 
     usage::print_header(city.cluster).await?;
-    let first = city.issue(codes).await?;
-    let small = city.day(replica).await?;
-    if city.issued < codes {
+    city.grow(codes.min(MILLION)).await?;
+    let mut days = vec![city.day(replica).await?];
+    if codes > MILLION {
         city.remove(replica).await?;
-        let mut last = first;
-        while city.issued < codes {
-            last = city.issue(codes).await?;
-        }
-        let large = city.day(replica).await?;
-        println!(
-            "\nagainst the first million: processor time for a code {:.2}, time of the order {:.2}, \
-             proofs of a member {:.2} and of a replica {:.2}\n",
-            last / first,
-            large.order_seconds / small.order_seconds,
-            large.proofs[0] / small.proofs[0],
-            large.proofs[1] / small.proofs[1]
-        );
+        city.grow(codes).await?;
+        days.push(city.day(replica).await?);
     }
+    day::print(&days);
     usage::print_tables(city.cluster)?;
     city.largest_order(replica).await?;
-    city.restarts().await?;
+    city.kill().await?;
     city.backups().await?;
     match late {
         Some(late) => city.join(late).await,
@@ -114,33 +102,67 @@ pub async fn run(
 }
 
 impl City<'_> {
-    /// Issues the next million, and returns a node's processor time for each code.
-    async fn issue(&mut self, all: usize) -> anyhow::Result<f64> {
-        let (count, file) = (
-            MILLION.min(all - self.issued),
-            self.scene.layout.codes("new.csv"),
+    /// Issues codes until there are so many, and makes a tenth of them yellow.
+    async fn grow(&mut self, all: usize) -> anyhow::Result<()> {
+        while self.issued < all {
+            let count = MILLION.min(all - self.issued);
+            let step = Step::begin(self.cluster, &self.members).await?;
+            let mut codes = self.issue(count).await?;
+            let name = format!("issue up to {}", thousands(self.issued as u64));
+            step.end(self.cluster, &name, "").await?;
+            // Codes are random, so these are anywhere in the map.
+            codes.truncate(count.div_ceil(10));
+            let order = self.scene.order(&Order::of("yellow", self.list(&codes)?));
+            self.scene.cairn.run(order).await?;
+            self.yellow = codes;
+        }
+        Ok(())
+    }
+
+    /// Issues codes for so many further people.
+    async fn issue(&mut self, count: usize) -> anyhow::Result<Vec<String>> {
+        let layout = &self.scene.layout;
+        let (people, out) = (layout.codes("people.csv"), layout.codes("new.csv"));
+        let mut list = "id_card\n".to_owned();
+        for number in self.issued..self.issued + count {
+            writeln!(list, "E{number:08}")?;
+        }
+        fs::write(&people, list)?;
+        let key = layout.key("authority");
+        let mut command = args!["code", "issue", "--key", key, "--region", REGION];
+        command.extend(args![
+            "--holders",
+            people,
+            "--valid-days",
+            "30",
+            "--out",
+            &out
+        ]);
+        self.scene.cairn.run(command).await?;
+        let codes = code_files::read(&out)?;
+        fs::remove_file(out)?;
+        ensure!(
+            codes.len() == count,
+            "{} of {count} codes were issued",
+            codes.len()
         );
-        let step = Step::begin(self.cluster, &self.members).await?;
-        self.scene
-            .cairn
-            .run(self.scene.issuing(&file, count))
-            .await?;
-        let name = format!("issue up to {}", thousands((self.issued + count) as u64));
-        let usage = step.end(self.cluster, &name, "").await?;
         // Reservoir sampling.
-        for code in code_files::read(&file)? {
+        for code in &codes {
             self.issued += 1;
+            let at = self.rng.below(self.issued as u64) as usize;
             if self.sample.len() < MILLION {
-                self.sample.push(code);
-            } else if let Some(old) = self
-                .sample
-                .get_mut(self.rng.below(self.issued as u64) as usize)
-            {
-                *old = code;
+                self.sample.push(code.clone());
+            } else if let Some(old) = self.sample.get_mut(at) {
+                old.clone_from(code);
             }
         }
-        fs::remove_file(file)?;
-        Ok(usage.cpu_seconds / count as f64)
+        Ok(codes)
+    }
+
+    /// A new file with these codes.
+    fn list(&self, codes: &[String]) -> anyhow::Result<PathBuf> {
+        let file = self.scene.layout.codes(&format!("{}.csv", self.rng.next()));
+        code_files::write(&file, codes).map(|()| file)
     }
 
     /// A new file with at most `count` random codes, in random order, and their number.
@@ -148,53 +170,31 @@ impl City<'_> {
         for at in 1..self.sample.len() {
             self.sample.swap(at, self.rng.below(at as u64 + 1) as usize);
         }
-        let file = self.scene.layout.codes(&format!("{}.csv", self.rng.next()));
         let count = count.min(self.sample.len());
-        code_files::write(&file, &self.sample[..count])?;
-        Ok((file, count))
+        Ok((self.list(&self.sample[..count])?, count))
     }
 
-    /// An order, its check-ins, and status proofs. The replica keeps running.
-    async fn day(&mut self, replica: u64) -> anyhow::Result<Day> {
-        let (file, count) = self.choose(DISTRICT.min(self.issued / 2))?;
-        let order = self.order(&file, count).await?;
-        let key = self.scene.layout.key("station");
-        let command = args![
-            "code", "check-in", "--key", key, "--region", REGION, "--from", file
-        ];
-        let (answer, _) = self.beside_documents("check-in of these", command).await?;
-        Field(&answer, "counted").is(count)?;
-        let of_member = self.proofs(None).await?;
-
-        let height = certified_height(self.cluster).await?;
-        let step = Step::begin(self.cluster, &[replica]).await?;
-        self.cluster.spawn(replica)?;
-        self.cluster
-            .replica_caught_up(replica, height, CATCH_UP)
-            .await?;
-        step.end(self.cluster, "empty replica, until ready", "")
-            .await?;
-        Ok(Day {
-            order_seconds: order.seconds,
-            proofs: [of_member, self.proofs(Some(replica)).await?],
-        })
-    }
-
-    async fn order(&self, file: &Path, count: usize) -> anyhow::Result<Usage> {
+    /// An order for at most so many random codes, and the longest wait of a document.
+    async fn order(&mut self, count: usize) -> anyhow::Result<(Usage, f64)> {
+        let (file, count) = self.choose(count)?;
         let name = format!("order of {} codes", thousands(count as u64));
-        let command = self.scene.order(&Order::of("yellow", file.to_owned()));
-        let (answer, usage) = self.beside_documents(&name, command).await?;
+        let mut command = self.scene.order(&Order::of("yellow", file));
+        command.extend(args!["--timeout", "600"]);
+        let (answer, usage, waited) = self.beside_documents(&name, command).await?;
         Field(&answer, "count").is(count)?;
-        Ok(usage)
+        self.yellow = self.sample[..count].to_vec();
+        Ok((usage, waited))
     }
 
-    /// Runs a command, and meanwhile records one document after another, until it is certified.
+    /// Runs a command, and meanwhile records one document after another, until it is certified. Also returns the
+    /// longest time that one has taken.
     async fn beside_documents(
         &self,
         name: &str,
         command: Vec<OsString>,
-    ) -> anyhow::Result<(Value, Usage)> {
+    ) -> anyhow::Result<(Value, Usage, f64)> {
         let is_done = Cell::new(false);
+        self.drop_page_cache()?;
         let step = Step::begin(self.cluster, &self.members).await?;
         let work = async {
             let answer = self.scene.cairn.run(command).await?;
@@ -211,7 +211,12 @@ impl City<'_> {
         };
         let ((answer, usage), longest) = tokio::try_join!(work, documents)?;
         usage.print(name, &format!("a document waited {longest:.1} s"));
-        Ok((answer, usage))
+        Ok((answer, usage, longest))
+    }
+
+    /// A node with a memory limit has few of its files in the system's cache.
+    fn drop_page_cache(&self) -> anyhow::Result<()> {
+        drop_cached(self.scene.layout.root())
     }
 
     async fn document(&self) -> anyhow::Result<Duration> {
@@ -224,40 +229,9 @@ impl City<'_> {
         Ok(self.scene.cairn.timed(command).await?.took)
     }
 
-    /// Status proofs per second on one processor, of the leader or a replica.
-    async fn proofs(&mut self, replica: Option<u64>) -> anyhow::Result<f64> {
-        let (file, _) = self.choose(MILLION)?;
-        // All nodes will share the processor, so their compactions would count against the one that answers.
-        for id in self.members.iter().chain(&replica) {
-            cpu::time_when_idle(self.cluster.pid(*id).as_slice()).await;
-        }
-        let mut load = Load::for_codes(&self.scene, self.cluster, &file).await?;
-        let (mut asked, mut name) = (load.node.raft_id, "status proofs of a member");
-        if let Some(replica) = replica {
-            let pid = self.cluster.pid(replica).context("the replica ended")?;
-            load.cpus[0].pin_process(pid)?;
-            load.ask_replica(self.cluster.replica_ports(replica).grpc, pid);
-            (asked, name) = (replica, "status proofs of a replica");
-        }
-        let step = Step::begin(self.cluster, &[asked]).await?;
-        let rate = load
-            .together(vec![load.saturating(false)], self.time)
-            .await?
-            .rate();
-        step.end(
-            self.cluster,
-            name,
-            &format!("{} a second", thousands(rate as u64)),
-        )
-        .await?;
-        load.unpin()?;
-        Ok(rate)
-    }
-
     async fn largest_order(&mut self, replica: u64) -> anyhow::Result<()> {
-        let (file, count) = self.choose(MILLION)?;
         let step = Step::begin(self.cluster, &[replica]).await?;
-        self.order(&file, count).await?;
+        self.order(MILLION).await?;
         let height = certified_height(self.cluster).await?;
         let status = self
             .cluster
@@ -274,26 +248,21 @@ impl City<'_> {
         Ok(fs::remove_dir_all(self.scene.layout.node_data(replica))?)
     }
 
-    /// Each restart follows an order, which has changed most of the map's pages.
-    async fn restarts(&mut self) -> anyhow::Result<()> {
+    async fn follower(&mut self) -> anyhow::Result<u64> {
         let leader = self.cluster.leader().await?;
         let follower = self.members.iter().find(|id| **id != leader);
-        let follower = *follower.context("there is no other member")?;
-        for (is_killed, name) in [(true, "start after kill -9"), (false, "start after a stop")] {
-            let (file, count) = self.choose(DISTRICT.min(self.issued / 2))?;
-            self.order(&file, count).await?;
-            self.cluster.wait_for_newest().await?;
-            let height = certified_height(self.cluster).await?;
-            if is_killed {
-                self.cluster.kill(follower)?;
-            } else {
-                let code = self.cluster.stop(follower).await?;
-                ensure!(code == Some(0), "node {follower} stopped with {code:?}");
-            }
-            self.start(follower, height, name).await?;
-            self.document().await?;
-        }
-        Ok(())
+        follower.copied().context("there is no other member")
+    }
+
+    /// It follows the largest order, which has changed most of the map's pages.
+    async fn kill(&mut self) -> anyhow::Result<()> {
+        let follower = self.follower().await?;
+        self.cluster.wait_for_newest().await?;
+        let height = certified_height(self.cluster).await?;
+        self.cluster.kill(follower)?;
+        self.drop_page_cache()?;
+        self.start(follower, height, "start after kill -9").await?;
+        self.document().await.map(drop)
     }
 
     async fn start(&mut self, member: u64, height: u64, name: &str) -> anyhow::Result<()> {
@@ -327,4 +296,23 @@ impl City<'_> {
         let height = certified_height(self.cluster).await?;
         self.start(late, height, "empty member, until ready").await
     }
+}
+
+/// Drops the databases' files below `folder` from the page cache. Nodes may delete some meanwhile.
+fn drop_cached(folder: &Path) -> anyhow::Result<()> {
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let path = entry.path();
+        if path.is_dir() {
+            drop_cached(&path)?;
+        } else if path
+            .extension()
+            .is_some_and(|it| it == "sst" || it == "log")
+            && let Ok(file) = fs::File::open(&path)
+        {
+            // The system drops only what it has written.
+            file.sync_data()?;
+            rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed)?;
+        }
+    }
+    Ok(())
 }
