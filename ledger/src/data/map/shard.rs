@@ -189,12 +189,14 @@ impl Shard {
 
     /// Drops values to get below `limit`, but not those of the keys with the sorted prefixes `needed`.
     pub(super) fn lend(&mut self, limit: usize, needed: &[u64]) {
-        let mut from = 0;
+        // Freed at the end. The allocator would otherwise reuse some of their pieces at once, and return no page.
+        let (mut from, mut replaced) = (0, Vec::new());
         while self.bytes() > limit
             && let Some(&place) = self.places.range(from..).next()
         {
             self.change(place, |entry| {
-                entry.buckets = entry.buckets.without(Details::Values, needed)
+                let smaller = entry.buckets.without(Details::Values, needed);
+                replaced.push(mem::replace(&mut entry.buckets, smaller));
             });
             from = place + 1;
         }
