@@ -77,18 +77,18 @@ test("the hall sees every stage as it happens, also when the node behind the scr
   await page.locator(".list a").first().click();
   await page.waitForSelector(".hall");
   const seen = new Set();
-  let dead = false;
+  // The demo does not wait for its audience, so no later moment is certain to be seen.
+  await hall.route(`${first}/**`, (route) => route.abort());
+  let hasPicture = false;
   for (; !seen.has("公证处确认"); await page.waitForTimeout(100)) {
     if (net.demo.exitCode) await net.done;
     const done = await page.locator(".steps .done strong").allTextContents();
     done.forEach((step) => seen.add(step));
-    if (!dead && (await page.locator(".contributors .given").count()) > 0) {
+    if (!hasPicture && (await page.locator(".contributors .given").count()) > 0) {
       await picture(page, "hall");
-      dead = true;
-      await hall.route(`${first}/**`, (route) => route.abort());
+      hasPicture = true;
     }
   }
-  assert.ok(dead, "the screen never showed a contribution, so its node was not cut off");
   assert.deepEqual([...seen], ["登记", "锁定名单", "提交随机数", "摇号并公布", "公证处确认"]);
   await page.locator(".winners li").nth(23).waitFor();
   await shot(page, "hall-certified");

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use cairn_consensus::backup::{self, StageError};
 use cairn_consensus::stopped::Stopped;
-use cairn_consensus::{Core, Meter, StartError, StopCause, fsck};
+use cairn_consensus::{Core, DataError, Meter, StartError, StopCause, fsck};
 use cairn_ledger::epochs::{NodeKeys, Standing};
 use cairn_ledger::members;
 use cairn_proto::v1;
@@ -196,6 +196,9 @@ impl Storm {
         );
         let lock = ledger.lock_backup()?;
         let (core, versions) = (world.core(id), ledger.clone());
+        // A repair discards the snapshots. Until the next one, an erased body prevents a rebuild.
+        let lacks_base = self.mechanisms.has(Mechanism::SelfRepair)
+            && ledger.snapshots().is_ok_and(|all| all.is_empty());
         let finish = move |staged: Result<_, StageError>, certified| match staged {
             Ok(certificate) => {
                 let Some(state) = ledger.take_backup() else {
@@ -204,6 +207,7 @@ impl Storm {
                 erased_bytes_are_gone::check_backup(&world, id, &state, certified);
                 *locked(&newest) = Some((certificate, state));
             }
+            Err(StageError::Io(DataError::Unsuitable(_))) if lacks_base => {}
             Err(StageError::Io(error)) if !world.is_damaged(id) => {
                 world.notes.violation(BACKUP, format!("{id}: {error}"))
             }
