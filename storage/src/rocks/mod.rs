@@ -24,8 +24,8 @@
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
 //! `small_tables` (merging them), `priority` (of compactions), `checksums` (of whole files),
 //! `unreadable` (bad sectors), `read_only` (opening without a change), `replace` (the files of a Raft log),
-//! `files` (durable small files), `open` (closing before the process exits), `cache_only` (reads that do not
-//! wait for the disk).
+//! `files` (durable small files), `open` (closing before the process exits), `reader` (reads and snapshots),
+//! `cache_only` (reads that do not wait for the disk).
 
 #![expect(
     clippy::disallowed_methods,
@@ -45,6 +45,7 @@ mod memory;
 mod open;
 mod priority;
 mod read_only;
+mod reader;
 mod records;
 mod replace;
 mod small_tables;
@@ -52,17 +53,14 @@ mod tail_marker;
 mod unreadable;
 mod wal_gaps;
 
-use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
-use std::thread;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use rocksdb::statistics::{StatsLevel, Ticker};
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType,
-    DBPinnableSlice, DBRecoveryMode, DataBlockIndexType, ErrorKind, Options, ReadOptions, ReadTier,
-    WriteBatch, WriteOptions,
+    DBRecoveryMode, DataBlockIndexType, Options, WriteBatch, WriteOptions,
 };
 
 pub use self::cache_only::{from_memory, needs_disk};
@@ -74,9 +72,10 @@ pub use self::memory::Memory;
 use self::open::{Access, OpenDb};
 pub use self::open::{files_in_use, wait_until_closed};
 pub use self::read_only::StoppedState;
+use self::reader::RocksSnapshot;
 pub use self::replace::replace_raft_log;
 use self::tail_marker::TailMarker;
-use crate::disk::{self, Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
+use crate::disk::{Activity, Batch, Disk, DiskError, DiskRead, Durability, Op};
 
 /// Bounds the table readers that stay open, and with them file handles and memory.
 const MAX_OPEN_FILES: i32 = 512;
@@ -111,12 +110,6 @@ const TABLE_FOR_EACH_KIND: &str =
 /// values overlaps most of the next level, and moving it down rewrites all of that. Each deeper level
 /// doubles the size, which keeps the number of files low.
 const TABLE_BYTES: u64 = 16 << 20;
-/// The largest number of values in one read, which holds all their blocks in memory. Larger
-/// requests are split, and their blocks are not cached.
-const READ_AT_ONCE: usize = 1_024;
-/// RocksDB reads one block after another. From so many keys on, as in a large order, several threads read.
-const PARALLEL_FROM: usize = 5_000;
-const READS_IN_FLIGHT: usize = 16;
 /// RocksDB's own text log, per file; two are kept.
 const INFO_LOG_BYTES: usize = 4 << 20;
 /// The one column family.
@@ -277,37 +270,6 @@ impl RocksDisk {
         let marker = self.marker.as_ref()?;
         Some(marker.lock().unwrap_or_else(PoisonError::into_inner))
     }
-
-    fn reader(&self) -> Reader<'_> {
-        Reader {
-            db: &self.db,
-            path: &self.path,
-            snapshot: None,
-        }
-    }
-}
-
-impl DiskRead for RocksDisk {
-    fn get(&self, key: &[u8]) -> Result<Option<Bytes>, DiskError> {
-        self.reader().get(key)
-    }
-
-    fn multi_get(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, DiskError> {
-        self.reader().multi_get(keys)
-    }
-
-    fn scan(
-        &self,
-        prefix: &[u8],
-        from: &[u8],
-        limit: Limit,
-    ) -> Result<Vec<(Bytes, Bytes)>, DiskError> {
-        self.reader().scan(prefix, from, limit)
-    }
-
-    fn last(&self, prefix: &[u8]) -> Result<Option<(Bytes, Bytes)>, DiskError> {
-        self.reader().last(prefix)
-    }
 }
 
 impl Disk for RocksDisk {
@@ -364,11 +326,7 @@ impl Disk for RocksDisk {
     }
 
     fn snapshot(&self) -> Result<Arc<dyn DiskRead>, DiskError> {
-        let cell = SnapshotCell::new(Arc::clone(&self.db), |db| db.snapshot());
-        Ok(Arc::new(RocksSnapshot {
-            cell,
-            path: self.path.clone(),
-        }))
+        Ok(Arc::new(RocksSnapshot::of(self)))
     }
 
     fn checkpoint(&self, path: &Path) -> Result<(), DiskError> {
@@ -430,197 +388,6 @@ impl Disk for RocksDisk {
     }
 }
 
-type DbSnapshot<'a> = rocksdb::Snapshot<'a>;
-
-self_cell::self_cell!(
-    struct SnapshotCell {
-        owner: Arc<OpenDb>,
-        #[covariant]
-        dependent: DbSnapshot,
-    }
-);
-
-/// A snapshot that keeps its database open.
-struct RocksSnapshot {
-    cell: SnapshotCell,
-    path: PathBuf,
-}
-
-impl RocksSnapshot {
-    fn reader(&self) -> Reader<'_> {
-        Reader {
-            db: self.cell.borrow_owner(),
-            path: &self.path,
-            snapshot: Some(self.cell.borrow_dependent()),
-        }
-    }
-}
-
-impl DiskRead for RocksSnapshot {
-    fn get(&self, key: &[u8]) -> Result<Option<Bytes>, DiskError> {
-        self.reader().get(key)
-    }
-
-    fn multi_get(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, DiskError> {
-        self.reader().multi_get(keys)
-    }
-
-    fn scan(
-        &self,
-        prefix: &[u8],
-        from: &[u8],
-        limit: Limit,
-    ) -> Result<Vec<(Bytes, Bytes)>, DiskError> {
-        self.reader().scan(prefix, from, limit)
-    }
-
-    fn last(&self, prefix: &[u8]) -> Result<Option<(Bytes, Bytes)>, DiskError> {
-        self.reader().last(prefix)
-    }
-}
-
-/// Reads of the database or of a snapshot.
-struct Reader<'a> {
-    db: &'a DB,
-    path: &'a Path,
-    snapshot: Option<&'a DbSnapshot<'a>>,
-}
-
-impl Reader<'_> {
-    fn options(&self) -> ReadOptions {
-        let mut options = ReadOptions::default();
-        if let Some(snapshot) = self.snapshot {
-            options.set_snapshot(snapshot);
-        }
-        if cache_only::is_on() {
-            options.set_read_tier(ReadTier::BlockCache);
-        }
-        options
-    }
-
-    fn failed(&self, error: &rocksdb::Error) -> DiskError {
-        match error.kind() {
-            ErrorKind::Incomplete if cache_only::is_on() => cache_only::missed(),
-            _ => disk_error("reading", self.path, error),
-        }
-    }
-
-    fn get(&self, key: &[u8]) -> Result<Option<Bytes>, DiskError> {
-        self.db
-            .get_pinned_opt(key, &self.options())
-            .map(|found| found.map(copied))
-            .map_err(|error| self.failed(&error))
-    }
-
-    fn multi_get(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, DiskError> {
-        if cache_only::is_on() {
-            // These end at the first key that needs a file.
-            return keys.iter().map(|key| self.get(key)).collect();
-        }
-        // Thousands of keys are in thousands of blocks, which would evict the blocks that single
-        // reads need. Allocating new memory for them also costs more than reading the blocks.
-        let is_cached = keys.len() < READ_AT_ONCE;
-        if keys.len() < PARALLEL_FROM {
-            return self.read_together(keys, is_cached);
-        }
-        thread::scope(|scope| {
-            let parts = keys.chunks(keys.len().div_ceil(READS_IN_FLIGHT));
-            let threads = Vec::from_iter(
-                parts.map(|part| scope.spawn(|| self.read_together(part, is_cached))),
-            );
-            let mut values = Vec::with_capacity(keys.len());
-            for thread in threads {
-                values.extend(thread.join().unwrap_or_else(|panic| resume_unwind(panic))?);
-            }
-            Ok(values)
-        })
-    }
-
-    fn read_together(
-        &self,
-        keys: &[Vec<u8>],
-        is_cached: bool,
-    ) -> Result<Vec<Option<Bytes>>, DiskError> {
-        let Some(family) = self.db.cf_handle(COLUMN_FAMILY) else {
-            return Err(DiskError::Unsupported {
-                what: "default column family",
-            });
-        };
-        let mut options = self.options();
-        options.fill_cache(is_cached);
-        let sorted = keys.is_sorted();
-        let mut values = Vec::with_capacity(keys.len());
-        for keys in keys.chunks(READ_AT_ONCE) {
-            let found = self
-                .db
-                .batched_multi_get_cf_opt(family, keys, sorted, &options);
-            let found: Vec<Option<DBPinnableSlice<'_>>> = found
-                .into_iter()
-                .collect::<Result<_, _>>()
-                .map_err(|error| self.failed(&error))?;
-            // One allocation for all values.
-            let len = found.iter().flatten().map(|value| value.len()).sum();
-            let mut all = BytesMut::with_capacity(len);
-            values.extend(found.into_iter().map(|value| {
-                value.map(|value| {
-                    all.extend_from_slice(&value);
-                    all.split().freeze()
-                })
-            }));
-        }
-        Ok(values)
-    }
-
-    fn scan(
-        &self,
-        prefix: &[u8],
-        from: &[u8],
-        limit: Limit,
-    ) -> Result<Vec<(Bytes, Bytes)>, DiskError> {
-        let mut found = Vec::new();
-        let mut bytes = 0usize;
-        let mut iterator = self.iterator(prefix);
-        iterator.seek(from.max(prefix));
-        while let Some((key, value)) = iterator.item() {
-            let next = key.len() + value.len();
-            if !key.starts_with(prefix) || limit.is_reached(found.len(), bytes, next) {
-                return Ok(found);
-            }
-            bytes += next;
-            found.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
-            iterator.next();
-        }
-        // An iterator also ends after a read error, which is not the end of the data.
-        match iterator.status() {
-            Ok(()) => Ok(found),
-            Err(error) => Err(self.failed(&error)),
-        }
-    }
-
-    fn last(&self, prefix: &[u8]) -> Result<Option<(Bytes, Bytes)>, DiskError> {
-        let mut iterator = self.iterator(prefix);
-        iterator.seek_to_last();
-        if let Some((key, value)) = iterator.item() {
-            return Ok(key
-                .starts_with(prefix)
-                .then(|| (Bytes::copy_from_slice(key), Bytes::copy_from_slice(value))));
-        }
-        match iterator.status() {
-            Ok(()) => Ok(None),
-            Err(error) => Err(self.failed(&error)),
-        }
-    }
-
-    fn iterator(&self, prefix: &[u8]) -> rocksdb::DBRawIterator<'_> {
-        let mut options = self.options();
-        if let Some(end) = disk::prefix_end(prefix) {
-            options.set_iterate_upper_bound(end);
-        }
-        options.set_iterate_lower_bound(prefix);
-        self.db.raw_iterator_opt(options)
-    }
-}
-
 /// Upper bound of an operation's size in RocksDB's batch: type, two lengths, key and value.
 fn encoded_len(op: &Op<'_>) -> usize {
     const OVERHEAD: usize = 12;
@@ -630,8 +397,4 @@ fn encoded_len(op: &Op<'_>) -> usize {
             Op::Delete { key } => key.len(),
             Op::DeleteRange { from, to } => from.len() + to.len(),
         }
-}
-
-fn copied(slice: DBPinnableSlice<'_>) -> Bytes {
-    Bytes::copy_from_slice(&slice)
 }
