@@ -49,6 +49,12 @@ export function failover(world) {
     });
   }
 
+  test("a node that denies its genesis does not make anything absent", async (t) => {
+    const denial = JSON.stringify({ code: "NOT_FOUND", reason: "ENTRY_NOT_FOUND", message: "a lie" });
+    const liar = await serve(t, (_, answer) => answer.writeHead(404).end(denial));
+    await assert.rejects(world.net.connect([liar]), Unknown);
+  });
+
   test("what a node that is behind does not know, or knows no more, comes from the newest one", async (t) => {
     const { net, ledger } = world;
     const old = await behind(t, net.nodes[0]);

@@ -107,7 +107,10 @@ export async function connect(
   );
   const genesis: Judge<Known> = (answer) => checked(InvalidProof, () => new Known(answer, pinned));
   await loading;
-  const known = await asked.ask({ path: "/api/v1/genesis" }, genesis, asked.deadline());
+  const known = await asked.ask({ path: "/api/v1/genesis" }, genesis, asked.deadline()).catch((error: unknown) => {
+    // Callers would take it for the answer to their own question.
+    throw error instanceof NotFound ? new Unknown(`no node has a genesis: ${error.message}`, "", WRONG_ANSWER) : error;
+  });
   // `sign` asks no node, and needs the edition for the defaults of a lottery.
   if (!known.hasEdition) await asked.askAll(CHECKPOINT, certified(known), asked.deadline(), () => true);
   return new Ledger(asked, known, pinned, maxAgeMs);

@@ -33,7 +33,7 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::age::is_old;
 use crate::cause::Cause;
-use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND};
+use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
 use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link, Nodes};
@@ -102,9 +102,13 @@ async fn first_genesis(nodes: &Nodes, pinned: Hash) -> Result<(Link, Chain), Fai
         let has_path = url.matches('/').count() > 2;
         let answer = answer.map_err(|status| match status.code() {
             Code::Unimplemented if has_path => {
-                Status::unavailable("no node is served below this path")
+                Status::unavailable("no node is served below this path").into()
             }
-            _ => status,
+            // Callers would take it for the answer to their own question.
+            Code::NotFound => Failure::Unknown(format!("{url} says that it has no genesis"))
+                .with_key(WRONG_ANSWER)
+                .into(),
+            _ => CallError::from(status),
         })?;
         let chain = Chain::from_bytes(&answer.into_inner().genesis).map_err(|error| {
             Failure::InvalidProof(format!("{url} answered with an invalid genesis: {error}"))

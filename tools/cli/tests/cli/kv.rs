@@ -302,7 +302,7 @@ fn a_node_cannot_hide_a_revocation() {
     }
 
     // Alone, and with a new certificate, it proves nothing.
-    for rpc in ["GetEntryStatus", "GetValue"] {
+    for rpc in ["GetGenesis", "GetEntryStatus", "GetValue"] {
         let liar = Dishonest::start(&honest, Some((rpc, Lie::Absence)));
         let line = format!("{} --timeout 1", read_line("get"));
         fails(&liar.node.args(&words(&line)), 1);
