@@ -144,7 +144,7 @@ struct File {
     /// threads. The public listener takes 1,024 connections for each thread, and at least 2,048.
     /// Default: the number of cores.
     read_threads: Option<usize>,
-    /// The memory to stay within. Caches and memtables get three fifths of all above 144 MiB. Queued entries and calls
+    /// The memory to stay within. Most of it holds [the map](../capacity.md#memory). Queued entries and calls
     /// have [limits of their own](../security.md#limits-per-client), so a flood of large entries can exceed it.
     /// Default: half of the machine's memory or of the cgroup's limit, from 256 to 8192.
     memory_mib: Option<u64>,

@@ -22,10 +22,10 @@ use crate::data::state::{StateError, StateRead};
 
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;
-/// The memory that a change needs until its block is stored.
-const CHANGE_BYTES: usize = 700;
+/// The memory that a change by an order needs until its block is stored, with the state that it replaces.
+pub(super) const CHANGE_BYTES: usize = 1_100;
 /// So many changes need no memory of the cache: programs have that much in reserve.
-const FEW_CHANGES: usize = 1 << 17;
+pub(super) const FEW_CHANGES: usize = 1 << 17;
 
 /// A cache of the map with a limited size.
 #[derive(Debug)]

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 
 use super::super::bucket::Details;
+use super::super::cache::{CHANGE_BYTES, FEW_CHANGES};
 use super::*;
 use crate::data::state::StateRead;
 
@@ -233,14 +234,13 @@ fn memory_that_a_large_update_has_borrowed_is_filled_again_once_it_is_stored() {
     const KEYS: u32 = 30_000;
     let (before, old_root) = grown(&[codes(0..KEYS, 1)]);
     let bytes = MapCache::bytes_needed(KEYS.into()) as usize / 4 * 5;
-    // 700 bytes for each change beyond the first 131,072.
     for (lent, left) in [(0, bytes), (bytes / 3, bytes / 4 * 3), (bytes, bytes / 5)] {
         let cache = MapCache::new(bytes);
         fill(&cache, &before, &old_root);
         let changes = codes((0..KEYS).step_by(5), 2);
         let keys = Vec::from_iter(changes.keys().copied());
-        let borrow =
-            || cache.make_room((0..(1 << 17) + lent / 700).map(|at| &keys[at % keys.len()]));
+        let count = FEW_CHANGES + lent / CHANGE_BYTES;
+        let borrow = || cache.make_room((0..count).map(|at| &keys[at % keys.len()]));
         borrow();
         let counted = Counted::of(before.clone());
         cache.get_many(&counted, &old_root, &keys).unwrap();
