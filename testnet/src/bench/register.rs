@@ -27,8 +27,26 @@ const FEW: u64 = 1_000;
 const LIST: u64 = 100_000;
 /// The values of a name with a history.
 const VERSIONS: [&str; 3] = ["valid", "suspended", "valid"];
+/// The commands that read, and their methods.
+const READS: [(&str, &str); 2] = [
+    ("get", "/cairn.v1.KvService/GetValue"),
+    ("history", "/cairn.v1.KvService/ListVersions"),
+];
+/// How often `get` and `history` are run as commands.
+const COMMANDS: u64 = 25;
 /// The author of the register, and of the documents.
 const AUTHOR: &str = "organiser";
+
+/// What `get` or `history` costs.
+#[derive(Default)]
+struct Cost {
+    /// The median time of the command.
+    command_seconds: f64,
+    /// The mean size of its proof file.
+    file_bytes: f64,
+    /// The time of a node's processor for one answer.
+    node_seconds: f64,
+}
 
 struct Register<'a> {
     scene: Scene,
@@ -86,13 +104,18 @@ pub async fn run(
         documents.iter().map(of).sum::<f64>() / values.iter().map(of).sum::<f64>()
     };
     println!(
-        "\nput against documents: rate {:.2}, entries for a node's processor time {:.2}\n\
-         cost against the small register: get {:.2}, history {:.2}",
+        "\nput against documents: rate {:.2}, entries for a node's processor time {:.2}",
         ratio(|it| it.seconds),
         ratio(|it| it.cpu_seconds),
-        small[0] / large[0],
-        small[1] / large[1]
     );
+    for ((command, _), (small, large)) in READS.iter().zip(small.iter().zip(&large)) {
+        println!(
+            "{command} against the small register: the command's time {:.2}, its file {:.2}, a node's time {:.2}",
+            large.command_seconds / small.command_seconds,
+            large.file_bytes / small.file_bytes,
+            large.node_seconds / small.node_seconds
+        );
+    }
     Ok(())
 }
 
@@ -132,36 +155,53 @@ impl Register<'_> {
         step.end(self.cluster, &name, "").await
     }
 
-    /// Answers per second on one processor, of `GetValue` and `ListVersions` for `count` names from `first` on.
-    async fn proofs(&mut self, first: u64, stride: u64, count: u64) -> anyhow::Result<[f64; 2]> {
+    /// The costs of [`READS`] for `count` names from `first` on.
+    async fn proofs(&mut self, first: u64, stride: u64, count: u64) -> anyhow::Result<[Cost; 2]> {
         // All nodes will share the processor, so their compactions would count against the one that answers.
         for id in self.cluster.ids() {
             cpu::time_when_idle(self.cluster.pid(id).as_slice()).await;
         }
-        let author = Bytes::from(hex::decode(self.scene.public(AUTHOR).await?)?);
+        let author = self.scene.public(AUTHOR).await?;
+        let chosen = move |number| name(first + number % count * stride);
+        let mut costs = <[Cost; 2]>::default();
+        for ((command, _), cost) in READS.into_iter().zip(&mut costs) {
+            let (file, mut times) = (self.scene.layout.codes("name.proof"), Vec::new());
+            for _ in 0..COMMANDS {
+                let name = chosen(self.rng.below(count));
+                let command = args!["kv", command, name, "--author", &author, "--out", &file];
+                times.push(self.scene.cairn.timed(command).await?.took);
+                cost.file_bytes += fs::metadata(&file)?.len() as f64 / COMMANDS as f64;
+                fs::remove_file(&file)?;
+            }
+            times.sort();
+            cost.command_seconds = times[times.len() / 2].as_secs_f64();
+        }
+
+        let author = Bytes::from(hex::decode(author)?);
         // ListVersionsRequest begins with the same fields.
         let message = asked(move |number| v1::GetValueRequest {
             author: author.clone(),
-            name: name(first + number % count * stride),
+            name: chosen(number),
         });
         let load = Load::for_codes(&self.scene, self.cluster, &self.code_file).await?;
-        let mut rates = [0.0; 2];
-        let methods = [
-            ("get", "/cairn.v1.KvService/GetValue"),
-            ("history", "/cairn.v1.KvService/ListVersions"),
-        ];
-        for ((row, path), rate) in methods.into_iter().zip(&mut rates) {
+        for ((row, path), cost) in READS.into_iter().zip(&mut costs) {
             let readers = LoadGenerator {
                 path,
                 message: message.clone(),
                 ..load.saturating(false)
             };
             let step = Step::begin(self.cluster, &[load.node.raft_id]).await?;
-            *rate = load.together(vec![readers], self.time).await?.rate();
-            let remark = format!("{} a second", thousands(*rate as u64));
+            let rate = load.together(vec![readers], self.time).await?.rate();
+            cost.node_seconds = rate.recip();
+            let remark = format!(
+                "{} a second; the command takes {:.0} ms, and writes {} bytes",
+                thousands(rate as u64),
+                cost.command_seconds * 1e3,
+                thousands(cost.file_bytes as u64)
+            );
             step.end(self.cluster, row, &remark).await?;
         }
         load.unpin()?;
-        Ok(rates)
+        Ok(costs)
     }
 }

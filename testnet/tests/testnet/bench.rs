@@ -101,7 +101,7 @@ fn a_register_is_compared_with_documents_and_with_a_small_one() {
     let output = testnet(data.path(), &options);
     let text = printed(&output);
     assert!(output.status.success(), "{text}");
-    for part in ["put up to 1,200", "200 documents", "small register: get"] {
+    for part in ["put up to 1,200", "200 documents", "history against"] {
         assert!(text.contains(part), "{part}: {text}");
     }
     // A method that only fails has no answers.

@@ -82,8 +82,13 @@ impl Source<'_> {
             bytes += version.encoded_len();
             versions.push(version);
             if before > 0 && versions.len() < most && bytes < PAGE_BYTES {
-                let state = map::message(self.state, NAMESPACE, &earlier_key(key, before))?;
-                next = Some(state.ok_or_else(|| missing("a state"))?);
+                // Proofs come from the cache of the map, which is cheaper than a read of the state.
+                let earlier = earlier_key(key, before);
+                let value = (self.prove)(&map_key(NAMESPACE, &earlier))?.value;
+                if value.is_empty() {
+                    return Err(missing("a state"));
+                }
+                next = Some(map::decode(value, NAMESPACE, &earlier)?);
             }
         }
         let lacks_body = versions.iter().any(|version| version.erased.is_some());
