@@ -7,7 +7,7 @@ import { before, test } from "../../web/tests/time-limit.mjs";
 import { dishonest } from "./dishonest.mjs";
 import { failover } from "./failover.mjs";
 import { page } from "./page.mjs";
-import { serve } from "./servers.mjs";
+import { behind, serve } from "./servers.mjs";
 import { cairn, request, Testnet } from "./testnet.mjs";
 import { types } from "./types.mjs";
 import { versions } from "./versions.mjs";
@@ -94,6 +94,25 @@ test("a name gets one version for each change, and a loser is told", async () =>
     ["valid", "suspended", "valid", "abc"[racers.findIndex(({ value }) => value)]],
   );
   await assert.rejects(ledger.get(NOTHING, name), NotFound);
+});
+
+test("a node that is behind neither causes a conflict nor swallows a value", async (t) => {
+  const { net } = world;
+  const [old, key, name] = [await behind(t, net.nodes[0]), net.key("author-1"), "licence/behind"];
+  const put = (ledger, value, ifVersion) => ledger.put(name, value, key, { public: true, ifVersion });
+  const [ledger, alone] = [await cairn.connect(net.nodes, net.chainId), await cairn.connect([old], net.chainId, { maxAgeMs: Number.POSITIVE_INFINITY })];
+  await put(ledger, "revoked");
+  // The node has the version before its answer is frozen.
+  await (await cairn.connect([net.nodes[0]], net.chainId)).put(name, "revoked", key, { public: true, ifVersion: 0 });
+  assert.equal((await alone.get(key.publicKey, name)).version, 1);
+  await put(ledger, "valid");
+
+  const { now } = Date;
+  const later = t.mock.method(Date, "now", () => now() + 60_000);
+  await assert.rejects(put(alone, "revoked"), Unknown);
+  later.mock.restore();
+  await put(ledger, "revoked");
+  assert.equal((await put(await cairn.connect([old, ledger.node], net.chainId), "revoked", 2)).version, 3);
 });
 
 test("a history of several pages is complete", async () => {

@@ -6,9 +6,12 @@ import { type Bytes, bytes, id, index } from "./given.js";
 import { type Judge, type Question, WRONG_ANSWER } from "./nodes.js";
 import { checkName, type Known, WantedValue, withPages } from "./program.js";
 import { NamedValue, type Proof, verify } from "./proof.js";
+import { isRecent, tooOld } from "./recent.js";
 
 /** How often a node is asked for a version that another one has certified already. */
 const POLL_MS = 50;
+/** How long the nodes are asked for a version that a writer names, and that the first one lacks. */
+const CATCH_UP_MS = 1_000;
 /** So many values of a list are under way at once. */
 const IN_FLIGHT = 16;
 const CONFLICT = "VERSION_CONFLICT";
@@ -144,7 +147,16 @@ export class Register {
     const [{ known }, until] = [this.#to, this.#to.deadline()];
     const has = ({ version, commitment }: Proof["value"]) => version > 0 && commitment === wanted.commitment(known, author, version);
     let latest = await this.#read(author, name, false, until);
+    if (ifVersion !== undefined && ifVersion > latest.version) {
+      // A node that lacks the version which the writer has read may be behind.
+      latest = await this.#read(author, name, false, Math.min(until, Date.now() + CATCH_UP_MS), ifVersion).catch((error) => {
+        if (error instanceof Unknown) return latest;
+        throw error;
+      });
+    }
     const isPut = has(latest.facts) && latest.state !== "erased";
+    // `maxAgeMs` is for readers: here, an old answer would drop a write.
+    if (isPut && ifVersion === undefined && !isRecent(latest)) throw tooOld(latest, "the latest version is unknown");
     const version = ifVersion === undefined ? latest.version + Number(!isPut) : ifVersion + 1;
     if (version === latest.version + 1) {
       const random = crypto.getRandomValues(new Uint8Array(16));

@@ -19,7 +19,7 @@ export function age({ latestAsOfMs }: Dated): number {
   return Math.abs(Date.now() - latestAsOfMs);
 }
 
-function isRecent({ latestAsOfMs }: Dated): boolean {
+export function isRecent({ latestAsOfMs }: Dated): boolean {
   return Date.now() - latestAsOfMs <= OLD_MS;
 }
 

@@ -19,11 +19,11 @@ pub use cairn_ledger::kv::Put;
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
 pub use put::{Written, put, put_all};
 
-use crate::cause_key::WRONG_ANSWER;
+use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
 use crate::choice::Dated;
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link};
-use crate::session::{Session, false_proof};
+use crate::session::{Patience, Session, false_proof};
 
 /// The proof of the values under a name.
 #[derive(Debug)]
@@ -88,7 +88,18 @@ async fn newest(
         Box::pin(session.choice().ask_newest("asking for the value", of_node))
     };
     let is_enough = move |it: &Proven| it.name.checkpoint.header().tree_size >= known;
-    session.first_where(ask, is_enough).await
+    let mut patience = Patience::new(session.timeout());
+    loop {
+        let proven = session.first_where(ask, is_enough).await?;
+        if is_enough(&proven) {
+            return Ok(proven);
+        }
+        if !patience.pause().await {
+            let message = "the latest version is unknown, because the nodes that answer are behind one that has \
+                           answered before; ask again later";
+            return Err(Failure::Unknown(message.to_owned()).with_key(OLD_ANSWER));
+        }
+    }
 }
 
 async fn of_node(

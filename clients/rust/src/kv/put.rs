@@ -265,7 +265,12 @@ impl Writer<'_> {
         let (known, mut patience) = (session.known_tree_size(), Patience::new(session.timeout()));
         loop {
             let ask = || session.with_each_node(|| states(session, &names)).boxed();
-            let (size, states) = session.first_where(ask, |(size, _)| *size >= known).await?;
+            // A node that lacks the version which the writer has read may be behind.
+            let is_enough = |(size, states): &(u64, Vec<v1::KvState>)| {
+                let mut pairs = puts.iter().zip(states);
+                *size >= known && pairs.all(|(put, state)| put.if_version <= Some(state.version))
+            };
+            let (size, states) = session.first_where(ask, is_enough).await?;
             if size >= known && session.old_since_ms().is_none() {
                 return Ok(states);
             }

@@ -269,6 +269,24 @@ fn nothing_is_sent_without_a_choice_of_readers_or_to_an_earlier_edition() {
 }
 
 #[test]
+fn a_node_that_is_a_moment_behind_causes_no_conflict() {
+    let mut ledger = Ledger::of(chain("register", 8, now_ms() - HOUR));
+    ledger.advance_to(now_ms());
+    record(&mut ledger, "valid", 1);
+    let behind = Node::start(&ledger);
+    record(&mut ledger, "suspended", 2);
+    record(&mut ledger, "revoked", 3);
+    let honest = Node::start(&ledger).of_member(2);
+    let live = Live::start();
+    let line = put_line(&live, &format!("{NAME} revoked --if-version 2 --public"));
+    let written = json(&words(&format!(
+        "{line} --node {},{} --chain-id {}",
+        behind.url, honest.url, ledger.chain.id
+    )));
+    assert_eq!(written["version"], 3);
+}
+
+#[test]
 fn a_node_cannot_hide_a_revocation() {
     let mut ledger = Ledger::of(chain("register", 8, now_ms() - HOUR));
     (1..)
