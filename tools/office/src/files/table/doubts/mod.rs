@@ -152,9 +152,12 @@ pub(super) struct Habits {
     used: Used,
     /// The column that says who a row is about.
     main: Option<usize>,
-    /// The shape of most of its values, and of those in the column before it.
+    /// The shape of most of its values, and of those in the columns before and after it.
     usual: Option<Shape>,
     before: Option<Shape>,
+    after: Option<Shape>,
+    /// For each column up to the last used one, whether most of its values have digits.
+    digits: Vec<Option<bool>>,
     /// The columns beside it that have no such values in ordinary rows.
     beside: Vec<usize>,
 }
@@ -178,6 +181,10 @@ impl Habits {
         let ordinary = Vec::from_iter(sample.iter().filter(|row| row.len() <= width));
         let usual_at = |at: usize| majority(ordinary.iter().map(|row| shape_at(row, at)));
         let usual = main.and_then(usual_at);
+        let digits_at = |at: usize| {
+            let all = ordinary.iter().filter_map(|row| has_digits_at(row, at));
+            majority(Vec::from_iter(all).into_iter())
+        };
         let mut beside = Vec::new();
         if let Some((main, usual)) = main.zip(usual).filter(|(_, usual)| usual.has_digits) {
             let has = |row: &StringRecord, at: usize| shape_at(row, at) == usual;
@@ -198,6 +205,8 @@ impl Habits {
             main,
             usual,
             before: main.and_then(|main| usual_at(main.checked_sub(1)?)),
+            after: main.and_then(|main| usual_at(main + 1)),
+            digits: (0..used.fields.min(header)).map(digits_at).collect(),
             beside,
         })
     }
@@ -250,7 +259,14 @@ impl Habits {
             && row.iter().filter(|it| !begins_with_blank(it)).count() + 1 >= 2 * self.named;
         // Only the main column shows whether it is in its place.
         let is_last = self.main.is_some_and(|main| main + 1 == self.used.fields);
+        let has_second = self.usual.is_some_and(|it| it.has_digits)
+            && self.after != self.usual
+            && self
+                .main
+                .and_then(|at| row.get(at + 1))
+                .is_some_and(is_usual);
         self.is_in_place(row)
+            && !has_second
             && (is_last || !has_value_from(row, self.used.fields))
             && !is_two
             && !beyond.any(is_usual)
@@ -267,8 +283,19 @@ impl Habits {
             let is_alike = |usual: Shape| usual.has_digits == shape_at(row, 0).has_digits;
             self.main == Some(0) && self.usual.is_none_or(|it| row.len() > 1 && is_alike(it))
         };
+        // A field that is missing after the main column moves the later ones.
+        let has_moved = || {
+            let mut later = (self.digits.iter().enumerate()).skip(self.main.map_or(0, |at| at + 1));
+            later.any(|(at, usual)| {
+                usual
+                    .zip(has_digits_at(row, at))
+                    .is_some_and(|(usual, found)| usual != found)
+            })
+        };
         row.len() < self.width
-            && (row.len() < self.used.fields || !(self.is_in_place(row) || is_first()))
+            && (row.len() < self.used.fields
+                || !(self.is_in_place(row) || is_first())
+                || has_moved())
     }
 
     /// Whether the main column has its own value. It looks as usual, and what stands before it looks different.
@@ -372,6 +399,12 @@ fn is_sentence<'a>(fields: impl Iterator<Item = &'a str>) -> bool {
 
 fn shape_at(row: &StringRecord, column: usize) -> Shape {
     Shape::of(row.get(column).unwrap_or_default())
+}
+
+/// `None` if the field is empty.
+fn has_digits_at(row: &StringRecord, column: usize) -> Option<bool> {
+    let field = row.get(column).filter(|it| !it.trim().is_empty())?;
+    Some(Shape::of(field).has_digits)
 }
 
 fn has_value_from(row: &StringRecord, column: usize) -> bool {

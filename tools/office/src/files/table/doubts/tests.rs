@@ -291,6 +291,7 @@ fn a_confirmed_line_is_read_as_it_stands() {
         ("x,id,\na,b,c\nd,e,\nf,g,\n", 2, &["b", "e", "g"]),
         ("id,x,y\n\"a,\"b,c\",d\n", 2, &["a,b"]),
         ("x,id,y\nA1,a\nb,A2,c\nd,A3,e\n", 2, &["a", "A2", "A3"]),
+        ("x,id,y\na,A1,b\nc,A2,A3,\nd,A4,e\n", 3, &["A1", "A2", "A4"]),
         ("id\nA1\nA2;A3\nA4\n", 3, &["A1", "A2;A3", "A4"]),
         ("id\n\"Ann\nBob\"\n", 2, &["Ann\nBob"]),
         ("id\nA1\"\n", 2, &["A1\""]),
@@ -304,6 +305,17 @@ fn a_confirmed_line_is_read_as_it_stands() {
             found
         );
     }
+}
+
+#[test]
+fn a_missing_field_that_moves_a_used_column_is_refused() {
+    let is_read = |row: &str| {
+        let list = format!("id,name,weight,years\nA1,Ann,1,5\n{row}\nA3,Cy,1,9\n");
+        let table = Table::new(list.into_bytes(), None, Reading::default()).unwrap();
+        table.headed(&["id", "weight"]).body().is_ok()
+    };
+    assert!(!is_read("A2,2,7"));
+    assert!(is_read("A2,Bob,2") && is_read("A2,,2"));
 }
 
 #[test]
