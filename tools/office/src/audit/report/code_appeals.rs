@@ -34,7 +34,12 @@ pub(super) async fn write(
             ..Filter::default()
         };
         let mut search = Search::new(session, &filter, &()).await?;
-        while let Some(found) = search.next().await? {
+        loop {
+            let found = search.next().await?.ok_or_else(|| {
+                Failure::Unknown(format!(
+                    "the map has the appeal {newest}, but no search has found it; try again"
+                ))
+            })?;
             let body = found
                 .body
                 .as_ref()
