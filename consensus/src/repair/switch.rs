@@ -41,27 +41,25 @@ impl Attempt {
         // The copy of the old state's handle outlasts the switch.
         let old = (self.old.as_ref()).map(|old| StateStore::new_unchecked(old.disk()));
         let mut copied = 0;
+        // Returns the position, and how long catching up took.
         let mut round = || {
-            let position = self.catch_up(&replay, new)?;
+            let began = Instant::now();
+            let caught_up = (self.catch_up(&replay, new)?, began.elapsed());
             if let Some(old) = &old {
                 copied = self.copy_readable(old, new, copied)?;
             }
             new.sync()?;
-            Ok::<_, DataError>(position)
+            Ok::<_, DataError>(caught_up)
         };
-        loop {
-            let began = Instant::now();
-            round()?;
-            if began.elapsed() < SHORT_ROUND {
-                break;
-            }
-        }
+        // Only catching up is timed: each round repeats the reads that fail, which a bad disk makes slow.
+        round()?;
+        while round()?.1 >= SHORT_ROUND {}
         let Node::Started(installer, stopped) = &self.node else {
             self.check_same_blocks(new)?;
             return Ok(self.adopt_without_node()?);
         };
         let state_lock = installer.snapshots.lock_state();
-        let position = round()?;
+        let (position, _) = round()?;
         self.node.takes_part()?;
         self.check_same_blocks(new)?;
         let switched = installer.continue_on_new_version(position).and_then(|()| {
