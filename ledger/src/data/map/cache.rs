@@ -22,7 +22,8 @@ use crate::data::state::{StateError, StateRead};
 
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;
-/// The memory that a change by an order needs until its block is stored, with the state that it replaces.
+/// What is lent for each change until its block is stored. An order needs about 700 bytes, but the allocator can
+/// return only a part of what the cache frees.
 pub(super) const CHANGE_BYTES: usize = 1_100;
 /// So many changes need no memory of the cache: programs have that much in reserve.
 pub(super) const FEW_CHANGES: usize = 1 << 17;
