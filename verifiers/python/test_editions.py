@@ -57,7 +57,7 @@ class EditionsTest(unittest.TestCase):
         for page in ("verify-a-receipt.md", "formats.md"):
             text = (VECTORS.parents[1] / "docs" / page).read_text(encoding="utf-8")
             with self.subTest(page=page):
-                stated = re.findall(r"`rules_version` (?:is )?1 to (\d+)", text)
+                stated = re.findall(r"`rules_version`[^.\n]{,12} ?1 to (\d+)", text)
                 self.assertEqual(set(stated), {str(max(RULES_VERSIONS))})
 
     def test_a_header_of_an_unknown_edition_is_rejected(self) -> None:

@@ -84,7 +84,7 @@ pub enum Command {
         /// Name of the ledger, if there is no plan
         #[arg(long, conflicts_with = "plan", requires = "card")]
         name: Option<String>,
-        /// Card of a member, written by cairn key card; repeat the flag. Members are numbered in this
+        /// Card of a member, from cairn member init or key card; repeat the flag. Members are numbered in this
         /// order
         #[arg(long, value_name = "FILE")]
         card: Vec<PathBuf>,

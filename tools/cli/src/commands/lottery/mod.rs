@@ -155,9 +155,9 @@ receipts.csv itself: it may contain the secrets with which prizes are redeemed."
     /// Compare every row of the ledger's roster with the list of registrations
     #[command(after_help = "\
 Examples:
-  cairn lottery audit-roster ID --csv applicants.csv --identity-column id --receipts receipts.csv \\
+  cairn lottery audit-roster ID --csv applicants.csv --identity-column id --receipts open-receipts.csv \\
     --notary-tag-key notary-tag.key --inner inner.tags
-  cairn lottery audit-roster ID --csv applicants.csv --identity-column id --receipts receipts.csv \\
+  cairn lottery audit-roster ID --csv applicants.csv --identity-column id --receipts open-receipts.csv \\
     --notary-tag-key notary-tag.key --registrar-tag-key registrar-tag.key
 
 The notary runs this before approving the freeze, because rows can be removed afterwards only in a notice
