@@ -37,6 +37,7 @@ fn message(stderr: &str) -> String {
     let last = last.unwrap_or_default();
     let message = last["error"]["message"].as_str().unwrap_or(stderr);
     let (what, _) = message.split_once("this is as of").unwrap_or((message, ""));
+    let what = what.strip_suffix("note: ").unwrap_or(what);
     what.trim_end_matches([';', '.', ' ', '\n']).to_owned()
 }
 
