@@ -135,6 +135,11 @@ for (const [name, { node, ask }] of Object.entries(CLIENTS)) {
     await compare(async (status) => {
       queue.push(status);
       const { retryable, cause, message } = await ask(address, 120);
+      // The question is for the genesis, whose absence proves nothing about what the caller wants to know.
+      if (status.code === "NOT_FOUND") {
+        assert.deepEqual([retryable, cause], [true, "WRONG_ANSWER"], message);
+        return false;
+      }
       assert.ok(!retryable && message.includes(MESSAGE), message);
       return cause === "ASKED_AGAIN";
     });
