@@ -21,6 +21,7 @@ use crate::cause::Cause;
 use crate::config::Config;
 use crate::disk::data_folder::write_durably;
 use crate::disk::scrubber::Scrubber;
+use crate::monitoring::last_fault;
 
 /// The file in the data folder with the [`History`].
 const HISTORY: &str = "repairs";
@@ -107,7 +108,7 @@ pub struct Damage {
     is_in_state: bool,
 }
 
-/// The damage that the node's reads or its scrubber have shown.
+/// The damage that the node's reads, its scrubber or `fsck` have shown.
 pub fn damage(core: &Core, scrubber: &Scrubber, data: &Path) -> Option<Damage> {
     let ledger = data.join("ledger");
     // The scrubber takes a while to notice that a file is gone.
@@ -117,7 +118,8 @@ pub fn damage(core: &Core, scrubber: &Scrubber, data: &Path) -> Option<Damage> {
         text: format!("the file {} is damaged", file.display()),
         is_in_state: !RocksDatabaseVersions::is_of_snapshot(&ledger, &file),
     });
-    let of_read = core.state_damage().map(|text| Damage {
+    let of_read = core.state_damage().or_else(|| last_fault::finding(data));
+    let of_read = of_read.map(|text| Damage {
         text,
         is_in_state: true,
     });

@@ -80,7 +80,16 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
             StoppedState::new(&ledger, &Memory::within(config.memory.databases())).open(None)?;
         check_tables()?;
         let state = StateStore::open(disk, &chain.id)?;
-        anyhow::Ok((fsck::ledger(&chain, &raft, &state, &log::meter())?, state))
+        let found = fsck::ledger(&chain, &raft, &state, &log::meter());
+        match &found {
+            Ok(_) => last_fault::keep_finding(&config.data, None),
+            Err(error) if is_damage(error) => {
+                let text = format!("cairn-node fsck has found damage: {error}");
+                last_fault::keep_finding(&config.data, Some(&text));
+            }
+            Err(_) => {}
+        }
+        anyhow::Ok((found?, state))
     };
     let advice = format!(
         "the state is damaged, but the Raft log and the sign guard are intact: {}",

@@ -32,7 +32,9 @@ const NOT_STARTED: &str = "it has not started, because its state is damaged";
 
 /// Returns if the node is told to stop, or if the repair cannot begin. `damage` is the error of the start.
 pub(super) fn repair(config: &Config, damage: &anyhow::Error) -> anyhow::Result<()> {
-    let setup = Setup::load(config)?;
+    let mut setup = Setup::load(config)?;
+    // A start would keep replaced keys until it has delivered their change. The members send them no state.
+    setup.learn(&[]);
     let raft_id = setup.settings.raft_id;
     let _folder = DataFolder::open(&config.data, &setup.chain.id, raft_id)?;
     let memory = Memory::within(config.memory.databases());
