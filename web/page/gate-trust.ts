@@ -2,7 +2,7 @@
 //
 // Both are stored, and shared with the device's other tabs. With a network, the trust file is renewed by itself.
 
-import { Gate, Renewal, type ScanResult } from "../generated/cairn.js";
+import { Gate, Renewal, type ScanResult, askCheckpoint } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
 import { fill, h, listen } from "./dom.js";
 import { details, notice } from "./parts.js";
@@ -71,18 +71,21 @@ export class Trusted {
   async renew(): Promise<number | undefined> {
     this.triedMs = Date.now();
     const newest = await this.session?.checkpoint();
-    if (!this.session || !newest || newest instanceof Unknown) return undefined;
+    // After a rollback, no answer continues the log that this page has seen.
+    if (!this.session || !newest || (newest instanceof Unknown && newest.why === "offline")) return undefined;
     try {
       await this.renewFrom(this.session);
     } catch {
       // The gate goes on with the file that it has, and warns before its end.
     }
-    return newest.asOfMs;
+    return newest instanceof Unknown ? undefined : newest.asOfMs;
   }
 
   private async renewFrom(session: Session): Promise<void> {
     const kept = this.file;
-    const renewal = new Renewal(session.ledger, kept);
+    const begin = (answer: Uint8Array) => new Renewal(session.ledger, answer, kept);
+    const renewal = await session.fetch("LedgerService/GetCheckpoint", askCheckpoint(0), begin);
+    if (renewal instanceof Unknown) return;
     for (let request = renewal.request(); request; request = renewal.request()) {
       const taken: unknown = await session.fetch(renewal.method, request, (answer) => renewal.take(session.ledger, answer));
       if (taken instanceof Unknown) return;

@@ -39,11 +39,14 @@ pub struct RenewalResult {
 
 #[wasm_bindgen]
 impl Renewal {
-    /// Begins with the newest checkpoint of `ledger`, and the file that the device has `kept`, if it has one.
+    /// Begins with a node's `response` to `GetCheckpoint`, and the file that the device has `kept`, if it has one.
+    /// The newest checkpoint of `ledger` would hide a rollback, because that never goes back.
     #[wasm_bindgen(constructor)]
-    pub fn new(ledger: &Ledger, kept: &[u8]) -> Result<Renewal, JsError> {
-        let newest = ledger.newest();
-        let newest = newest.ok_or_else(|| Rejected::new("no checkpoint is known yet"))?;
+    pub fn new(ledger: &mut Ledger, response: &[u8], kept: &[u8]) -> Result<Renewal, JsError> {
+        let response = v1::GetCheckpointResponse::decode(response).map_err(Rejected::new)?;
+        let newest = &ledger
+            .pinned
+            .certify(&response.checkpoint.unwrap_or_default())?;
         let (chain, changes) = (&ledger.chain, ledger.pinned.epochs().changes_after(0));
         let present = Trust::read(kept).ok();
         let present = present.filter(|it| it.own().chain().id == chain.id);
@@ -126,10 +129,9 @@ mod tests {
 
     const RECEIPT: &[u8] = include_bytes!("../../ledger/vectors/receipt.proof");
 
-    /// The page's ledger after a node has shown a block at this height, cosigned at this time.
-    fn showing(height: u64, at_ms: u64) -> Ledger {
+    /// A node's answer with a block at this height, cosigned at this time.
+    fn showing(ledger: &Ledger, height: u64, at_ms: u64) -> Vec<u8> {
         let proof: v1::ProofFile = file::read("CAIRN PROOF", RECEIPT).unwrap();
-        let mut ledger = Ledger::of(&proof.genesis, "").unwrap();
         let header = proof.receipt.unwrap().checkpoint.unwrap().header;
         let header = v1::Header::decode(header).unwrap();
         let header = canonical::encode(&v1::Header { height, ..header });
@@ -148,14 +150,18 @@ mod tests {
             }),
             ..Default::default()
         };
-        ledger.checkpoint(&response.encode_to_vec()).unwrap();
-        ledger
+        response.encode_to_vec()
     }
 
     #[test]
     fn a_lower_block_does_not_replace_the_trust_file_of_the_device() {
-        let renew = |height, at_ms, kept: &[u8]| {
-            Renewal::new(&showing(height, at_ms), kept)
+        // The page stays open, and has seen the highest block.
+        let proof: v1::ProofFile = file::read("CAIRN PROOF", RECEIPT).unwrap();
+        let mut ledger = Ledger::of(&proof.genesis, "").unwrap();
+        ledger.checkpoint(&showing(&ledger, 84, 1_000)).unwrap();
+        let mut renew = |height, at_ms, kept: &[u8]| {
+            let response = showing(&ledger, height, at_ms);
+            Renewal::new(&mut ledger, &response, kept)
                 .unwrap()
                 .finish("")
         };
