@@ -8,24 +8,33 @@ import { lastLeaves } from "./leaves.js";
 import { numbers, strings, text } from "./message.js";
 import type { Session } from "./session.js";
 
+/** The receipts that are fetched together. */
+const AT_ONCE = 64;
+
 export type Registered = Pick<FirstAuthor, "id" | "name" | "role">;
 
 /** The authors that entries of a kind are about, the newest first, and the institutions whose indexes say so. */
 export async function subjects(session: Session, kind: string, most = Number.POSITIVE_INFINITY): Promise<Answer<{ ids: string[]; by: string[] }>> {
   const newest = await session.checkpoint();
   if (newest instanceof Unknown) return newest;
-  let [leaves, by]: [number[], string[]] = [[], []];
-  for (let end = newest.entries; end > 0 && leaves.length < most; ) {
+  const ids = new Set<string>();
+  let [by, left, wrong]: [string[], number, number] = [[], most, 0];
+  for (let end = newest.entries; end > 0 && left > 0; ) {
     const named = await lastLeaves(session, { kind, signer: "" }, end);
     if (named instanceof Unknown) return named;
     // The weakest part counts.
     if (by.length === 0 || named.by.length < by.length) by = named.by;
-    [leaves, end] = [[...leaves, ...named.leaves].slice(0, most), named.first];
-  }
-  const ids = new Set<string>();
-  for (const found of await Promise.all(leaves.map((leaf) => receipt(session, String(leaf))))) {
-    if (found instanceof Unknown) return found;
-    if (found.entry.kind === kind) ids.add(found.entry.subject);
+    const leaves = named.leaves.slice(0, left);
+    [left, end] = [left - leaves.length, named.first];
+    while (leaves.length > 0) {
+      for (const found of await Promise.all(leaves.splice(0, AT_ONCE).map((leaf) => receipt(session, String(leaf))))) {
+        if (found instanceof Unknown) return found;
+        if (found.entry.kind === kind) ids.add(found.entry.subject);
+        else wrong++;
+      }
+      // Otherwise one index could have the page fetch the whole ledger.
+      if (wrong >= AT_ONCE) return new Unknown("unproven", `an index of ${named.by.join(" or ")} names entries of other kinds`);
+    }
   }
   return { ids: [...ids], by };
 }
