@@ -197,7 +197,7 @@ async fn review(
                 .extend(people::confirmed(msg, list, List::headed));
         }
         proposal.choice = selection.choice(msg, &body, list);
-        reviewed = selection.reviewed(list);
+        reviewed = selection.reviewed(list, new.origin.as_ref());
     }
     reviewed.root = root.to_string();
     let passphrases = confirmed(desk, &session, form, proposal).await?;

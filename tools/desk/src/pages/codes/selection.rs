@@ -122,15 +122,17 @@ impl Selection {
         people.map(|it| (it.listed.code, it.listed.line)).collect()
     }
 
-    /// What the task keeps of it.
-    pub fn reviewed(&self, list: &ListSource) -> Reviewed {
+    /// What the task keeps of it. `origin` is that of the order, if it is a follow-up itself.
+    pub fn reviewed(&self, list: &ListSource, origin: Option<&Origin>) -> Reviewed {
+        let continued = origin.and_then(|it| hex::decode(&it.earlier).ok());
         let mut groups = BTreeMap::<(RestOf, Term, &[u8]), Vec<(u64, Listed)>>::new();
         for person in &self.people {
             if let Some(Rest { of, term, due_ms }) = person.rest() {
-                let earlier = if of == RestOf::Earlier {
-                    &person.order_id[..]
-                } else {
-                    &[]
+                let earlier = match of {
+                    RestOf::Earlier => &person.order_id[..],
+                    // The days are still those of that order, so an appeal against it still counts.
+                    RestOf::New => continued.as_deref().unwrap_or_default(),
+                    RestOf::Both => &[],
                 };
                 let group = groups.entry((of, term, earlier)).or_default();
                 group.push((due_ms, person.listed));
