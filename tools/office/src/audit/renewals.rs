@@ -106,7 +106,8 @@ async fn acts_since(
     issued: &v1::CodeState,
 ) -> Result<Vec<(v1::AuthorityAct, String)>, Failure> {
     let mut all = Vec::new();
-    for registered in authors::list(session, &()).await?.authors {
+    // An authority that the indexes hide would leave the end of the code unexplained, which `of_code` checks.
+    for registered in authors::list_with(session, true, &()).await?.authors {
         let authority = Hash::from_slice(&registered.id);
         let Some(authority) = authority.filter(|_| registered.author.role() == Role::Authority)
         else {

@@ -205,7 +205,11 @@ impl Code {
         let bar = progress::bar(global, 0, "renewals");
         let renewals = renewals::of_code(&session, &self.code, &history, &bar).await;
         bar.finish();
-        let renewals = renewals?;
+        // The states are proven without the renewals.
+        let (renewals, searched) = match renewals {
+            Ok(found) => (found, Ok(())),
+            Err(failure) => (None, Err(failure)),
+        };
         for state in &history.states {
             let of_state = |all: &Vec<Renewed>| {
                 let own = all.iter().filter(|it| it.sequence == state.sequence);
@@ -217,6 +221,7 @@ impl Code {
             };
             output::event(global, &change, line);
         }
+        searched?;
         if renewals.is_none() {
             output::note(
                 "warning: the renewals cannot be shown, because the body of an issue or a renewal is erased; the code \
