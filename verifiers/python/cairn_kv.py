@@ -6,6 +6,7 @@ It follows "Values under names" in section 12 of the page "Formats".
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -13,7 +14,7 @@ import cairn_facts
 from cairn_crypto import domain, domain_parts
 from cairn_facts import Facts
 from cairn_ledger import Certified, Trace, certify, check_signed, read_map, warnings
-from cairn_messages import Message, decode, format_time, require, visible
+from cairn_messages import HIDDEN, Message, decode, format_time, require, visible
 
 NAMED_VALUE = 21  # a value of EntryKind
 PUBLIC = 1  # a value of Visibility
@@ -48,6 +49,8 @@ def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
     proof = file.kv
     require(proof.pages, "12", "the proof has no page")
     require(len(proof.author) == 32, "12", "the author does not have 32 bytes")
+    is_plain = proof.name == proof.name.strip() and not re.search(f"[{HIDDEN}]", proof.name)
+    require(is_plain and 1 <= len(proof.name.encode()) <= 200, "12", "the name is not valid")
     certificates = [certify(file.genesis, p.epoch_changes, p.checkpoint, chain_id, trace) for p in proof.pages]
     root, name_hash = certificates[0].header.map_root, hash_name(proof.author, proof.name)
     trace("name hash", name_hash)

@@ -40,6 +40,12 @@ class PublishedTest(unittest.TestCase):
                 self.assertEqual({key: found[key] for key in stated}, stated)
                 self.assertEqual(found["version"], stated["versions"][-1]["version"] if stated["versions"] else 0)
 
+    def test_a_name_that_only_looks_like_another_is_rejected(self) -> None:
+        file = open_file(ABSENT)
+        for name in ("licence/17\u200b", "licence/17 ", "", "a" * 201):
+            with self.subTest(name=name), self.assertRaisesRegex(InvalidProof, "the name is not valid"):
+                cairn_kv.check(changed(file, kv=changed(file.kv, name=name)), CHAIN_ID, lambda *_: None)
+
     def test_invalid_files_are_rejected(self) -> None:
         for case in PUBLISHED["invalid"]:
             with self.subTest(why=case["why"]), self.assertRaises(InvalidProof):

@@ -160,6 +160,17 @@ fn register() -> (Ledger, Vec<Value>) {
 }
 
 #[test]
+fn no_absence_is_proven_for_a_name_that_only_looks_like_another() {
+    let mut ledger = in_edition(8);
+    record(&mut ledger, "revoked", true, 1, HEALTH).unwrap();
+    for (ending, is_valid) in [("0", true), ("\u{200b}", false), (" ", false)] {
+        let name = format!("{LICENCE}{ending}");
+        let proof = proof(&mut ledger, &name, Bodies::Public, PAGE_VERSIONS);
+        assert_eq!(verify::kv(&ledger.chain, &proof).is_ok(), is_valid);
+    }
+}
+
+#[test]
 fn of_two_writers_in_one_block_the_first_wins_and_a_later_version_can_follow_at_once() {
     let mut ledger = in_edition(8);
     let entries = [("a", 1), ("b", 1), ("c", 2)];

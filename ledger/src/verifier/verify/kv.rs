@@ -9,7 +9,7 @@ use cairn_proto::v1::{self, Visibility};
 use prost::Message;
 
 use super::{VerifyError, certified, check_body};
-use crate::apps::kv::{latest_key, link, name_hash};
+use crate::apps::kv::{check_name, latest_key, link, name_hash};
 use crate::crypto::hash::{self, Hash};
 use crate::data::admission;
 use crate::data::chain::Chain;
@@ -99,6 +99,8 @@ pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyErro
     let checkpoint = certify(proof.pages.first().ok_or(VerifyError::Missing("page"))?)?;
     // With an id of another length, a part of it could pass for a part of the name.
     require(proof.author.len() == 32, "author's id of 32 bytes")?;
+    // The absence of a name with a hidden character could pass for that of the name without it.
+    require(check_name(&proof.name).is_ok(), "valid name")?;
     let author = map_key(signers::NAMESPACE, &proof.author);
     let author: Option<v1::Author> = proven(&checkpoint, &author, proof.author_proof.as_ref())?;
     let subject = name_hash(&proof.author, &proof.name);
