@@ -173,7 +173,7 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         after_help = "Example:\n  cairn member show --genesis genesis.bin"
     )]
     Member(member::Command),
-    /// Show the version of the rules in force, and propose the next one
+    /// Show the edition of the rules in force, and propose the next one
     #[command(
         subcommand,
         after_help = "Example:\n  cairn rules show --genesis genesis.bin"

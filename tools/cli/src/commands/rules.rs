@@ -1,4 +1,4 @@
-//! `cairn rules`: shows the version of the rules in force, and proposes the next one.
+//! `cairn rules`: shows the edition of the rules in force, and proposes the next one.
 //!
 //! A version that this program does not know cannot be proposed, because nodes would stop.
 
@@ -27,10 +27,10 @@ The other institutions read and sign it, and one of them submits it, before that
 /// `cairn rules …`
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show the version of the rules in force, and the next one if it is agreed
+    /// Show the edition of the rules in force, and the next one if it is agreed
     #[command(after_help = "Example:\n  cairn rules show --genesis genesis.bin")]
     Show,
-    /// Draft the change to the next version of the rules, and sign it
+    /// Draft the change to the next edition of the rules, and sign it
     #[command(after_help = EXAMPLE)]
     Propose(Propose),
 }
