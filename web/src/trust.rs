@@ -42,7 +42,7 @@ impl Renewal {
     /// Begins with a node's `response` to `GetCheckpoint`, and the file that the device has `kept`, if it has one.
     /// The newest checkpoint of `ledger` would hide a rollback, because that never goes back.
     #[wasm_bindgen(constructor)]
-    pub fn new(ledger: &mut Ledger, response: &[u8], kept: &[u8]) -> Result<Renewal, JsError> {
+    pub fn new(ledger: &Ledger, response: &[u8], kept: &[u8]) -> Result<Renewal, JsError> {
         let response = v1::GetCheckpointResponse::decode(response).map_err(Rejected::new)?;
         let newest = &ledger
             .pinned
@@ -159,11 +159,9 @@ mod tests {
         let proof: v1::ProofFile = file::read("CAIRN PROOF", RECEIPT).unwrap();
         let mut ledger = Ledger::of(&proof.genesis, "").unwrap();
         ledger.checkpoint(&showing(&ledger, 84, 1_000)).unwrap();
-        let mut renew = |height, at_ms, kept: &[u8]| {
+        let renew = |height, at_ms, kept: &[u8]| {
             let response = showing(&ledger, height, at_ms);
-            Renewal::new(&mut ledger, &response, kept)
-                .unwrap()
-                .finish("")
+            Renewal::new(&ledger, &response, kept).unwrap().finish("")
         };
         let kept = renew(84, 1_000, &[]).trust.unwrap();
         let behind = renew(81, 900, &kept);

@@ -106,7 +106,7 @@ async fn acts_since(
     issued: &v1::CodeState,
 ) -> Result<Vec<(v1::AuthorityAct, String)>, Failure> {
     let mut all = Vec::new();
-    // An authority that the indexes hide would leave the end of the code unexplained, which `of_code` checks.
+    // Reading all blocks of a city takes hours. Two members can hide an authority from this list only together.
     for registered in authors::list_with(session, true, &()).await?.authors {
         let authority = Hash::from_slice(&registered.id);
         let Some(authority) = authority.filter(|_| registered.author.role() == Role::Authority)
