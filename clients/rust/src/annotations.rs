@@ -6,7 +6,10 @@
 //! process, under the hash of the message, and `Failure::map` copies them to the new message.
 //!
 //! Equal messages share their annotations, and later messages displace them. So add no further tags or kinds of
-//! annotation: use a `Cause`. `docs/decisions.md` has the alternatives.
+//! annotation: use a `Cause`.
+//!
+//! A typed error beside `Failure` would need hundreds of deprecated wrappers, and still this table. A release that may
+//! break programs should replace the table by a variant `Failure::Detailed { failure, details }`.
 
 use std::collections::BTreeMap;
 use std::iter::once;

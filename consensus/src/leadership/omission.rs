@@ -10,6 +10,9 @@
 //! entries and is not overloaded (`pending::waiting_time`). This node observes each of these itself.
 //! That other members have more blocks is no excuse: a leader could then silence a member by sending
 //! it none.
+//!
+//! If one member alone stopped following, certificates that need it would stop. The cost is that all followers of
+//! three or four members have to take part, and that a leader is excused while it fills blocks.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};

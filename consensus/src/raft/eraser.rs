@@ -12,6 +12,10 @@
 //!
 //! Each round does what can be done now, so a step that waits does not keep a later erasure from step 1.
 //! After a restart, all steps are repeated, except for the stretches that were finished.
+//!
+//! A sweep begins where the kind's previous erasure ended, except for the lists of orders, for which it reads all
+//! envelopes again. A state from another node or a backup keeps that progress, up to the first erased body that its
+//! verification finds.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -14,6 +14,9 @@
 //!
 //! Two of three members would thus wait for the third after every restart. Under `detect_only`, the
 //! operator may vouch for the disk instead ([`RollbackCheck::resume`]), and the check goes on beside Raft.
+//!
+//! The check costs a ledger with an odd number of members one tolerated failure during a restart. But nothing else
+//! would enforce that operators never restore `raft/`.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,6 +7,11 @@
 //! Records are sent, and not files as for Raft's snapshots. So RocksDB opens nothing of an untrusted member, and a sender
 //! whose own disk is damaged notices that, instead of being taken for a liar.
 //!
+//! A node that still takes part accepts only the state of a block that it has applied itself. One that damage has
+//! stopped receives no entries, so it also accepts a certified block beyond the end of its log, with the checks of a
+//! Raft snapshot. It takes the list of voters from the sender only then, or if neither its state nor a snapshot has
+//! one. No entry after that block is dropped.
+//!
 //! - `messages`, `send`: the protocol, and the side of the member that is asked.
 //! - `fetch`: asks the members in turn, and verifies what they send.
 //! - `own_log`: where that state lies in this node's Raft log.

@@ -4,6 +4,12 @@
 //! certified checkpoint, and answers from the result only if its own roots are the checkpoint's. A
 //! source can therefore delay a replica, but never make it answer wrongly.
 //!
+//! If the changes do not lead to the header's roots, the source lies or has another history. The replica then asks it
+//! for a consistency proof from its own log's size. Only a valid proof for another root is a conflict, and it is added
+//! to `conflict.pem` under the label `CAIRN CONSISTENCY`. A source therefore cannot stop a replica without a certified
+//! fork. If the proof shows nothing and all other sources fail, too, the replica copies the whole map, and compares
+//! the logs itself.
+//!
 //! - `follower`: chooses a source, and leaves one that is silent, slow or wrong.
 //! - `source`: the connection to a source.
 //! - `mirror`: verifies steps and stores them, without a network; `incoming` collects their parts,

@@ -5,6 +5,24 @@
 //! leadership, stops accepting calls, lets running ones end, leaves Raft and closes its databases, in this
 //! order. A second signal ends it at once. SIGHUP, which a closing terminal sends, is ignored. A node that
 //! stopped because its disk was full restarts itself once there is space (`restart`).
+//!
+//! These are all threads:
+//!
+//! - `raft`: Raft, sequencer, connections to other members.
+//! - `verify`: verifies the signatures of committed entries, one batch ahead of `apply`.
+//! - `read-ahead`, up to 16: load the values that a large block will read, unless the cache has the whole map.
+//! - `apply`: applies entries, signs checkpoints, makes snapshots.
+//! - `raft-sync`: syncs the Raft log; one sync serves all waiting writes.
+//! - `tail-marker`: syncs the file of the tail marker.
+//! - `grpc`, one for each core: public connections, TLS handshakes and short reads. An answer that needs the disk is
+//!   made on a helper thread, of which each serving thread has up to 16.
+//! - `writes`, `exports`: public submissions, and long reads.
+//! - `offices`, `auditors`, `replicas`, `admin`: all calls on these listeners.
+//! - `log`: writes to standard error, so that no other thread waits for its reader.
+//! - `watchdog`: notices that consensus hangs.
+//! - `reporter`: tells systemd the node's status, and records a lasting fault for `doctor`.
+//! - `scrubber`: looks for damage.
+//! - `follower`: on a replica, copies the map.
 
 use std::io;
 use std::sync::Arc;

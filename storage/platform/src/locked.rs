@@ -1,5 +1,20 @@
 //! Files that are read and then changed. Both types are locked from before the first read until
 //! they are dropped, so no other program changes the file in between.
+//!
+//! A second program does this:
+//!
+//! - For a journal of `cairn intake`: it fails, and records nothing.
+//! - For receipts of a registration, new health codes, an order's resume file: it waits, and continues with what the
+//!   first wrote.
+//! - For a draft: it keeps the signatures of the first, and fails if the file now has another draft.
+//! - For a trust file, a mirror of the log: it waits, and never writes an older one.
+//! - For a gate's scanned changes of members: it waits, and keeps what the first has scanned.
+//! - For keys, genesis, cards, forms: it fails, because they are only created.
+//! - For results, such as proofs, lists and tag files: it replaces the whole file, without a lock.
+//! - For a node's data folder, the desk's folder, a monitor's copy: it does not start.
+//!
+//! One lock serves a whole folder, so signing a draft also waits for an order or a registration that is preparing its
+//! file there. On Windows, the lock is a hidden file `.lock`, and a user who may not create it works without a lock.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{Error, ErrorKind, Read as _, Result, Seek as _, SeekFrom, Write as _};

@@ -8,6 +8,26 @@
 //! This crate knows no command line and no exit codes. The rules are in `cairn_ledger`, and their
 //! replay is in `cairn_office`.
 //!
+//! # Dishonest nodes
+//!
+//! What the monitor does if a node:
+//!
+//! - **does not answer.** It gives each call 10 s, or `--timeout` if that is less. Only with `--once` does copying
+//!   wait for such a node.
+//! - **sends blocks or their proofs slowly, or without end.** Nodes take turns of 20 s. Another node that has the
+//!   blocks takes over after 2 s, or after twice the time that it last needed itself. If there is none, the limit is
+//!   five times `--timeout`.
+//! - **sends outdated proofs of authors, orders or lotteries.** It takes another node's proof. For lotteries it asks
+//!   all nodes at once.
+//! - **sends its state slowly, or without end.** It asks the next node when the transfer falls 10 s behind a rate of
+//!   256 KiB/s. If none helps, it tries again after ten minutes.
+//! - **sends a state that is too large.** It aborts the transfer at the lowest of three limits: 32 times the size of
+//!   the copy and its missing bodies, plus 32 MiB; a fifth of the free space on the copy's disk; half of the free
+//!   space in `TMPDIR`. The last two apply on Unix only.
+//! - **sends a state with false indexes.** It reports the node, and asks the next.
+//! - **is left over from a restart.** It copies only from nodes that know the latest restart, unless the copy already
+//!   has dropped blocks. At the start, it waits up to 3 s for all nodes to answer.
+//!
 //! # Modules
 //!
 //! | layer | module | content |

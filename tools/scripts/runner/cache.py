@@ -1,5 +1,6 @@
 """Keeps the compiled dependencies in the machine's cache, for the next fresh clone.
 
+They are saved after the stages `compile` and `build`, whether tests fail or not.
 There is one copy, without a key: cargo itself finds out what fits a changed Cargo.lock, profile or compiler.
 Cairn's own crates are left out, because cargo tells their versions apart only by the times of their files.
 """

@@ -4,6 +4,9 @@
 //! version is accepted. The value stays in the entry's body, where it can be restricted and erased. The map has a
 //! state for each version, with the hash of the state before, so the latest one proves the whole history.
 //!
+//! An index could not be proven, and a tree for each name would be a third kind of proof. The cost is a key for each
+//! version, and that a history is read from the latest version back.
+//!
 //! `put` makes the bodies, `prove` makes the proofs, and [`crate::verify::kv`] verifies them.
 
 #[doc(hidden)]

@@ -2,6 +2,9 @@
 //!
 //! One author key always makes the same body for one version of one value. So a writer sees from the public
 //! commitment whether a version has its value, also if it may not read restricted bodies.
+//!
+//! With a random salt, it would not recognise its own version after an unknown outcome. The cost is that whoever has
+//! the key can test guesses after an erasure.
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};

@@ -162,7 +162,8 @@ fn register() -> (Ledger, Vec<Value>) {
 #[test]
 fn no_absence_is_proven_for_a_name_that_only_looks_like_another() {
     let mut ledger = in_edition(8);
-    record(&mut ledger, "revoked", true, 1, HEALTH).unwrap();
+    let revoked = entry(&ledger, &value("revoked", true), 1, HEALTH);
+    ledger.submit(revoked).unwrap();
     for (ending, is_valid) in [("0", true), ("\u{200b}", false), (" ", false)] {
         let name = format!("{LICENCE}{ending}");
         let proof = proof(&mut ledger, &name, Bodies::Public, PAGE_VERSIONS);

@@ -5,6 +5,8 @@
 //! show by when the block existed. So, in lotteries opened from edition 5 on, a period does not end
 //! before the chain contains a certificate of its first block, and it is postponed if that certificate
 //! is much later than the block's timestamp. `rules::periods` records both.
+//!
+//! A time in the entry would not do, because it could come from the leader's own institution.
 
 use cairn_proto::v1;
 

@@ -4,6 +4,9 @@
 //! gives the hash of its leaf. So the cache serves any state, needs no invalidation, and any thread may read ahead
 //! into it. An update replaces the page at each place that it changes. `shard` decides what a full cache gives up,
 //! and `fill` loads what it lacks.
+//!
+//! A node that applied an old value would sign a wrong header, so the check is worth two hashes for each read. Once
+//! the cache is half full, new leaves keep only a part of their keys, so a proof of absence can need the disk.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicBool, AtomicUsize};

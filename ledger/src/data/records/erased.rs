@@ -3,6 +3,9 @@
 //! An erasure names entries, or a kind and a height. The first empties their records in its block. The second only
 //! changes one value of the map, and the records are emptied later ([`Sweep`]). So the map alone decides: whoever
 //! reads a body asks [`erased_by`], and gets the same answer before and after its record was emptied.
+//!
+//! Blocks that emptied all bodies of a kind would slow down writes, and stay in the history. The cost is two more
+//! lookups for each restricted body, and that the map keeps only the newest erasure of a kind.
 
 use std::sync::LazyLock;
 

@@ -9,6 +9,10 @@
 //! with its address, and from one that it shares with everybody. When a supply runs low, its
 //! connections are told to make only four calls (`announcer`). The supplies bound the memory of
 //! clients that do not listen, and of calls that were already on their way.
+//!
+//! A fixed limit does not do: at 4, Java's HTTP client fails at the fifth call, and at 128, the scenario `surge` got a
+//! third fewer useful answers. hyper cannot change the limit, so a layer below it does, and the versions of hyper and
+//! h2 are pinned.
 
 use std::sync::{Arc, Mutex, PoisonError};
 

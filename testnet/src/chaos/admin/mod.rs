@@ -3,6 +3,11 @@
 //! An exit code proves nothing here. After each step, the campaign looks at the outcome: whether the
 //! ledger certifies, what it still has, which keys it takes, and which nodes call themselves ready.
 //!
+//! In an outage, each running node must serve and back up its newest certified block, and report the outage. Every
+//! backup that reports success is restored, also after changed bits, a full disk and killed commands. Each ledger is
+//! restarted once from an older backup, while a replica and a monitor run. A new ledger begins every 125 steps, with
+//! the next seed, which modulo 4 chooses its `shape`.
+//!
 //! - `shape`: the kinds of ledgers, and what their policies allow.
 //! - `site`: each `institution`, their machines, and the commands that they type.
 //! - `members`, `keys`, `upkeep`, `outage`, `lost_disk`, `backups`, `restart`: the procedures.

@@ -1,4 +1,4 @@
-"""Reads commands from the manual, and compares their output with it. See docs/testing.md, Outputs in the manual.
+"""Reads commands from the manual, and compares their output with it. README.md beside this file says how.
 
   pages.py commands PAGE#ANCHOR WORDS    the number and text of the section's first `sh` block with these words
   pages.py compare TEST TRANSCRIPT       compares the blocks that are marked `text test=TEST`

@@ -17,6 +17,7 @@ fn documents() -> BTreeMap<String, String> {
     assert!(paths.len() >= 4, "the documents are in docs/");
     paths.extend(files(&root().join("testnet"), ".md"));
     paths.extend(files(&root().join("packaging"), ".md"));
+    paths.push(root().join("ledger/vectors/README.md"));
     paths.extend(["README.md", "CONTRIBUTING.md", "SECURITY.md"].map(|name| root().join(name)));
     let name = |path: &PathBuf| path.strip_prefix(root()).unwrap().display().to_string();
     paths

@@ -3,6 +3,9 @@
 //! The file contains all issued codes and their salts, even if the program is interrupted. Running
 //! the same step again then issues the missing codes. Document numbers are hashed here, and written
 //! only masked.
+//!
+//! Codes are divided among entries in the order of their map keys. In a city's map, each code of a random entry would
+//! change a page of its own. The cost is that a continued run looks up every code.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;

@@ -8,6 +8,9 @@
 //! The map's keys are hashes and cannot be listed by namespace, so the rewrite finds old values through
 //! the log. It goes from the newest leaf to the oldest, because recent orders are read most. Its
 //! position is in the map, where certificates, snapshots and replays cover it.
+//!
+//! Nodes withhold old values until they are rewritten. If they did so for ever, nobody could prove an old order in
+//! public, or erase its code.
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind};

@@ -1,4 +1,9 @@
 //! Which rejections and recognitions go into the next trust file. Both are *statements* of a region.
+//!
+//! Anybody may export the file that updates a gate, so it proves every statement that a gate might follow. But the
+//! limits of another region's recognition must not close a gate that follows only its policy, and gates of earlier
+//! releases reject unknown fields. So recognitions that nobody has named are in a second block of the file. The search
+//! uses only the members' indexes, because every gate would otherwise read a city's whole log.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,6 +5,8 @@
 //! branch that begins at the trust file's newest epoch, and accepts the passes of all branches. Each
 //! branch has its own certificates and its own time, so that a false one cannot reject the passes of
 //! another. The trust file itself never changes by scanning.
+//!
+//! One visitor could shut a gate that kept only the first change, or that closed at a conflict.
 
 use cairn_proto::v1;
 
