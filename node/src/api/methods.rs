@@ -164,6 +164,40 @@ mod tests {
     use Callers::{Auditors, Offices, Operator, Public, Replicas};
 
     #[test]
+    fn no_short_read_of_the_public_waits_for_the_disk_on_a_serving_thread() {
+        let in_memory = ["GetGenesis", "GetEpochChanges"];
+        let sources = [
+            include_str!("services/code.rs"),
+            include_str!("services/kv.rs"),
+            include_str!("services/ledger.rs"),
+            include_str!("services/lottery.rs"),
+        ];
+        let sources = sources.concat().replace('_', "");
+        let short = METHODS
+            .iter()
+            .filter(|it| it.work == Read && it.responses == Responses::One);
+        for method in
+            short.filter(|it| it.callers.contains(&Public) && it.path.starts_with("/cairn"))
+        {
+            let name = method.path.rsplit('/').next().unwrap();
+            let handler = sources
+                .split(&format!("async fn {}(", name.to_lowercase()))
+                .nth(1);
+            let body = handler
+                .unwrap_or_default()
+                .split("\n    }\n")
+                .next()
+                .unwrap();
+            assert!(
+                in_memory.contains(&name)
+                    || body.contains(" answer(")
+                    || body.contains("self.read("),
+                "make the answer of {name} within disk_reads::answer"
+            );
+        }
+    }
+
+    #[test]
     fn the_table_has_the_methods_and_streams_of_the_descriptors() {
         let sets = [
             cairn_proto::FILE_DESCRIPTOR_SET,

@@ -30,6 +30,35 @@ fn order(live: &Live, status: CodeStatus, lasts_ms: u64, changes: &[(u8, u64)]) 
     })
 }
 
+fn grant_appeal(live: &Live, order: Hash, n: u8) {
+    live.node.change(|ledger| {
+        let rule = v1::RegionRule {
+            region: FREE_REGION.to_owned(),
+            appeals_role: Role::Notary.into(),
+            ..Default::default()
+        };
+        ledger.submit(EntryKind::RegionRule, &GRANTERS, &[], &rule);
+        let appeal = v1::Appeal {
+            order_id: order.to_bytes(),
+            code: code(n).to_bytes(),
+            statement_commitment: Hash([1; 32]).to_bytes(),
+        };
+        let (_, entry) = ledger.submit(EntryKind::Appeal, &[HEALTH], &order.0, &appeal);
+        let decision = v1::Decision {
+            appeal_id: hash::plain(&entry.envelope).to_bytes(),
+            granted: true,
+            reasons_commitment: Hash([2; 32]).to_bytes(),
+            ..Default::default()
+        };
+        ledger.submit(
+            EntryKind::Decision,
+            &[OFFICES[0]],
+            &decision.appeal_id,
+            &decision,
+        );
+    });
+}
+
 fn days_left(live: &Live, n: u8) -> u64 {
     let state = live.run(&["code", "status", &code(n).to_string()]);
     (state["lapses_at_ms"].as_u64().unwrap() - now_ms()).div_ceil(DAY)
@@ -68,32 +97,7 @@ fn a_contact_who_tests_positive_turns_red_and_the_yellow_days_follow_unless_an_o
     // Wang's red lapses, Li is cleared, and Zhao wins an appeal against the yellow order.
     order(&live, Red, 1_500, &[(1, 3), (3, 3)]);
     order(&live, Green, 0, &[(2, 3)]);
-    live.node.change(|ledger| {
-        let rule = v1::RegionRule {
-            region: FREE_REGION.to_owned(),
-            appeals_role: Role::Notary.into(),
-            ..Default::default()
-        };
-        ledger.submit(EntryKind::RegionRule, &GRANTERS, &[], &rule);
-        let appeal = v1::Appeal {
-            order_id: yellow.to_bytes(),
-            code: code(3).to_bytes(),
-            statement_commitment: Hash([1; 32]).to_bytes(),
-        };
-        let (_, entry) = ledger.submit(EntryKind::Appeal, &[HEALTH], &yellow.0, &appeal);
-        let decision = v1::Decision {
-            appeal_id: hash::plain(&entry.envelope).to_bytes(),
-            granted: true,
-            reasons_commitment: Hash([2; 32]).to_bytes(),
-            ..Default::default()
-        };
-        ledger.submit(
-            EntryKind::Decision,
-            &[OFFICES[0]],
-            &decision.appeal_id,
-            &decision,
-        );
-    });
+    grant_appeal(&live, yellow, 3);
     wait_until("the end of red", || statuses(&live) == ["green"; 3]);
     assert!(
         lines(&desk.get("/"), "tasks")
@@ -108,6 +112,24 @@ fn a_contact_who_tests_positive_turns_red_and_the_yellow_days_follow_unless_an_o
     assert_eq!(statuses(&live), ["yellow", "green", "green"]);
     assert_eq!(days_left(&live, 1), 14);
     assert!(facts(&desk.get("/codes"), "follow_up").is_empty());
+}
+
+#[test]
+fn an_appeal_against_the_earlier_order_still_counts_when_its_follow_up_is_split() {
+    let live = household(FREE_REGION);
+    let yellow = order(&live, Yellow, 14 * DAY, &[(1, 1), (2, 1)]);
+    let desk = Desk::start(&live, &live.node.url);
+    give(&desk, &review(&desk, FREE_REGION, (Red, "10"), &[1, 2]));
+    order(&live, Red, 1_500, &[(1, 3)]);
+    wait_until("the end of red", || statuses(&live)[0] == "green");
+    give(&desk, &follow_up(&desk));
+    assert_eq!(statuses(&live), ["yellow", "red", "green"]);
+
+    grant_appeal(&live, yellow, 2);
+    order(&live, Red, 1_500, &[(2, 3)]);
+    wait_until("the end of red", || statuses(&live)[1] == "green");
+    let page = desk.get(&follow_up(&desk));
+    assert!(page.contains("An appeal was granted"), "{}", text(&page));
 }
 
 #[test]
