@@ -20,8 +20,8 @@ use tokio::time::sleep;
 use crate::cause::Cause;
 use crate::config::Config;
 use crate::disk::data_folder::write_durably;
+use crate::disk::fsck_finding;
 use crate::disk::scrubber::Scrubber;
-use crate::monitoring::last_fault;
 
 /// The file in the data folder with the [`History`].
 const HISTORY: &str = "repairs";
@@ -118,7 +118,7 @@ pub fn damage(core: &Core, scrubber: &Scrubber, data: &Path) -> Option<Damage> {
         text: format!("the file {} is damaged", file.display()),
         is_in_state: !RocksDatabaseVersions::is_of_snapshot(&ledger, &file),
     });
-    let of_read = core.state_damage().or_else(|| last_fault::finding(data));
+    let of_read = core.state_damage().or_else(|| fsck_finding::current(data));
     let of_read = of_read.map(|text| Damage {
         text,
         is_in_state: true,

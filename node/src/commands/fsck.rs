@@ -15,7 +15,7 @@ use cairn_storage::{DamagedLog, DiskError, Memory, Purpose, RocksDisk, StateStor
 use crate::cause::Cause;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::DataFolder;
-use crate::disk::mount;
+use crate::disk::{fsck_finding, mount};
 use crate::monitoring::last_fault;
 use crate::{log, self_repair};
 
@@ -82,10 +82,10 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
         let state = StateStore::open(disk, &chain.id)?;
         let found = fsck::ledger(&chain, &raft, &state, &log::meter());
         match &found {
-            Ok(_) => last_fault::keep_finding(&config.data, None),
+            Ok(_) => fsck_finding::forget(&config.data),
             Err(error) if is_damage(error) => {
                 let text = format!("cairn-node fsck has found damage: {error}");
-                last_fault::keep_finding(&config.data, Some(&text));
+                fsck_finding::record(&config.data, &text);
             }
             Err(_) => {}
         }

@@ -16,8 +16,6 @@ use crate::config::VERSION;
 use crate::disk::data_folder::write_durably;
 
 const FILE: &str = "last-fault";
-/// Unlike the record, this outlasts a start. It counts until the state is replaced.
-const FINDING_FILE: &str = "state-damage";
 
 /// The causes that outlast the process, and that only a node with open databases finds.
 const REMEMBERED: [Cause; 13] = [
@@ -40,12 +38,11 @@ const REMEMBERED: [Cause; 13] = [
 /// writes `members`.
 const MARKERS: [&str; 5] = [
     "raft/IDENTITY",
-    STATE_MARKER,
+    "ledger/current",
     "index/IDENTITY",
     "map/current",
     "members",
 ];
-const STATE_MARKER: &str = "ledger/current";
 
 #[derive(Serialize, Deserialize)]
 struct Record {
@@ -103,37 +100,12 @@ fn read(data: &Path) -> Option<Record> {
     (record.fingerprint == fingerprint(data)).then_some(record)
 }
 
-/// Keeps what `fsck` has found in the state's records. They may have valid checksums, so the node would not notice.
-pub fn keep_finding(data: &Path, finding: Option<&str>) {
-    let file = data.join(FINDING_FILE);
-    let Some(text) = finding else {
-        return drop(std::fs::remove_file(file));
-    };
-    let lines = format!("{:?}\n{text}", stamp(data, STATE_MARKER));
-    if let Err(error) = write_durably(data, &file, &lines) {
-        tracing::warn!(%error, "cannot record the damage in the data folder");
-    }
-}
-
-/// What `fsck` has found in the records of the present state.
-pub fn finding(data: &Path) -> Option<String> {
-    let lines = own_file::read_to_string(data.join(FINDING_FILE)).ok()?;
-    let (of_state, text) = lines.split_once('\n')?;
-    if of_state != format!("{:?}", stamp(data, STATE_MARKER)) {
-        keep_finding(data, None);
-        return None;
-    }
-    Some(text.trim_end().to_owned())
-}
-
 fn fingerprint(data: &Path) -> String {
-    let stamps = MARKERS.map(|name| stamp(data, name));
+    let stamps = MARKERS.map(|name| {
+        let found = data.join(name).metadata().ok();
+        found.map(|it| (it.ino(), it.mtime(), it.mtime_nsec()))
+    });
     format!("{VERSION} {stamps:?}")
-}
-
-fn stamp(data: &Path, name: &str) -> Option<(u64, i64, i64)> {
-    let found = data.join(name).metadata().ok()?;
-    Some((found.ino(), found.mtime(), found.mtime_nsec()))
 }
 
 #[cfg(test)]
