@@ -108,7 +108,8 @@ async fn explain(
         Failure::QuorumNotMet(_) => {
             failure.cause_key() == reject_reason(RejectReason::ApprovalMissing)
         }
-        Failure::Refused { reason, .. } => [STALE, NOT_PREPARED]
+        // Nothing can be prepared while a change is pending, so that change came after the preparation.
+        Failure::Refused { reason, .. } => [STALE, NOT_PREPARED, RejectReason::MembershipPending]
             .map(reject_reason)
             .contains(&reason.as_str()),
         // Without a refusal, this office's own entry may have ended it.
