@@ -15,13 +15,17 @@ const [page, dist] = ["page/", "dist/"];
 const read = (name) => readFileSync(page + name, "utf8");
 const hash = (text) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
-const [program, bindings] = numberExports(readFileSync("generated/cairn_bg.wasm"), readFileSync("generated/cairn.js", "utf8"));
+// The page has no `using`, and these lines would keep unused classes in the bundle.
+const generated = readFileSync("generated/cairn.js", "utf8").replace(/^if \(Symbol\.dispose\).*$/gm, "");
+const [program, bindings] = numberExports(readFileSync("generated/cairn_bg.wasm"), generated);
 
 const bundle = async (entry) => {
   const built = await build({
     entryPoints: [page + entry],
     bundle: true,
     minify: true,
+    // Only the code of wasm-bindgen uses these.
+    mangleProps: /^__(wbg_ptr|destroy_into_raw|wrap|unwrap)$/,
     write: false,
     format: "iife",
     target: ["chrome86", "firefox102", "safari15"],
