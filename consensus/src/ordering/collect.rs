@@ -14,8 +14,9 @@ use crate::pending::queue::LONG_PROPOSAL;
 const MANY_ENTRIES: usize = 8;
 /// If no entry arrives for this long, all clients are assumed to be waiting for their responses.
 const QUIET: Duration = Duration::from_millis(2);
-/// The longest time from one proposal to the next one, if that has entries.
-const MAX_INTERVAL: Duration = Duration::from_millis(15);
+/// The longest time from one proposal to the next one, if that has entries. A busy node needs more than 15 ms for a
+/// block, so with less it would collect nothing when that helps most, and use a tenth more processor time.
+const MAX_INTERVAL: Duration = Duration::from_millis(50);
 
 /// What the sequencer knows about its last proposal and the queue.
 #[derive(Debug, Default)]
@@ -73,7 +74,7 @@ mod tests {
         let each_ms = |entries: usize| move |ms: u128| entries * usize::try_from(ms).unwrap_or(0);
         assert_eq!(interval(1, |_| 1), 0, "a lone write");
         assert_eq!(interval(16, |_| 16), 2, "all clients wait");
-        assert_eq!(interval(16, each_ms(2)), 15, "entries keep arriving");
+        assert_eq!(interval(16, each_ms(2)), 50, "entries keep arriving");
         assert_eq!(interval(16, each_ms(40)), 4, "the proposal is long");
     }
 }

@@ -90,7 +90,11 @@ impl StateRead for BlockReads {
     }
 
     fn multi_get(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, StateError> {
-        self.store.multi_get(keys)
+        match keys {
+            // This is how rules read a value of the map.
+            [key] => Ok(vec![self.get(key)?]),
+            _ => self.store.multi_get(keys),
+        }
     }
 
     fn scan(
@@ -142,6 +146,8 @@ mod tests {
             [read(&QUOTA), read(&BODY)],
             [Some("1".into()), Some("no block".into())]
         );
+        let together = reads.state().unwrap().multi_get(&[QUOTA.to_vec()]);
+        assert_eq!(together, Ok(vec![Some("1".into())]));
         write(&store, &[&[keyspace::TIP], &QUOTA], "2");
         assert_eq!(read(&QUOTA), Some("2".into()));
         store.replace(Arc::new(SimDisk::new()));

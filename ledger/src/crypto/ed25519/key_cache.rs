@@ -244,12 +244,14 @@ impl Multiples {
     }
 
     /// `sum` + \[scalar\]P.
-    fn add_to(&self, mut sum: EdwardsPoint, scalar: &Scalar) -> EdwardsPoint {
+    fn add_to(&self, sum: EdwardsPoint, scalar: &Scalar) -> EdwardsPoint {
         let bytes = scalar.as_bytes();
         let byte = |at: usize| bytes.get(at).copied().unwrap_or_default();
         let range = 1 << self.bits;
         // A scalar is below 2^253, so the last digit has no carry.
         let mut carry = 0;
+        // Few multiples are in the processor's cache. Copied first, they are all fetched at the same time.
+        let mut terms = Vec::with_capacity(self.places.len());
         for (place, multiples) in self.places.iter().enumerate() {
             let bit = place * self.bits;
             let word = u32::from_le_bytes([0, 1, 2, 3].map(|at| byte(bit / 8 + at)));
@@ -257,13 +259,13 @@ impl Multiples {
             let negative = digit > range / 2;
             let size = if negative { range - digit } else { digit };
             carry = usize::from(negative);
-            match size.checked_sub(1).and_then(|at| multiples.get(at)) {
-                None => {}
-                Some(point) if negative => sum -= point,
-                Some(point) => sum += point,
-            }
+            let point = size.checked_sub(1).and_then(|at| multiples.get(at));
+            terms.extend(point.map(|point| (negative, *point)));
         }
-        sum
+        terms.iter().fold(sum, |sum, term| match term {
+            (true, point) => sum - point,
+            (false, point) => sum + point,
+        })
     }
 }
 
