@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use cairn_consensus::StopCause;
-use cairn_ledger::policy;
+use cairn_ledger::{keyspace, policy};
 use cairn_proto::v1;
 use tokio::time::Instant;
 
@@ -68,7 +68,15 @@ impl Storm {
         };
         self.world
             .damage(id, in_log, &self.rng)
-            .then(|| self.loss = Some((id, loss)))
+            .then(|| self.loss = Some((id, loss)))?;
+        // Few records are ever read again, but every block and every start reads the tip.
+        if !in_log && self.mechanisms.has(Mechanism::SelfRepair) && self.rng.per_mille(700) {
+            self.world.disks(id).1.disk().damage(&[keyspace::TIP]);
+            if self.rng.per_mille(500) {
+                self.find_damage();
+            }
+        }
+        Some(())
     }
 
     pub(super) async fn lose_disk(&mut self) -> Option<()> {
