@@ -19,6 +19,11 @@ from run import Run, Stage, say
 #: Outside the clone, so that a new clone of the same sources continues, too.
 PROGRESS = CACHE / "campaigns"
 RELEASES = Path("tools/scripts/releases.txt")
+#: Documents, tests and what runs them. Correcting one of these does not discard hours of results.
+NOT_PRODUCT = (
+    *("*.md", "docs", "*/test", "*/tests/*", "*/tests.rs"),
+    *("consensus/sim", "packaging/hosts", "testnet", "tools/scripts/runner"),
+)
 
 
 def new_seed() -> int:
@@ -88,10 +93,13 @@ def long_runs(seed: int) -> dict[str, Stage]:
 
 
 def sources() -> str:
-    """Identifies what is tested: results for other sources do not count."""
-    line = "git rev-parse HEAD: && git diff HEAD && git ls-files -o --exclude-standard | git hash-object --stdin-paths"
-    changes = subprocess.run(line, shell=True, capture_output=True, check=False)
-    return hashlib.sha256(changes.stdout).hexdigest()[:16]
+    """Identifies the product's code: results for other code do not count."""
+    listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", "."]
+    names = subprocess.check_output(listing + [f":!{pattern}" for pattern in NOT_PRODUCT], text=True).split("\0")
+    digest = hashlib.sha256()
+    for file in sorted(filter(Path.is_file, map(Path, names))):
+        digest.update(os.fsencode(file) + hashlib.sha256(file.read_bytes()).digest())
+    return digest.hexdigest()[:16]
 
 
 def read_progress(file: Path) -> tuple[int, list[StageResult]]:
@@ -122,7 +130,7 @@ def resume(run: Run) -> None:
     save()
     os.environ["PROPTEST_RNG_SEED"] = str(seed)
     earlier = ", ".join(stage.name for stage in passed) or "nothing"
-    say(f"Campaigns with PROPTEST_RNG_SEED={seed}. Passed earlier, with these sources and sizes: {earlier}.\n")
+    say(f"Campaigns with PROPTEST_RNG_SEED={seed}. Passed earlier, with this product code and these sizes: {earlier}.\n")
     run.report.stages += [stage._replace(result="passed earlier") for stage in passed]
     run.report.note = f"The seed is {seed}. The same command runs what has not passed; delete {file} to begin again."
     known = {**stages.ALL, **long_runs(seed)}

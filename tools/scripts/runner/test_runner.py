@@ -40,6 +40,7 @@ class RunnerTest(unittest.TestCase):
 
     def use_campaigns(self, long_runs):
         mock.patch("campaigns.long_runs", long_runs).start()
+        mock.patch("campaigns.sources", return_value="same").start()
         mock.patch("campaigns.new_seed", side_effect=[1, 2, 3]).start()
         mock.patch("campaigns.PROGRESS", self.folder / "progress").start()
         mock.patch("stages.ALL", {"unit": campaigns.command("true")}).start()
@@ -144,6 +145,16 @@ class RunnerTest(unittest.TestCase):
             with mock.patch("campaigns.sources", return_value=sources):
                 campaigns.resume(Run(False))
         self.assertEqual(Path("ran").read_text().split(), ["a1", "b1", "b1", "a2", "b2", "b2", "a3", "b3"])
+
+    def test_only_a_change_of_the_product_discards_the_results_of_campaigns(self):
+        subprocess.check_call(["git", "init", "--quiet"])
+        Path("node/tests").mkdir(parents=True)
+        for name, is_product in (("node/a.rs", True), ("node/tests/a.rs", False), ("README.md", False), ("b", True)):
+            for text in ("new", "changed"):
+                before = campaigns.sources()
+                Path(name).write_text(text)
+                subprocess.check_call(["git", "add", "node"])
+                self.assertEqual(campaigns.sources() != before, is_product, name)
 
     def test_an_interrupted_campaign_continues_but_not_at_another_size(self):
         first, second = mock.Mock(), mock.Mock(side_effect=[KeyboardInterrupt, None, None])
