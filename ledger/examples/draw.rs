@@ -1,7 +1,7 @@
 //! How long a draw takes, against what nobody can do without: one keyed BLAKE3 a row, and a sort.
 //!
 //! ```sh
-//! cargo run --profile dist -p cairn-ledger --example draw
+//! cargo run --release -p cairn-ledger --example draw
 //! ```
 //!
 //! Draw and limit run by turns on one core, in the same process; of both the median counts. The

@@ -1,7 +1,7 @@
 //! How many passes a gate verifies in a second on one core, and how large they are.
 //!
 //! ```sh
-//! cargo run --profile dist -p cairn-ledger --example passes
+//! cargo run --release -p cairn-ledger --example passes
 //! ```
 //!
 //! MapCache: many passes under one certificate, which is verified once. Cold: a certificate each, of three

@@ -2,8 +2,8 @@
 //! run for tuning; `testnet/bench --city` measures whole nodes.
 //!
 //! ```sh
-//! cargo run --profile dist -p cairn-storage --example orders                 # one million codes
-//! cargo run --profile dist -p cairn-storage --example orders 13 761 381      # millions, and MiB for map and database
+//! cargo run --release -p cairn-storage --example orders                 # one million codes
+//! cargo run --release -p cairn-storage --example orders 13 761 381      # millions, and MiB for map and database
 //! ```
 #![allow(clippy::print_stdout, missing_docs, clippy::unwrap_used)]
 

@@ -1,6 +1,6 @@
 //! Measures how large lists are read, and how those that are too large are refused. Linux only.
 //!
-//! `cargo run --profile dist -p cairn-office --example large_lists -- FOLDER` writes the lists into the folder.
+//! `cargo run --release -p cairn-office --example large_lists -- FOLDER` writes the lists into the folder.
 //! It then reads each in a process of its own with 2 GiB of address space, as `cairn lottery register` does.
 #![allow(clippy::print_stdout)]
 
