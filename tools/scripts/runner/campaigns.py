@@ -59,11 +59,6 @@ def long_runs(seed: int) -> dict[str, Stage]:
     return {
         "extended": lambda run: rust.stage(run, "extended"),
         "long-tests": lambda run: rust.stage(run, "long-tests"),
-        # With fewer seeds, a rare situation may not occur, which fails the campaign.
-        "simulations": program(f"sim --seeds {size(1000, 3000)} --from {seed}"),
-        "planted": program("sim --planted"),
-        "large-model": command("consensus/model/check --large", SPIN),
-        "fuzz": program(f"cairn-fuzz --seed {seed} --seconds {size(5, 30)}"),
         "kills": command(f"{chaos} --kills {size(50, 200)} --failovers {size(10, 30)}"),
         "damage": command(f"{chaos} --damage --flips {size(200, 1000)}"),
         "torn": command(f"{chaos} --torn 20"),
@@ -79,6 +74,11 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "long": command(f"{chaos} --long {size(5, 60)}"),
         "surge": command("testnet/scenarios/surge"),
         **{f"upgrade-{release}": command(f"testnet/upgrade {release}") for release in releases},
+        # With fewer seeds, a rare situation may not occur, which fails the campaign.
+        "simulations": program(f"sim --seeds {size(1000, 3000)} --from {seed}"),
+        "planted": program("sim --planted"),
+        "large-model": command("consensus/model/check --large", SPIN),
+        "fuzz": program(f"cairn-fuzz --seed {seed} --seconds {size(5, 30)}"),
         "tlog": command("testnet/tlog", GO),
         "backup-s3": command("testnet/backup-s3", VENV, CURL),
         "alerts": command("packaging/monitoring/check"),

@@ -84,7 +84,7 @@ AHEAD = {
     "slow": (f"web/build && clients/javascript/build; {CLIPPY}", "build"),
     "packages": ("tools/scripts/rustdoc", "clippy"),
     # These two are campaigns. The command is the first build of tools/package.
-    "simulations": ("cargo build --profile dist --locked -p cairn-node", "packaging"),
+    "long-tests": ("cargo build --profile dist --locked -p cairn-node", "packaging"),
 }
 QUICK = {name: ALL[name] for name in ("format", "clippy", "unit")}
 #: The stages with tests, and the stage that builds what they use.
