@@ -84,7 +84,7 @@ export class Trusted {
   private async renewFrom(session: Session): Promise<void> {
     const kept = this.file;
     const begin = (answer: Uint8Array) => new Renewal(session.ledger, answer, kept);
-    const renewal = await session.fetch("LedgerService/GetCheckpoint", askCheckpoint(0), begin);
+    const renewal = await session.ask("LedgerService/GetCheckpoint", askCheckpoint(0), begin);
     if (renewal instanceof Unknown) return;
     for (let request = renewal.request(); request; request = renewal.request()) {
       const taken: unknown = await session.fetch(renewal.method, request, (answer) => renewal.take(session.ledger, answer));

@@ -7,6 +7,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
+use crate::certificate::Certificate;
 use crate::error::Rejected;
 use crate::ledger::Ledger;
 use crate::text::escape;
@@ -18,6 +19,9 @@ const LIFETIME_MS: u64 = 30 * 86_400_000;
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Renewal {
+    /// That of the answer with which it began.
+    #[wasm_bindgen(readonly, getter_with_clone)]
+    pub certificate: Certificate,
     next: NextTrust,
     unproven: Vec<MapKey>,
 }
@@ -55,7 +59,11 @@ impl Renewal {
         let source = Source::Export { lifetime_ms };
         let next = NextTrust::from_nodes(present, source, chain, changes, newest)?;
         let unproven = next.keys().into_iter().collect();
-        Ok(Renewal { next, unproven })
+        Ok(Renewal {
+            certificate: Certificate::of(newest),
+            next,
+            unproven,
+        })
     }
 
     /// The method for [`Renewal::request`].

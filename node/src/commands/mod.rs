@@ -197,7 +197,7 @@ enum Command {
     },
     /// Read all data of a stopped node and report damage
     #[command(
-        after_help = "Changes nothing. Reads the whole ledger, which may take long.\n\n  cairn-node fsck \
+        after_help = "Reads the whole ledger, which may take long. The next start repairs a damaged state.\n\n  cairn-node fsck \
                       --config node.toml"
     )]
     Fsck(Flags),

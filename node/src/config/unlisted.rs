@@ -39,6 +39,21 @@ impl Config {
 }
 
 impl Setup {
+    /// Like [`Setup::load`], but does not lock the data folder, which could make a node fail that is just starting.
+    /// So keys that only the state could list pass.
+    pub fn check_unlocked(config: &Config) -> anyhow::Result<()> {
+        let setup = Setup::read(config)?;
+        let is_unlisted = !setup.settings.joining && setup.standing() == Standing::NotListed;
+        if !is_unlisted || !mount::holds(&setup.data, "ledger") {
+            return Setup::load(config).map(drop);
+        }
+        setup.check()?;
+        match setup.settings.raft_id {
+            NO_NUMBER => Ok(()),
+            _ => setup.check_beside_running_node(),
+        }
+    }
+
     /// Fails unless the members list this node, or a recorded or prepared change does.
     pub(super) fn look_further(&mut self) -> anyhow::Result<()> {
         mount::check(&self.data)?;

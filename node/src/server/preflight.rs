@@ -74,7 +74,7 @@ pub enum Depth {
 
 /// Runs all checks. The addresses come after the others, so that no node waits only to fail then.
 pub fn checks(config: &Config, depth: Depth) -> Vec<Check> {
-    let (chain_id, ledger) = match ledger(config) {
+    let (chain_id, ledger) = match ledger(config, depth) {
         Ok((chain_id, found)) => (Some(chain_id), Ok(found)),
         Err(error) => (None, Err(error)),
     };
@@ -162,9 +162,10 @@ fn warnings(checks: Vec<Check>) -> Result<Vec<String>, (Cause, anyhow::Error)> {
     Ok(warnings)
 }
 
-fn ledger(config: &Config) -> anyhow::Result<(Hash, String)> {
+fn ledger(config: &Config, depth: Depth) -> anyhow::Result<(Hash, String)> {
     let chain = setup::chain(config).map_err(|error| Cause::Genesis.error(error))?;
     match &config.role {
+        Role::Member(_) if depth == Depth::Unlocked => Setup::check_unlocked(config)?,
         Role::Member(_) => drop(Setup::load(config)?),
         Role::Replica(follow) => {
             RemoteSource::all(follow).map_err(|error| Cause::TlsFiles.error(error))?;

@@ -102,9 +102,13 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         }
     };
     let genesis = &chain.members.members;
+    // If no member has answered, the backups may still know these keys.
+    let sets = (0..=history.epochs.newest().epoch).filter_map(|epoch| history.epochs.set(epoch));
+    let mut numbers = sets.filter_map(|set| setup.installed.number_in(set));
+    let own = numbers.next().filter(|_| me == NO_NUMBER).unwrap_or(me);
     ensure!(
-        manifest.member != me && genesis.iter().all(|member| member.raft_id != me),
-        "member {me} has taken part, and backups contain neither its votes nor its sign guard, so it could \
+        manifest.member != own && genesis.iter().all(|member| member.raft_id != own),
+        "member {own} has taken part, and backups contain neither its votes nor its sign guard, so it could \
          vote or sign twice. Use cairn-node recover, or have the members replace it, and install the \
          keys of the new member (docs/emergencies.md, The disk is lost or damaged)"
     );

@@ -235,7 +235,8 @@ impl NextTrust {
         let Some(found) = &self.found else {
             return vec![Notice::NotSearched];
         };
-        let keys = self.keys();
+        // A key that was only found may be that of another region with the same subject.
+        let keys = &self.named;
         let withheld = found.iter().filter_map(|it| it.as_ref().err());
         let unknown = withheld.filter(|subject| !keys.iter().any(|key| key.is_about(&subject.0)));
         unknown.copied().map(Notice::Restricted).collect()

@@ -249,6 +249,17 @@ fn an_export_that_cannot_find_everything_says_so_and_keeps_what_the_file_had() {
 }
 
 #[test]
+fn a_public_statement_does_not_hide_a_restricted_one_about_the_same_order() {
+    let mut cities = Cities::new();
+    cities.toggle_rejection(0);
+    cities
+        .node
+        .change(|it| it.restricted = Some(EntryKind::OrderRejection));
+    cities.toggle_rejection(0);
+    assert_eq!(reasons(&cities.export("gate", &[])), ["RESTRICTED"]);
+}
+
+#[test]
 fn a_region_with_more_rejections_than_a_file_holds_does_not_displace_the_others() {
     let mut cities = Cities::new();
     cities.toggle_rejection(0);
