@@ -123,7 +123,9 @@ impl Cluster {
 }
 
 fn has_listener(layout: &Layout, id: u64) -> bool {
-    fs::read_to_string(layout.node_config(id)).is_ok_and(|text| text.contains("replicas.listen"))
+    let text = fs::read_to_string(layout.node_config(id)).unwrap_or_default();
+    let settings = text.parse::<toml::Table>();
+    settings.is_ok_and(|settings| settings.contains_key("replicas"))
 }
 
 /// The settings of a node's listener for replicas.
