@@ -67,6 +67,14 @@ fn manifests(own: &Path) -> Vec<(u64, BTreeSet<String>)> {
     found
 }
 
+/// Removes a key from a node's settings.
+fn unset(cluster: &Cluster, id: u8, key: &str) {
+    let file = cluster.folder(id).join("node.toml");
+    let text = fs::read_to_string(&file).unwrap();
+    let others = text.split_inclusive('\n').filter(|it| !it.starts_with(key));
+    fs::write(file, String::from_iter(others)).unwrap();
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     let mut cluster = Cluster::new();
@@ -160,6 +168,13 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     assert!(text.contains("added it: cairn-node run"), "{text}");
     let (_, text) = cluster.run("fsck", 5, &[]).await;
     assert!(text.contains("If it was just restored"), "{text}");
+    // A lock, even a short one, could make the start fail.
+    let lock = cluster.data(5).join("lock");
+    fs::remove_file(&lock).unwrap();
+    unset(&cluster, 5, "joining");
+    let (_, text) = cluster.run("status", 5, &[]).await;
+    assert!(!lock.exists(), "{text}");
+    cluster.set(5, "joining = true");
     cluster.start(5).await;
     cluster.caught_up(5, *height).await;
     cluster.receipt_verifies(5, &first.entry_id).await;
@@ -196,6 +211,18 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     cluster.start(1).await;
     let last = cluster.certified(1, cluster.evidence(5)).await;
     cluster.caught_up(5, last.height).await;
+
+    // Without its number, and with nobody to ask, it is still known to have taken part.
+    let place = folder.path().join("fifth");
+    fs::create_dir(&place).unwrap();
+    succeeds(&cluster, "backup", 5, &place, &[]).await;
+    for id in [1, 2, 5] {
+        cluster.kill(id);
+    }
+    unset(&cluster, 5, "raft_id");
+    let data = ["--data", empty.to_str().unwrap()];
+    let text = fails(&cluster, "restore", 5, &place, &data).await;
+    assert!(text.contains("member 5 has taken part"), "{text}");
 }
 
 /// `CAIRN_BACKUP_ENTRIES=300000 cargo test --release -p cairn-node --test node -- --ignored --nocapture backup`
