@@ -41,6 +41,7 @@ mod disk;
 mod inbox;
 mod index;
 mod log;
+mod member_sets;
 mod monitoring;
 mod peers;
 mod replica;

@@ -197,8 +197,8 @@ enum Command {
     },
     /// Read all data of a stopped node and report damage
     #[command(
-        after_help = "Reads the whole ledger, which may take long. The next start repairs a damaged state.\n\n  cairn-node fsck \
-                      --config node.toml"
+        after_help = "Reads the whole ledger, which may take long. The next start repairs a damaged state, unless auto_repair \
+                      is false.\n\n  cairn-node fsck --config node.toml"
     )]
     Fsck(Flags),
     /// Repair the damaged Raft log of a stopped node, or replace its state with a backup

@@ -8,12 +8,14 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use cairn_ledger::epochs::NodeKeys;
+use cairn_ledger::epochs::{Epochs, NodeKeys};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::identity;
 
 use super::{MemberConfig, keys};
+use crate::disk::data_folder::NO_NUMBER;
+use crate::member_sets;
 
 const FOLDER: &str = "next";
 
@@ -86,6 +88,12 @@ impl InstalledKeys {
             let own = set.members.iter().find(|it| it.cosign_key[..] == key);
             own.map(|member| member.raft_id)
         })
+    }
+
+    /// `raft_id`, or for [`NO_NUMBER`] the number under which any epoch lists these keys.
+    pub fn number_or_listed(&self, raft_id: u64, epochs: &Epochs) -> u64 {
+        let listed = member_sets::newest_first(epochs).find_map(|set| self.number_in(set));
+        listed.filter(|_| raft_id == NO_NUMBER).unwrap_or(raft_id)
     }
 }
 

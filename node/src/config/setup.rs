@@ -17,8 +17,9 @@ use libp2p::{PeerId, identity};
 pub use super::key_refusal::KeyRefusal;
 use super::next_keys::{self, InstalledKeys, Keys};
 use super::{Config, MemberConfig, number};
-use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
+use crate::disk::data_folder::{self, DataFolder};
 use crate::disk::mount;
+use crate::member_sets;
 use crate::peers::PeersConfig;
 
 /// Everything that a member starts from, checked.
@@ -86,13 +87,10 @@ impl Setup {
     pub fn learn(&mut self, changes: &[v1::EpochChange]) {
         let _ = self.epochs.extend_all(changes);
         let (epochs, installed) = (&self.epochs, &self.installed);
-        let sets = (0..=epochs.newest().epoch).rev();
-        let mut sets = sets.filter_map(|epoch| epochs.set(epoch));
-        if self.settings.raft_id == NO_NUMBER {
-            let found = sets.clone().find_map(|set| installed.number_in(set));
-            self.settings.raft_id = found.unwrap_or(NO_NUMBER);
-        }
-        let listed = sets.find_map(|set| installed.listed_in(set, self.settings.raft_id));
+        let raft_id = installed.number_or_listed(self.settings.raft_id, epochs);
+        let listed =
+            member_sets::newest_first(epochs).find_map(|set| installed.listed_in(set, raft_id));
+        self.settings.raft_id = raft_id;
         self.use_keys(listed.unwrap_or(&installed.present).clone());
         self.is_delivering = false;
     }
@@ -219,11 +217,7 @@ impl Setup {
 
     /// A member's institution.
     pub fn member(&self, raft_id: u64) -> &str {
-        let sets = (0..=self.epochs.newest().epoch).filter_map(|epoch| self.epochs.set(epoch));
-        let mut members = sets.flat_map(|set| &set.members);
-        members
-            .rfind(|member| member.raft_id == raft_id)
-            .map_or("not a member yet", |member| &member.institution)
+        member_sets::institution(&self.epochs, raft_id).unwrap_or("not a member yet")
     }
 }
 

@@ -101,11 +101,7 @@ impl Setup {
     /// Whether a member that lists the keys in use has answered, or the members have ended them.
     pub fn is_known_to(&self, answers: &Answers) -> bool {
         let (epochs, mut node) = (&answers.epochs, self.node_keys());
-        if node.raft_id == NO_NUMBER {
-            let mut sets = (0..=epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
-            let found = sets.find_map(|set| self.installed.number_in(set));
-            node.raft_id = found.unwrap_or(NO_NUMBER);
-        }
+        node.raft_id = self.installed.number_or_listed(node.raft_id, epochs);
         match epochs.standing(&node) {
             Standing::Member => !answers.by_member.is_empty(),
             standing => standing.has_ended(),

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt as _, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use cairn_ledger::epochs::Epochs;
@@ -328,6 +328,12 @@ fn close_parts(data: &Path) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+/// A value that changes when the file is written or replaced.
+pub fn stamp(file: &Path) -> Option<(u64, i64, i64)> {
+    let found = file.metadata().ok()?;
+    Some((found.ino(), found.mtime(), found.mtime_nsec()))
 }
 
 /// Atomically and durably replaces a file in a folder with one that contains this line.

@@ -2,12 +2,11 @@
 //!
 //! Wrong records can have valid checksums, so the node would not notice them, and would begin no repair.
 
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use cairn_platform::own_file;
 
-use super::data_folder::write_durably;
+use super::data_folder::{self, write_durably};
 
 const FILE: &str = "state-damage";
 
@@ -37,9 +36,5 @@ pub fn current(data: &Path) -> Option<String> {
 
 /// Changes when the state is replaced.
 fn stamp(data: &Path) -> String {
-    let found = data.join("ledger/current").metadata().ok();
-    format!(
-        "{:?}",
-        found.map(|it| (it.ino(), it.mtime(), it.mtime_nsec()))
-    )
+    format!("{:?}", data_folder::stamp(&data.join("ledger/current")))
 }

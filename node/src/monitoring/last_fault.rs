@@ -3,7 +3,6 @@
 //! The record counts only for the program and the databases that it was made with. So whatever replaces a database
 //! makes it obsolete, also by hand, and so does a start of a version that does not know this file.
 
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::time::SystemTime;
 
@@ -13,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cause::Cause;
 use crate::config::VERSION;
-use crate::disk::data_folder::write_durably;
+use crate::disk::data_folder::{stamp, write_durably};
 
 const FILE: &str = "last-fault";
 
@@ -101,10 +100,7 @@ fn read(data: &Path) -> Option<Record> {
 }
 
 fn fingerprint(data: &Path) -> String {
-    let stamps = MARKERS.map(|name| {
-        let found = data.join(name).metadata().ok();
-        found.map(|it| (it.ino(), it.mtime(), it.mtime_nsec()))
-    });
+    let stamps = MARKERS.map(|name| stamp(&data.join(name)));
     format!("{VERSION} {stamps:?}")
 }
 

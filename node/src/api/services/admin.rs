@@ -20,6 +20,7 @@ use crate::disk::scrubber::Scrubber;
 use crate::disk::usage::Usage;
 use crate::inbox::Inbox;
 use crate::log;
+use crate::member_sets;
 use crate::monitoring::{failure, machine, standing};
 use crate::peers::{Peers, is_other_ledger};
 use crate::self_repair::{self, SelfRepair};
@@ -42,14 +43,8 @@ impl AdminApi {
     fn institution(&self, raft_id: u64) -> String {
         let epochs = self.core.epochs();
         let epochs = epochs.borrow();
-        // A member that was removed keeps its name.
-        let sets = (0..=epochs.newest().epoch)
-            .rev()
-            .filter_map(|epoch| epochs.set(epoch));
-        let member = sets
-            .flat_map(|set| &set.members)
-            .find(|m| m.raft_id == raft_id);
-        member.map_or_else(String::new, |member| member.institution.clone())
+        let name = member_sets::institution(&epochs, raft_id);
+        name.unwrap_or_default().to_owned()
     }
 
     fn status(&self) -> v1::GetNodeStatusResponse {

@@ -13,7 +13,7 @@ use cairn_proto::v1;
 use super::manifest::Manifest;
 use super::store::Listing;
 use crate::disk::data_folder;
-use crate::log;
+use crate::{log, member_sets};
 
 /// What a backup's certificate shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,7 +96,8 @@ impl History {
                 .filter(|it| !it.differs_from(Some(&header), &[]));
             let institution = own_history
                 .chain([&epochs])
-                .find_map(|it| institution(it, manifest.member));
+                .find_map(|it| member_sets::institution(it, manifest.member))
+                .map(str::to_owned);
             Backup {
                 manifest,
                 standing,
@@ -168,13 +169,4 @@ fn proven(present: &Epochs, known: &[Epochs], manifest: &Manifest) -> Option<Sta
         }
         _ => Some(Standing::Invalid),
     }
-}
-
-/// The institution that has or had this number.
-pub fn institution(epochs: &Epochs, member: u64) -> Option<String> {
-    let sets = (0..=epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
-    let found = sets
-        .flat_map(|set| &set.members)
-        .rfind(|it| it.raft_id == member);
-    found.map(|it| it.institution.clone())
 }

@@ -103,9 +103,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     };
     let genesis = &chain.members.members;
     // If no member has answered, the backups may still know these keys.
-    let sets = (0..=history.epochs.newest().epoch).filter_map(|epoch| history.epochs.set(epoch));
-    let mut numbers = sets.filter_map(|set| setup.installed.number_in(set));
-    let own = numbers.next().filter(|_| me == NO_NUMBER).unwrap_or(me);
+    let own = setup.installed.number_or_listed(me, &history.epochs);
     ensure!(
         manifest.member != own && genesis.iter().all(|member| member.raft_id != own),
         "member {own} has taken part, and backups contain neither its votes nor its sign guard, so it could \

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use indicatif::HumanBytes;
 
-use super::history::{self, Backup, History, Standing};
+use super::history::{Backup, History, Standing};
 use super::manifest::Manifest;
 use super::store::Store;
-use crate::log;
+use crate::{log, member_sets};
 
 const DAY_MS: u64 = 86_400_000;
 
@@ -40,14 +40,14 @@ impl Retention {
     ) -> anyhow::Result<()> {
         let (epochs, me) = (&history.epochs, new.member);
         // A node that was replaced leaves its successors alone.
-        let name = epochs.member(me).map(|it| it.institution.clone());
-        let is_own = |member, institution: &Option<String>| {
-            member == me || (name.is_some() && *institution == name && !epochs.has(member))
+        let name = epochs.member(me).map(|it| it.institution.as_str());
+        let is_own = |member, institution: Option<&str>| {
+            member == me || (name.is_some() && institution == name && !epochs.has(member))
         };
         let own = history
             .backups
             .iter()
-            .filter(|it| is_own(it.manifest.member, &it.institution));
+            .filter(|it| is_own(it.manifest.member, it.institution.as_deref()));
         let own = Vec::from_iter(own);
         // A former number may also have the files of an interrupted backup.
         let sets = (0..epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
@@ -55,7 +55,7 @@ impl Retention {
             .flat_map(|set| &set.members)
             .map(|it| it.raft_id)
             .chain([me]);
-        let numbers = numbers.filter(|it| is_own(*it, &history::institution(epochs, *it)));
+        let numbers = numbers.filter(|it| is_own(*it, member_sets::institution(epochs, *it)));
         let mut heights = BTreeMap::from_iter(numbers.map(|member| (member, Vec::new())));
         for old in self.expired(&own, new, verified) {
             heights.entry(old.member).or_default().push(old.height);
