@@ -58,17 +58,24 @@ impl Storm {
         is_damaged && self.mechanisms.has(Mechanism::SelfRepair) && !self.commands.is_empty()
     }
 
-    /// Notes that the damaged state is gone. A node that had stopped restarts itself.
+    /// A node that the damage has stopped begins its repair, unless it is killed first. Afterwards it restarts itself.
     pub(super) async fn follow_repair(&mut self) {
         let Some((id, Loss::DamagedState)) = self.loss else {
             return;
         };
+        let has_stopped = self.world.stop_cause(id).is_some();
         if self.world.has_readable_state(id) {
-            if self.world.stop_cause(id).is_some() {
+            if has_stopped {
                 self.world.kill(&[id]).await;
             }
             self.world.forget_damage(id);
             self.loss = None;
+        } else if has_stopped
+            && self.mechanisms.has(Mechanism::SelfRepair)
+            && self.commands.is_empty()
+            && self.rng.per_mille(700)
+        {
+            self.find_damage();
         }
     }
 }
