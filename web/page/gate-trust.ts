@@ -6,7 +6,7 @@ import { Gate, Renewal, type ScanResult, askCheckpoint } from "../generated/cair
 import { Unknown } from "./answer.js";
 import { fill, h, listen } from "./dom.js";
 import { details, notice } from "./parts.js";
-import type { Session } from "./session.js";
+import { MAP_PROOF, type Session } from "./session.js";
 import { moment, t } from "./words.js";
 
 const TRUST = "cairn.trust";
@@ -86,9 +86,18 @@ export class Trusted {
     const begin = (answer: Uint8Array) => new Renewal(session.ledger, answer, kept);
     const renewal = await session.ask("LedgerService/GetCheckpoint", askCheckpoint(0), begin);
     if (renewal instanceof Unknown) return;
+    const take = (answer: Uint8Array) => renewal.take(session.ledger, answer);
+    const dated = (answer: Uint8Array) => ({ answer, certificate: renewal.certificateOf(session.ledger, answer) });
     for (let request = renewal.request(); request; request = renewal.request()) {
-      const taken: unknown = await session.fetch(renewal.method, request, (answer) => renewal.take(session.ledger, answer));
-      if (taken instanceof Unknown) return;
+      if (renewal.method === MAP_PROOF) {
+        // The file is only as recent as its oldest proof.
+        const newest = await session.ask(MAP_PROOF, request, dated);
+        if (newest instanceof Unknown) return;
+        take(newest.answer);
+      } else {
+        const taken: unknown = await session.fetch(renewal.method, request, take);
+        if (taken instanceof Unknown) return;
+      }
     }
     // Another tab, or a person, has replaced the file meanwhile.
     if (kept !== this.file) return;

@@ -26,7 +26,7 @@ const COMPARE_MS = 10_000;
 const LATER_MS = 1_000;
 /** Data that are stored for the next visit. */
 const KEPT = "cairn.ledger";
-const MAP_PROOF = "LedgerService/GetMapProof";
+export const MAP_PROOF = "LedgerService/GetMapProof";
 
 /** `trusted` are nodes that a host listed or the visitor agreed to. Earlier pages stored `nodes`, also from addresses. */
 type Known = { chain: string; trusted?: string[]; nodes?: string[]; genesis?: string };

@@ -88,6 +88,17 @@ impl Renewal {
         Some(request.encode_to_vec())
     }
 
+    /// Verifies an answer to `GetMapProof` without taking it, so that the page can choose a recent one.
+    #[wasm_bindgen(js_name = certificateOf)]
+    pub fn certificate_of(&self, ledger: &Ledger, response: &[u8]) -> Result<Certificate, JsError> {
+        let key = self
+            .unproven
+            .last()
+            .ok_or(Rejected::new("no key is asked for"))?;
+        let value = ledger.map_value(response, key.namespace(), key.key())?;
+        Ok(Certificate::of(&value.checkpoint))
+    }
+
     /// Verifies and takes the answer.
     pub fn take(&mut self, ledger: &Ledger, response: &[u8]) -> Result<(), JsError> {
         let Some(key) = self.unproven.last() else {

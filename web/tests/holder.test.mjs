@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { after, before, test } from "./time-limit.mjs";
 import { PHONE, barriers, closeAll, darken, launch, open, photograph, scanned, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
-import { stranger } from "./servers.mjs";
+import { behind, files, stranger } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 import { until } from "./wait.mjs";
 
@@ -527,4 +527,41 @@ test("a gate without a network asks for a change of members, and scans it from a
   await other.context().setOffline(false);
   await until("the gate has renewed its trust file", async () => (await show(other, pass)) === "");
   assert.deepEqual([...page.errors, ...gate.errors, ...other.errors], []);
+});
+
+test("a node with old answers does not keep a gate from renewing its trust file", async (t) => {
+  const rejection = `entry = "order-rejection"\nregion = "${REGION}"\ngenesis_hash = "${"ab".repeat(32)}"
+    order_id = "${"cd".repeat(32)}"\nreason = "no legal basis"`;
+  const [draft, file] = [join(net.data, "rejection.draft"), join(net.data, "rejection.trust")];
+  await net.lines("entry", "draft", net.write("rejection.toml", rejection), "--key", key("authority"), "--out", draft, "--yes");
+  await net.lines("entry", "sign", draft, "--key", key("health"), "--yes", "--submit");
+
+  let repeats = () => false;
+  const late = await behind(net.nodes()[0], (url, body) => repeats(url, body));
+  const site = await files(net.chain, [late.address, net.nodes()[0]]);
+  t.after(() => [late, site].forEach((server) => server.stop()));
+  const gate = await open(await phone("en-GB"), `${site.address}/#/gate`);
+  await gate.waitForSelector("#pass");
+  const stored = () => gate.evaluate(() => localStorage.getItem("cairn.trust"));
+  await net.lines("trust", "export", "--out", file);
+  await gate.setInputFiles("#trust", file);
+  await until("the gate has the file", async () => (await stored()) === readFileSync(file, "utf8"));
+
+  // The page asks for the newest checkpoint before its renewal does, and would leave a node whose first answer is old.
+  let checkpoints = 0;
+  const lies = {
+    none: () => false,
+    "an old proof": (url) => url.endsWith("/GetMapProof"),
+    "an old checkpoint": (url, body) => url.endsWith("/GetCheckpoint") && body.length === 5 && ++checkpoints > 1,
+  };
+  for (const [name, lie] of Object.entries(lies)) {
+    await net.cairn("evidence", "record", "--key", key("author-1"), "--file", net.write("later.txt", name), "--title", name);
+    await net.advance(net.now() + 60_000);
+    await gate.context().clock.setSystemTime(net.now());
+    const before = await stored();
+    repeats = lie;
+    await gate.reload();
+    await until(`the gate has renewed its trust file despite ${name}`, async () => (await stored()) !== before);
+  }
+  assert.deepEqual(gate.errors, []);
 });

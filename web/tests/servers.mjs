@@ -68,8 +68,8 @@ export async function stranger(node) {
   return { ...server, received: () => Buffer.concat(received) };
 }
 
-/** A node that is behind: it repeats its first answer to each question. */
-export function behind(node) {
+/** A node that is behind: it repeats its first answer to each question, or to those that `repeats` chooses. */
+export function behind(node, repeats = () => true) {
   const known = new Map();
   return serve((asked, answer) => {
     const parts = [];
@@ -78,14 +78,14 @@ export function behind(node) {
       const body = Buffer.concat(parts);
       const question = `${asked.method} ${asked.url} ${body.toString("hex")}`;
       const tell = ([status, headers, bytes]) => answer.writeHead(status, headers).end(bytes);
-      if (known.has(question)) return tell(known.get(question));
+      if (repeats(asked.url, body) && known.has(question)) return tell(known.get(question));
       const to = request(node + asked.url, { method: asked.method, headers: asked.headers }, (from) => {
         const pieces = [];
         from.on("data", (piece) => pieces.push(piece));
         from.on("end", () => {
           const found = [from.statusCode, from.headers, Buffer.concat(pieces)];
           // An overloaded node has not answered the question.
-          if (from.headers["grpc-status"] !== "8") known.set(question, found);
+          if (from.headers["grpc-status"] !== "8" && !known.has(question)) known.set(question, found);
           tell(found);
         });
       });

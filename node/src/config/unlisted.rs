@@ -40,18 +40,19 @@ impl Config {
 
 impl Setup {
     /// Like [`Setup::load`], but does not lock the data folder, which could make a node fail that is just starting.
-    /// So keys that only the state could list pass.
+    /// So keys that only the state could list pass, unless the recorded members have other keys for this number.
     pub fn check_unlocked(config: &Config) -> anyhow::Result<()> {
-        let setup = Setup::read(config)?;
+        let mut setup = Setup::read(config)?;
         let is_unlisted = !setup.settings.joining && setup.standing() == Standing::NotListed;
         if !is_unlisted || !mount::holds(&setup.data, "ledger") {
             return Setup::load(config).map(drop);
         }
         setup.check()?;
-        match setup.settings.raft_id {
-            NO_NUMBER => Ok(()),
-            _ => setup.check_beside_running_node(),
+        if setup.settings.raft_id == NO_NUMBER || setup.check_beside_running_node().is_ok() {
+            return Ok(());
         }
+        // The keys may have been rotated while this node was stopped.
+        setup.learn_from_members()
     }
 
     /// Fails unless the members list this node, or a recorded or prepared change does.
@@ -68,6 +69,11 @@ impl Setup {
                 _ => {}
             }
         }
+        self.learn_from_members()
+    }
+
+    /// Fails unless the members' answers list this node, or a change that they have prepared does.
+    fn learn_from_members(&mut self) -> anyhow::Result<()> {
         let answers = self.ask_members(enquiry::USUAL_TIME, |answers| {
             self.is_known_to(answers) || self.prepared_number(answers).is_some()
         })?;

@@ -216,6 +216,9 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     let place = folder.path().join("fifth");
     fs::create_dir(&place).unwrap();
     succeeds(&cluster, "backup", 5, &place, &[]).await;
+    // Another member's backup is newer.
+    cluster.certified(1, cluster.evidence(66)).await;
+    succeeds(&cluster, "backup", 1, &place, &[]).await;
     for id in [1, 2, 5] {
         cluster.kill(id);
     }

@@ -88,8 +88,10 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let leave_newer = restart.leave_newer;
     let restart = restart.restart.as_deref().map(read_restart).transpose()?;
     let (store, history) = source.open(chain, &config.data).await?;
+    // If no member has answered, the backups may still know these keys.
+    let listed = |me| setup.installed.number_or_listed(me, &history.epochs);
     let manifest = match &restart {
-        None => &source.choose(&history, Some(me))?.manifest,
+        None => &source.choose(&history, Some(listed(me)))?.manifest,
         Some((_, restart)) => {
             if let (NO_NUMBER, Some(next)) = (me, &restart.next_members) {
                 me = setup.installed.number_in(next).context(
@@ -101,9 +103,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
             source.of_restart(&history, restart, leave_newer)?
         }
     };
-    let genesis = &chain.members.members;
-    // If no member has answered, the backups may still know these keys.
-    let own = setup.installed.number_or_listed(me, &history.epochs);
+    let (genesis, own) = (&chain.members.members, listed(me));
     ensure!(
         manifest.member != own && genesis.iter().all(|member| member.raft_id != own),
         "member {own} has taken part, and backups contain neither its votes nor its sign guard, so it could \

@@ -143,9 +143,17 @@ fn a_node_finds_its_keys_and_its_number_after_a_stop_a_repair_and_a_replacement(
 
     // The node is stopped throughout the rotation, and later gets a state from before it.
     propose_rotation(&site, 4, "cosign");
-    install_next(&site, 4);
     site.kill(4);
     site.ok(LAST_SIGNS);
+    // Only the other members know which of these keys would start.
+    copy_keys(&site, "4", "old/node/keys");
+    site.ok("member rekey 4/member.card --replace cosign --out other");
+    for (keys, is_refused) in [("new-4", false), ("other", true), ("old", false)] {
+        copy_keys(&site, keys, "4/node/keys");
+        let said = site.node(4, "status");
+        assert_eq!(said.contains("cannot start"), is_refused, "{keys}: {said}");
+    }
+    install_next(&site, 4);
     site.start(4);
     until(SWITCHES, || site.log(4));
     until("200 OK", || site.readiness(4));
