@@ -28,6 +28,7 @@
 //! - `config`: settings, keys and genesis.
 //! - `peers`: connections to the other members, over which consensus runs.
 //! - `disk`: the data folder, and checks of the disk that holds it.
+//! - `member_sets`: searches in the members of all epochs.
 //! - `cause`: the kinds of faults that an operator can meet.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
