@@ -23,9 +23,6 @@ const TIMES: f64 = 10.0;
 /// On a calm morning the node does this share of what it can.
 const MORNING: f64 = 0.2;
 const WRITES: f64 = 50.0;
-/// Of the peak, in a second. A node takes four calls from every connection, so a slow one with a thousand connections
-/// would answer them all after their timeout.
-const ANSWERS_PER_CONNECTION: f64 = 10.0;
 /// Of gates', offices' and the operator's calls, what must be answered in a surge.
 const MIN_SERVED: f64 = 0.9;
 /// Of its peak, what the node must still do for citizens.
@@ -54,10 +51,10 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
         .done_since("what the node can do", detail, began);
 
     let size = admin.status().await?.tree_size;
-    let baseline = everybody(&load, peak, MORNING, SHORT).await?;
+    let baseline = everybody(&load, peak * MORNING, SHORT).await?;
     report(scene, "8:30", &baseline);
     scene.steps.start("8:31, everybody opens the app");
-    let surge = everybody(&load, peak, TIMES, SURGE).await?;
+    let surge = everybody(&load, peak * TIMES, SURGE).await?;
     report(scene, "8:31", &surge);
     let recovered = load.recovery_time(surge.ended).await;
     let detail = "new connections are answered as before";
@@ -96,14 +93,14 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     }
 }
 
-async fn everybody(load: &Load, peak: f64, times: f64, time: Duration) -> anyhow::Result<Measured> {
+async fn everybody(load: &Load, rate: f64, time: Duration) -> anyhow::Result<Measured> {
     let mode = ConnectionMode {
-        connections: ((peak / ANSWERS_PER_CONNECTION) as usize).clamp(10, 1_000),
+        connections: 1_000,
         fresh: false,
         oldest_first: false,
     };
     let generators = vec![
-        load.citizens(peak * times, mode),
+        load.citizens(rate, mode),
         load.gates(),
         load.offices(WRITES, SubmitCall::One),
         load.operator(),
