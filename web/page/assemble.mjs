@@ -104,7 +104,7 @@ const write = (name, text) => {
     params: {
       [constants.BROTLI_PARAM_QUALITY]: 11,
       [constants.BROTLI_PARAM_LGWIN]: 24,
-      [constants.BROTLI_PARAM_LGBLOCK]: 24,
+      [constants.BROTLI_PARAM_LGBLOCK]: 18,
       [constants.BROTLI_PARAM_SIZE_HINT]: text.length,
     },
   });

@@ -547,6 +547,7 @@ test("a node with old answers does not keep a gate from renewing its trust file"
   await gate.setInputFiles("#trust", file);
   await until("the gate has the file", async () => (await stored()) === readFileSync(file, "utf8"));
 
+  const end = () => gate.getByText("It works without a network until").textContent();
   // The page asks for the newest checkpoint before its renewal does, and would leave a node whose first answer is old.
   let checkpoints = 0;
   const lies = {
@@ -558,10 +559,10 @@ test("a node with old answers does not keep a gate from renewing its trust file"
     await net.cairn("evidence", "record", "--key", key("author-1"), "--file", net.write("later.txt", name), "--title", name);
     await net.advance(net.now() + 60_000);
     await gate.context().clock.setSystemTime(net.now());
-    const before = await stored();
+    const before = await end();
     repeats = lie;
     await gate.reload();
-    await until(`the gate has renewed its trust file despite ${name}`, async () => (await stored()) !== before);
+    await until(`the gate has renewed its trust file despite ${name}`, async () => (await end()) !== before);
   }
   assert.deepEqual(gate.errors, []);
 });
