@@ -128,9 +128,9 @@ fn choose(authors: Vec<Signer>, name: &str) -> Result<Signer, Failure> {
             )))
         }
         (None, _) => Err(Failure::NotFound(match suggestions(&names, name)[..] {
-            [] => format!("no author that can be meant here is called \"{name}\", or similar"),
+            [] => format!("no suitable author is called \"{name}\", or similar"),
             ref suggestions => format!(
-                "no author that can be meant here is called \"{name}\"; there is: {}",
+                "no suitable author is called \"{name}\"; there is: {}",
                 suggestions.join(", ")
             ),
         })),

@@ -13,7 +13,7 @@ use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
 
 use super::setup::{KeyRefusal, Setup};
-use super::{Config, Role};
+use super::{Config, Role, next_keys};
 use crate::disk::data_folder::{self, DataError, DataFolder, NO_NUMBER};
 use crate::disk::mount;
 use crate::peers::enquiry::{self, Answers};
@@ -186,8 +186,11 @@ impl Setup {
             (Some(own), None) => write!(
                 detail,
                 "{path} is not the {purpose} key that the ledger lists for member {}, {}, as far as this node knows: \
-                 point {purpose}_key at the key that cairn member show lists",
-                own.raft_id, own.institution
+                 point {purpose}_key at the key that cairn member show lists. Until their rotation is certified, new \
+                 keys belong in {}",
+                own.raft_id,
+                own.institution,
+                next_keys::folder(&self.installed.present.cosign.0).display()
             ),
             (None, None) => write!(
                 detail,

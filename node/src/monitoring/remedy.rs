@@ -179,7 +179,7 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
         ),
         Cause::KeysReplaced => (
             "Install the key files that were made for this change in the folder next, beside the present ones \
-             (docs/members.md). A node that runs then switches by itself. If they have replaced the present files, restart it",
+             (docs/emergencies.md). A node that runs then switches by itself. If they have replaced the present files, restart it",
             vec![Start],
         ),
         // A running node may have the only copy of keys that a rotation still needs.

@@ -226,6 +226,10 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     let data = ["--data", empty.to_str().unwrap()];
     let text = fails(&cluster, "restore", 5, &place, &data).await;
     assert!(text.contains("member 5 has taken part"), "{text}");
+    let renumbered = [data[0], data[1], "--raft-id", "9"];
+    let text = fails(&cluster, "restore", 5, &place, &renumbered).await;
+    assert!(text.contains("key of member 5"), "{text}");
+    assert!(!empty.exists());
 }
 
 /// `CAIRN_BACKUP_ENTRIES=300000 cargo test --release -p cairn-node --test node -- --ignored --nocapture backup`

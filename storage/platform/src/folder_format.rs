@@ -79,7 +79,7 @@ fn record(folder: &Path, path: &Path) -> io::Result<()> {
     let mut file = File::create(&part)?;
     writeln!(file, "{FORMAT}")?;
     file.sync_all()?;
-    fs::rename(part, path)?;
+    crate::volume::rename_file(&part, path)?;
     crate::sync_folder(folder)
 }
 

@@ -39,6 +39,10 @@ pub(crate) fn is_provided(path: &Path) -> bool {
     path.metadata().is_ok_and(is_foreign) || statvfs(path).is_ok_and(is_read_only)
 }
 
+pub(crate) fn rename(from: &Path, to: &Path) -> Result<()> {
+    std::fs::rename(from, to)
+}
+
 pub(crate) fn sync_folder(folder: &Path) -> Result<()> {
     File::open(folder)?.sync_all()
 }

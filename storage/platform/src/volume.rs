@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Result};
 use std::path::{Path, PathBuf};
 
-use crate::{private_file, sync_folder};
+use crate::{private_file, sync_folder, system};
 
 /// A file system's own folder, which only root can read.
 const LOST_AND_FOUND: &str = "lost+found";
@@ -44,9 +44,10 @@ pub fn remove_folder(folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Renames a file. If a mount prevents that, it is copied, which is not atomic. A new copy is private.
+/// Renames a file, also over one that is being read. If a mount prevents that, it is copied, which is not
+/// atomic. A new copy is private.
 pub fn rename_file(from: &Path, to: &Path) -> Result<()> {
-    match fs::rename(from, to) {
+    match system::rename(from, to) {
         Err(error) if is_mount(&error) => {}
         renamed => return renamed,
     }
@@ -88,11 +89,30 @@ fn is_mount(error: &io::Error) -> bool {
     )
 }
 
-#[cfg(all(test, unix))]
+#[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
 
+    /// `tools/windows --test` runs this under Wine.
+    #[test]
+    fn a_file_is_replaced_while_it_is_read() {
+        let root = tempfile::tempdir().unwrap();
+        let (new, path) = (root.path().join("new"), root.path().join("file"));
+        fs::write(&path, "old").unwrap();
+        fs::write(&new, "new").unwrap();
+        let reader = File::open(&path).unwrap();
+        std::thread::spawn(move || {
+            std::thread::sleep(std::time::Duration::from_millis(50));
+            drop(reader);
+        });
+        rename_file(&new, &path).unwrap();
+        assert_eq!(fs::read(&path).unwrap(), b"new");
+        let missing = rename_file(&new, &path).unwrap_err();
+        assert_eq!(missing.kind(), ErrorKind::NotFound);
+    }
+
+    #[cfg(unix)]
     #[test]
     fn a_linked_volume_is_filled_and_emptied_and_stays_where_it_is() {
         let root = tempfile::tempdir().unwrap();

@@ -1,9 +1,10 @@
 //! Windows: files inherit access rights, and folders can neither be opened nor synced like files.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::Result;
+use std::io::{Error, Result};
 use std::os::windows::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use super::Access;
 
@@ -11,6 +12,10 @@ use super::Access;
 const LOCK: &str = ".lock";
 /// `FILE_ATTRIBUTE_HIDDEN`.
 const HIDDEN: u32 = 2;
+/// `ERROR_ACCESS_DENIED` and `ERROR_SHARING_VIOLATION`.
+const IN_USE: [i32; 2] = [5, 32];
+/// How long a rename waits for a file that is in use.
+const RENAME_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(crate) fn restrict(_: &mut OpenOptions) {}
 
@@ -28,6 +33,20 @@ pub(crate) fn access(_: &File) -> Result<Option<Access>> {
 
 pub(crate) fn is_provided(_: &Path) -> bool {
     false
+}
+
+/// A rename can fail while another thread, or a virus scanner, has one of the files open.
+pub(crate) fn rename(from: &Path, to: &Path) -> Result<()> {
+    let is_in_use = |error: &Error| error.raw_os_error().is_some_and(|it| IN_USE.contains(&it));
+    let began = Instant::now();
+    loop {
+        match fs::rename(from, to) {
+            Err(error) if is_in_use(&error) && began.elapsed() < RENAME_TIMEOUT => {
+                std::thread::sleep(Duration::from_millis(10));
+            }
+            renamed => return renamed,
+        }
+    }
 }
 
 /// NTFS records new names in its own journal.

@@ -25,7 +25,7 @@ use crate::config::setup::Setup;
 use crate::config::{Config, Role};
 use crate::disk::data_folder::{DataFolder, NO_NUMBER, forget_members};
 use crate::disk::{backup_lock, mount};
-use crate::log;
+use crate::{log, member_sets};
 
 /// The flags for a restart, which the offices sign after the quorum was lost for good.
 #[derive(Debug, clap::Args)]
@@ -91,7 +91,13 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     // If no member has answered, the backups may still know these keys.
     let listed = |me| setup.installed.number_or_listed(me, &history.epochs);
     let manifest = match &restart {
-        None => &source.choose(&history, Some(listed(me)))?.manifest,
+        None => {
+            if me != NO_NUMBER {
+                let mut sets = member_sets::newest_first(&history.epochs);
+                sets.try_for_each(|set| setup.check_owner(set))?;
+            }
+            &source.choose(&history, Some(listed(me)))?.manifest
+        }
         Some((_, restart)) => {
             if let (NO_NUMBER, Some(next)) = (me, &restart.next_members) {
                 me = setup.installed.number_in(next).context(

@@ -21,7 +21,7 @@ use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeId;
 use cairn_ledger::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
-use cairn_platform::own_file;
+use cairn_platform::{own_file, volume};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use super::checkpoint::published;
@@ -220,7 +220,8 @@ impl Mirror<'_> {
         }
         self.lost.iter().try_for_each(|tile| {
             let path = self.served_path(*tile);
-            fs::rename(self.path(*tile), &path).map_err(|error| write_error(&path, &error))
+            volume::rename_file(&self.path(*tile), &path)
+                .map_err(|error| write_error(&path, &error))
         })
     }
 
@@ -374,7 +375,7 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
         fs::create_dir_all(folder)?;
         let new = path.with_extension("new");
         fs::write(&new, bytes)?;
-        fs::rename(&new, path)
+        volume::rename_file(&new, path)
     };
     written().map_err(|error| write_error(path, &error))
 }
