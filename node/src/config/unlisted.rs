@@ -5,6 +5,8 @@
 //! which is enough, because the change is activated only after the node has proved both keys and that number.
 
 use std::fmt::Write as _;
+use std::io::ErrorKind;
+use std::os::unix::net::UnixStream;
 
 use anyhow::{bail, ensure};
 use cairn_ledger::epochs::Standing;
@@ -48,11 +50,18 @@ impl Setup {
             return Setup::load(config).map(drop);
         }
         setup.check()?;
-        if setup.settings.raft_id == NO_NUMBER || setup.check_beside_running_node().is_ok() {
+        if setup.settings.raft_id == NO_NUMBER {
             return Ok(());
         }
-        // The keys may have been rotated while this node was stopped.
-        setup.learn_from_members()
+        setup.check_beside_running_node().or_else(|refusal| {
+            match UnixStream::connect(&config.admin).map_err(|error| error.kind()) {
+                // The keys may have been rotated while this node was stopped.
+                Err(ErrorKind::NotFound | ErrorKind::ConnectionRefused) => {
+                    setup.learn_from_members()
+                }
+                _ => Err(refusal),
+            }
+        })
     }
 
     /// Fails unless the members list this node, or a recorded or prepared change does.
