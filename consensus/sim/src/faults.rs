@@ -251,9 +251,14 @@ impl World {
 
     /// Switches off nodes that stopped. An unexpected stop is a violation.
     pub async fn reap(&self) {
+        self.reap_except(None).await;
+    }
+
+    /// Like [`World::reap`], but lets one node go on although it has stopped.
+    pub async fn reap_except(&self, spared: Option<u64>) {
         self.reap_triggered().await;
         for (id, core) in self.running() {
-            if core.stop_signal().cause().is_none() {
+            if core.stop_signal().cause().is_none() || spared == Some(id) {
                 continue;
             }
             self.trace.event(format_args!("{id} has stopped"));

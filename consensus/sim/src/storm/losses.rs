@@ -130,7 +130,7 @@ impl Storm {
         match self.loss {
             None | Some((_, Loss::Over)) => return false,
             Some((_, Loss::DamagedState)) if self.mechanisms.has(Mechanism::SelfRepair) => {
-                if self.commands.is_empty() {
+                if self.repairing().is_none() {
                     self.find_damage();
                 }
                 // The others may go on meanwhile.

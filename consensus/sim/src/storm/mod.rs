@@ -22,7 +22,7 @@ use cairn_consensus::Core;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_storage::SimDisk;
-use tokio::task::JoinSet;
+use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::Instant;
 
 use self::losses::Loss;
@@ -51,6 +51,8 @@ struct Storm {
     proposed: Vec<v1::MemberSet>,
     /// Commands that have not ended yet.
     commands: JoinSet<()>,
+    /// The last of them that repairs the damaged state.
+    repair: Option<AbortHandle>,
     /// Nodes that stay down, and until when.
     away: BTreeMap<u64, Instant>,
     /// Nodes that must never start again.
@@ -128,6 +130,7 @@ impl Storm {
             proposed: vec![members.clone()],
             members,
             commands: JoinSet::new(),
+            repair: None,
             away: BTreeMap::new(),
             retired: BTreeSet::new(),
             loss: None,

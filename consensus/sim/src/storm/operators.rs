@@ -64,8 +64,8 @@ impl Storm {
         self.follow_loss().await;
         self.follow_repair().await;
         // A node that damage has stopped keeps running, and repairs itself.
-        if self.rng.per_mille(chance) && !self.awaits_repair() {
-            world.reap().await;
+        if self.rng.per_mille(chance) {
+            world.reap_except(self.repairing()).await;
         }
         let prepared = self.prepared().unwrap_or_default().members;
         for member in self.members.members.iter().chain(&prepared) {
@@ -114,9 +114,10 @@ impl Storm {
             // No running node has shown that change, so the operator learns it from this message.
             Err(StartError::KeysReplaced { .. }) => {
                 let state = StateStore::new_unchecked(world.disks(id).1.current().unwrap());
-                self.members = members::recorded(&state, self.members.epoch + 1)
-                    .unwrap()
-                    .unwrap();
+                match members::recorded(&state, self.members.epoch + 1).unwrap() {
+                    Some(next) => self.members = next,
+                    None => assert!(!self.is_member(id), "{id} is refused with its listed keys"),
+                }
                 Ok(())
             }
             Err(error) => {
@@ -197,8 +198,11 @@ impl Storm {
         let lock = ledger.lock_backup()?;
         let (core, versions) = (world.core(id), ledger.clone());
         // A repair discards the snapshots. Until the next one, an erased body prevents a rebuild.
-        let lacks_base = self.mechanisms.has(Mechanism::SelfRepair)
-            && ledger.snapshots().is_ok_and(|all| all.is_empty());
+        let repairs = self.mechanisms.has(Mechanism::SelfRepair);
+        let lacks_base = move |it: &SimDatabaseVersions| {
+            repairs && it.snapshots().is_ok_and(|all| all.is_empty())
+        };
+        let lacked_base = lacks_base(&ledger);
         let finish = move |staged: Result<_, StageError>, certified| match staged {
             Ok(certificate) => {
                 let Some(state) = ledger.take_backup() else {
@@ -207,7 +211,8 @@ impl Storm {
                 erased_bytes_are_gone::check_backup(&world, id, &state, certified);
                 *locked(&newest) = Some((certificate, state));
             }
-            Err(StageError::Io(DataError::Unsuitable(_))) if lacks_base => {}
+            Err(StageError::Io(DataError::Unsuitable(why)))
+                if why.contains("was erased") && (lacked_base || lacks_base(&ledger)) => {}
             Err(StageError::Io(error)) if !world.is_damaged(id) => {
                 world.notes.violation(BACKUP, format!("{id}: {error}"))
             }

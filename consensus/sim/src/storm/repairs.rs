@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use cairn_consensus::repair::Repair;
+use tokio::time::{Instant, sleep};
 
 use super::Storm;
 use super::losses::Loss;
@@ -22,8 +23,8 @@ impl Storm {
                 .spawn(async move { drop(core.replace_snapshots().await) });
             return Some(());
         }
-        self.commands.spawn(async move {
-            let repair = Repair::default();
+        let attempt = self.commands.spawn(async move {
+            let (repair, began) = (Repair::default(), Instant::now());
             let repaired = core.repair_state(&repair).await;
             world.note_repair(id, &repair, &repaired);
             if repaired.is_ok() {
@@ -32,8 +33,15 @@ impl Storm {
                     Some(_) => Mark::RepairedAfterAStop,
                 });
                 drop(core.remove_replaced_state().await);
+            } else {
+                // As in a real node, the pause gives the leader's snapshot its turn.
+                drop(core);
+                sleep(began.elapsed()).await;
             }
         });
+        if !self.is_intact(id) {
+            self.repair = Some(attempt);
+        }
         Some(())
     }
 
@@ -52,10 +60,12 @@ impl Storm {
         self.note_done(Mechanism::SelfRepair);
     }
 
-    /// Whether a node with a damaged state is left to itself.
-    pub(super) fn awaits_repair(&self) -> bool {
-        let is_damaged = matches!(self.loss, Some((_, Loss::DamagedState)));
-        is_damaged && self.mechanisms.has(Mechanism::SelfRepair) && !self.commands.is_empty()
+    /// The node that is repairing its damaged state, and is left to itself.
+    pub(super) fn repairing(&self) -> Option<u64> {
+        let (id, Loss::DamagedState) = self.loss? else {
+            return None;
+        };
+        (!self.repair.as_ref()?.is_finished()).then_some(id)
     }
 
     /// A node that the damage has stopped begins its repair, unless it is killed first. Afterwards it restarts itself.
@@ -72,7 +82,7 @@ impl Storm {
             self.loss = None;
         } else if has_stopped
             && self.mechanisms.has(Mechanism::SelfRepair)
-            && self.commands.is_empty()
+            && self.repairing().is_none()
             && self.rng.per_mille(700)
         {
             self.find_damage();
