@@ -78,7 +78,12 @@ pub(crate) async fn purge(
             return Ok(());
         }
     }
-    raft.trigger().purge_log(upto).await?;
+    let index = {
+        let now = metrics.borrow_watched();
+        let covered = now.snapshot.map_or(upto, |last| last.index);
+        snapshots.index_to_purge(upto, covered, now.state.is_leader())
+    };
+    raft.trigger().purge_log(index).await?;
     let purged = async {
         while !covers(metrics.borrow_watched().purged) {
             if metrics.changed().await.is_err() {

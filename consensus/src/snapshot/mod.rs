@@ -117,6 +117,8 @@ struct Inner {
     awaited: Option<SnapshotMeta>,
     /// The index up to which the log may be purged, as last returned by [`Snapshots::settle`].
     purgeable: u64,
+    /// The highest index up to which Raft was asked to purge its log.
+    purge_requested: u64,
 }
 
 impl Inner {
@@ -263,6 +265,23 @@ impl Snapshots {
         let grown = upto.filter(|upto| *upto > inner.purgeable);
         inner.purgeable = grown.unwrap_or(inner.purgeable);
         Ok(grown)
+    }
+
+    /// What to ask of Raft, whose snapshot reaches the index `covered`, so that it purges its log up to `upto`.
+    ///
+    /// A leader postpones a purge of entries that it is sending. If it stops leading meanwhile, openraft neither
+    /// finishes that purge nor accepts a request up to the same index. So a repeated request names the next one.
+    pub(crate) fn index_to_purge(&self, upto: u64, covered: u64, is_leader: bool) -> u64 {
+        let inner = &mut *locked(&self.inner);
+        let (before, newest) = (inner.purge_requested, inner.snapshots.last());
+        // Raft purges no further than `covered`, which may be a position without a snapshot.
+        let is_safe = newest.is_some_and(|newest| covered.min(before + 1) <= newest.index());
+        let index = match upto <= before && !is_leader && is_safe {
+            true => before + 1,
+            false => upto,
+        };
+        inner.purge_requested = before.max(index.min(covered));
+        index
     }
 
     fn settle_pending(&self) -> Result<(), DataError> {

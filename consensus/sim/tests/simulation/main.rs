@@ -35,7 +35,7 @@ use cairn_sim::scenarios::flapping::flapping;
 use cairn_sim::world::{Setup, World};
 use cairn_sim::{lies, logs};
 
-/// The seeds of every test run. A seed that once failed is added here and stays.
+/// The seeds of every test run. A seed that has shown a fault of the product gets a test of its own.
 const SEEDS: std::ops::Range<u64> = 0..8;
 
 fn seeds() -> Vec<u64> {
@@ -64,6 +64,13 @@ fn a_line_that_flaps_unseats_no_leader_that_others_hear() {
 #[test]
 fn whatever_happens_the_invariants_hold() {
     holds_for_all_seeds(Scenario::Storm);
+}
+
+#[test]
+fn an_erasure_ends_on_a_leader_that_hands_over_while_its_purge_waits() {
+    logs();
+    let run = campaign::one(1_016_077_901, What::default());
+    run.outcome.unwrap();
 }
 
 /// The messages of a lying member must have the format of real ones.
