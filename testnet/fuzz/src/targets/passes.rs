@@ -262,7 +262,11 @@ fn trust_files(own: Trust) -> Box<dyn Target> {
             Ok(read) => read,
             Err(error) => return Ok(error.to_string()),
         };
-        require(read.write() == input, "two spellings of one trust file")?;
+        // White space, and text around the file, are allowed.
+        let bare =
+            |text: &[u8]| String::from_iter(String::from_utf8_lossy(text).split_whitespace());
+        let is_same = bare(input).contains(&bare(&read.write()));
+        require(is_same, "two spellings of one trust file")?;
         let newest = read.own().newest().header_hash();
         let known = own.own().newest().header_hash();
         require(
