@@ -155,9 +155,10 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
     says(&first("backups --from place"), "abandoned");
     first("backup --to place");
     let ledger = files(&site.path("place")).remove(0);
+    site.ok("member rekey 3/member.card --out new-9");
     for data in ["with-epochs", "as-an-earlier-release-wrote-it"] {
         let flags = format!(
-            "--raft-id 9 --data {data} --network-key new-3/node/keys/network.key --cosign-key new-3/node/keys/cosign.key"
+            "--raft-id 9 --data {data} --network-key new-9/node/keys/network.key --cosign-key new-9/node/keys/cosign.key"
         );
         let restored = site.node(3, &format!("restore --from place {flags}"));
         says(&restored, "by member 1: abandoned");
