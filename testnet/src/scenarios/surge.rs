@@ -16,8 +16,9 @@ use crate::steps::thousands;
 
 /// To find the peak, and for the minute before.
 const SHORT: Duration = Duration::from_secs(3);
-/// Long enough that everybody who calls at first has given up, come back, and given up.
-const SURGE: Duration = Duration::from_secs(10);
+/// A node first rejects the calls that were sent before it lowered its limit, which takes a slow processor several
+/// seconds. The surge is much longer, so that it shows whether the node then holds.
+const SURGE: Duration = Duration::from_secs(30);
 /// How many times the peak comes.
 const TIMES: f64 = 10.0;
 /// On a calm morning the node does this share of what it can.
