@@ -28,14 +28,6 @@ const MAX_VALID_SIGNATURES: usize = 1_024;
 /// The multiples of the base point: 640 KiB, computed once.
 static BASE: LazyLock<Multiples> = LazyLock::new(|| Multiples::of(&ED25519_BASEPOINT_POINT, 8));
 
-/// A key whose signatures outnumber all others by so many gets wider digits, with which a signature takes 46 additions
-/// instead of 75. Computing its multiples takes as long as verifying 300 signatures.
-const BUSIEST_AFTER: u32 = 2_048;
-/// These multiples take 3.8 MiB, so only one key has them.
-const WIDE_BITS: usize = 11;
-static WIDE_BASE: LazyLock<Multiples> =
-    LazyLock::new(|| Multiples::of(&ED25519_BASEPOINT_POINT, WIDE_BITS));
-
 /// The encodings of the points of small order.
 static SMALL_ORDER: LazyLock<[[u8; 32]; 8]> =
     LazyLock::new(|| EIGHT_TORSION.map(|point| point.compress().0));
@@ -52,10 +44,6 @@ struct CacheState {
     signed: HashMap<[u8; 32], (u32, u64)>,
     /// With the time of their last use.
     multiples: HashMap<[u8; 32], (Arc<Multiples>, u64)>,
-    /// The key that may have the most signatures, and its lead (Boyer and Moore's majority vote).
-    leading: ([u8; 32], u32),
-    /// The last key whose lead has reached [`BUSIEST_AFTER`], such as that of an office that records a list.
-    busiest: Option<([u8; 32], Arc<Multiples>)>,
     /// Valid signatures with their key and message.
     valid: HashMap<Vec<u8>, ([u8; 32], Vec<u8>)>,
 }
@@ -145,19 +133,6 @@ impl KeyCache {
         state.now += 1;
         let (multiples, used) = state.multiples.get_mut(key)?;
         *used = state.now;
-        state.leading = match state.leading {
-            (leader, lead) if leader == *key => (leader, BUSIEST_AFTER.min(lead + 1)),
-            (_, 0) => (*key, 1),
-            (leader, lead) => (leader, lead - 1),
-        };
-        match &state.busiest {
-            Some((busiest, wide)) if busiest == key => return Some(wide.clone()),
-            _ if state.leading == (*key, BUSIEST_AFTER) => {
-                let wide = Multiples::of(&multiples.places[0][0], WIDE_BITS);
-                state.busiest = Some((*key, Arc::new(wide)));
-            }
-            _ => {}
-        }
         Some(multiples.clone())
     }
 
@@ -235,12 +210,7 @@ impl Multiples {
         // This must not be computed as A times -k: if A has a component of small order, the result
         // differs.
         let product = self.add_to(EdwardsPoint::identity(), &k);
-        let base = if self.bits == WIDE_BITS {
-            &WIDE_BASE
-        } else {
-            &BASE
-        };
-        Some(base.add_to(-product, &s))
+        Some(BASE.add_to(-product, &s))
     }
 
     /// `sum` + \[scalar\]P.
@@ -297,7 +267,7 @@ mod tests {
 
     #[test]
     fn the_least_and_the_greatest_scalar_have_their_digits() {
-        for bits in 2..=WIDE_BITS {
+        for bits in 2..=8 {
             let base = Multiples::of(&ED25519_BASEPOINT_POINT, bits);
             for scalar in [Scalar::ZERO, Scalar::ONE, -Scalar::ONE] {
                 let sum = base.add_to(EdwardsPoint::identity(), &scalar);
@@ -329,27 +299,22 @@ mod tests {
     }
 
     #[test]
-    fn the_busiest_key_gets_wide_digits_with_equal_results() {
+    fn a_cached_key_rejects_another_keys_signature_and_every_flipped_bit() {
         let keys = KeyCache::default();
-        let secrets = [1, 2].map(|n| SigningKey::from_bytes(&[n; 32]));
-        let public = secrets.each_ref().map(|it| it.verifying_key().to_bytes());
-        public.iter().for_each(|key| keys.precompute(key));
-        let bits = || public.map(|key| keys.multiples(&key).unwrap().bits);
-        for _ in 0..2 * BUSIEST_AFTER {
-            assert_eq!(bits(), [6, 6], "they take turns");
+        let secret = SigningKey::from_bytes(&[1; 32]);
+        let key = secret.verifying_key().to_bytes();
+        let other = SigningKey::from_bytes(&[2; 32]).verifying_key().to_bytes();
+        for cached in [&key, &other] {
+            keys.precompute(cached);
+            assert!(keys.multiples(cached).is_some());
         }
-        for (at, expected) in [(0, [WIDE_BITS, 6]), (1, [6, WIDE_BITS])] {
-            let key = &public[at];
-            (0..3 * BUSIEST_AFTER).for_each(|_| drop(keys.multiples(key)));
-            assert_eq!(bits(), expected);
-            for bit in 0..512_usize {
-                let message = bit.to_le_bytes();
-                let mut signature = secrets[at].sign(&message).to_bytes();
-                assert!(keys.verify(key, &message, &signature));
-                assert!(!keys.verify(&public[1 - at], &message, &signature));
-                signature[bit / 8] ^= 1 << (bit % 8);
-                assert!(!keys.verify(key, &message, &signature));
-            }
+        for bit in 0..512_usize {
+            let message = bit.to_le_bytes();
+            let mut signature = secret.sign(&message).to_bytes();
+            assert!(keys.verify(&key, &message, &signature));
+            assert!(!keys.verify(&other, &message, &signature));
+            signature[bit / 8] ^= 1 << (bit % 8);
+            assert!(!keys.verify(&key, &message, &signature));
         }
     }
 

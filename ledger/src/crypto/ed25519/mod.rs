@@ -1,7 +1,7 @@
 //! Ed25519: valid keys and signatures.
 //!
-//! All signatures are verified here, with [`VerifyingKey::verify_strict`] and keys from
-//! [`public_key`], so that validity has one definition.
+//! A signature is valid if [`VerifyingKey::verify_strict`] accepts it with a key from [`public_key`]. For keys that
+//! sign often, `key_cache` computes the same result faster, with Cairn's own code.
 //!
 //! Several signatures may share an inversion, but each is judged alone. Batch verification is not used: with the
 //! cofactor (ZIP 215) a batch accepts signatures that other libraries reject; without it, its result can differ
