@@ -1,51 +1,146 @@
 //! A client of the ledger: asks nodes, verifies their answers, signs entries and submits them.
 //!
+//! # Connect
+//!
 //! A [`Session`](session::Session) belongs to one ledger, whose chain id the caller pins. What it
-//! returns was proven under a certified checkpoint, unless its description says otherwise. Entries
-//! are signed and submitted in [`submit`], those that stand alone in [`single`], and jobs of many
-//! entries in [`in_order`].
+//! returns was proven under a certified checkpoint, unless its description says otherwise.
+//! `testnet/up --nodes 1` starts a ledger for trials, and prints these two variables.
 //!
-//! This crate knows no files with lists or keys, no kinds of institutions, and no command line.
+//! ```no_run
+//! use cairn_client::{ids::parse_hash, session, settings::Settings};
 //!
-//! # Modules
+//! # async fn connect() -> Result<session::Session, Box<dyn std::error::Error>> {
+//! let chain_id = parse_hash(&std::env::var("CAIRN_CHAIN_ID")?)?;
+//! let nodes = std::env::var("CAIRN_NODE")?;
+//! let session = session::connect(&Settings::new(chain_id, nodes.split(','))).await?;
+//! # Ok(session) }
+//! ```
 //!
-//! | layer | module | content |
-//! |---|---|---|
-//! | writing | `single` | one entry, which is not recorded twice if the program is run again |
-//! | | `keyed` | one entry with an idempotency key, which is never recorded twice |
-//! | | `kv` | values under names: putting them, and their proofs |
-//! | | `in_order` | many entries that the ledger accepts only in one order |
-//! | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
-//! | | `inbox` | drafts and other messages that travel through the nodes |
-//! | | `submit` | signing, dry runs, and submitting |
-//! | | `decide`, `bulk` | submitting one entry, or many, until the outcome is proven |
-//! | | `outbox` | lets a program store entries before they are sent |
-//! | | `outcome` | proofs of what nodes say about an entry |
-//! | | `clock` | this machine's clock against the ledger's |
-//! | reading | `proofs` | proofs as files |
-//! | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
-//! | | `index`, `inclusion` | searches in the members' indexes; proofs of many entries |
-//! | | `history` | whether checkpoints are of one history |
-//! | | `trust` | the proofs for a gate's next trust file |
-//! | | `streams` | blocks and checkpoints in order, across nodes |
-//! | session | `session` | the pinned ledger, and the verification of answers |
-//! | | `receipts` | proofs of values and entries |
-//! | | `epochs` | changes of members, and restarts |
-//! | | `opinions` | asks a second node where an answer has no proof |
-//! | | `failed_nodes` | names the nodes whose answers were false |
-//! | | `choice`, `age` | which node answers; whether an answer is old |
-//! | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
-//! | | `hosts` | the nodes behind a name with several addresses |
-//! | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |
-//! | | `members_only` | keeps bodies and requests of the inbox from replicas |
-//! | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
-//! | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
-//! | | `cause_key` | the cause of an error for programs, and whether a retry can help |
-//! | | `chinese` | the reason of an error in Chinese |
-//! | | `annotations` | what is known about an error besides its message |
-//! | | `file` | replacing files without damage |
-//! | | `ids`, `text` | what people type and read |
-//! | | `progress`, `system` | progress of long jobs; time and random numbers |
+//! # Put a value, and prove it
+//!
+//! Writing needs the key of a registered author. `cairn_office::key_file::author` reads one from a file.
+//!
+//! ```no_run
+//! use cairn_client::ledger::{entry::Signer, hash::Hash, verify};
+//! use cairn_client::{kv, session::Session};
+//!
+//! async fn issue(session: &Session, key: &dyn Signer) -> Result<(), Box<dyn std::error::Error>> {
+//!     let put = kv::Put {
+//!         name: "licence/17".to_owned(),
+//!         value: "valid".into(),
+//!         is_public: true,
+//!         // The name must be new. Repeating the call records nothing twice.
+//!         if_version: Some(0),
+//!     };
+//!     let written = kv::put(session, &put, key).await?;
+//!     println!("certified as version {}", written.version);
+//!
+//!     // Reading needs no secret, only the author's id or public key.
+//!     let proven = kv::get(session, &Hash(key.public_key()), "licence/17").await?;
+//!     match proven.name.latest() {
+//!         Some(latest) => println!("version {}: {:?}", latest.state.version, latest.content),
+//!         None => println!("proven to have no value"),
+//!     }
+//!     std::fs::write("licence.proof", verify::write_file(&proven.file))?;
+//!     Ok(())
+//! }
+//! ```
+//!
+//! # Verify a proof file
+//!
+//! This needs no node. It shows what held at the time of the file's certificate.
+//!
+//! ```
+//! use cairn_client::{ids::parse_hash, json::proof, system::now_ms};
+//!
+//! # let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../ledger/vectors/receipt.proof");
+//! let chain_id = parse_hash("0545b639a260949ad7ee575e76c138124efd4a451b2b1e9fafa161b665fb181d")?;
+//! let file = std::fs::read(path)?;
+//! let facts = proof::verify_at(&chain_id, &file, None, now_ms())?;
+//! assert_eq!(facts["leaf_index"], 0);
+//!
+//! let other_ledger = parse_hash(&"00".repeat(32))?;
+//! assert!(proof::verify_at(&other_ledger, &file, None, now_ms()).is_err());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! # Handle an error
+//!
+//! A [`Failure`](failure::Failure) has a message for people, and a stable [key](failure::Failure::cause_key) for
+//! programs. If no node answers, the outcome is unknown: the value may have been recorded.
+//!
+//! ```no_run
+//! use cairn_client::{failure::Failure, kv, ledger::entry::Signer, session::Session};
+//!
+//! async fn revoke(session: &Session, key: &dyn Signer) -> Result<(), Failure> {
+//!     let put = kv::Put {
+//!         name: "licence/17".to_owned(),
+//!         value: "revoked".into(),
+//!         is_public: true,
+//!         if_version: Some(1),
+//!     };
+//!     match kv::put(session, &put, key).await {
+//!         Ok(written) if written.is_replaced => println!("revoked earlier, and changed since"),
+//!         Ok(_) => println!("revoked"),
+//!         Err(error) if error.cause_key() == "VERSION_CONFLICT" => println!("read it again: {error}"),
+//!         Err(error) if error.is_retryable() => println!("unknown, so repeat this call: {error}"),
+//!         Err(error) => return Err(error),
+//!     }
+//!     Ok(())
+//! }
+//! ```
+//!
+//! # Other tasks
+//!
+//! | to | use |
+//! |---|---|
+//! | record a document, or another single entry | [`single`], or [`keyed`] with an idempotency key |
+//! | record many entries in a fixed order | [`in_order`] |
+//! | collect the signatures of several parties | [`drafts`] and [`inbox`] |
+//! | get the proof of an entry, or of an applicant's result | [`proofs`] |
+//! | follow the ledger's blocks | [`streams`] |
+//!
+//! The steps of institutions, key files and lists are in the crate `cairn-office`.
+
+// The modules, by layer:
+//
+// | layer | module | content |
+// |---|---|---|
+// | writing | `single` | one entry, which is not recorded twice if the program is run again |
+// | | `keyed` | one entry with an idempotency key, which is never recorded twice |
+// | | `kv` | values under names: putting them, and their proofs |
+// | | `in_order` | many entries that the ledger accepts only in one order |
+// | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
+// | | `inbox` | drafts and other messages that travel through the nodes |
+// | | `submit` | signing, dry runs, and submitting |
+// | | `decide`, `bulk` | submitting one entry, or many, until the outcome is proven |
+// | | `outbox` | lets a program store entries before they are sent |
+// | | `outcome` | proofs of what nodes say about an entry |
+// | | `clock` | this machine's clock against the ledger's |
+// | reading | `proofs` | proofs as files |
+// | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
+// | | `index`, `inclusion` | searches in the members' indexes; proofs of many entries |
+// | | `history` | whether checkpoints are of one history |
+// | | `trust` | the proofs for a gate's next trust file |
+// | | `streams` | blocks and checkpoints in order, across nodes |
+// | session | `session` | the pinned ledger, and the verification of answers |
+// | | `receipts` | proofs of values and entries |
+// | | `epochs` | changes of members, and restarts |
+// | | `opinions` | asks a second node where an answer has no proof |
+// | | `failed_nodes` | names the nodes whose answers were false |
+// | | `choice`, `age` | which node answers; whether an answer is old |
+// | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
+// | | `hosts` | the nodes behind a name with several addresses |
+// | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |
+// | | `members_only` | keeps bodies and requests of the inbox from replicas |
+// | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
+// | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
+// | | `cause_key` | the cause of an error for programs, and whether a retry can help |
+// | | `chinese` | the reason of an error in Chinese |
+// | | `annotations` | what is known about an error besides its message |
+// | | `file` | replacing files without damage |
+// | | `ids`, `text` | what people type and read |
+// | | `progress`, `system` | progress of long jobs; time and random numbers |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 

@@ -27,7 +27,7 @@ fn each_crate_has_a_map_of_its_modules() {
     for krate in crates() {
         let roots = ["lib.rs", "main.rs"].map(|name| root().join(&krate).join("src").join(name));
         let source = read(roots.iter().find(|path| path.exists()).unwrap());
-        let map: String = source.lines().filter(|l| l.starts_with("//!")).collect();
+        let map: String = source.lines().filter(|l| l.starts_with("//")).collect();
         let modules = source.lines().filter_map(|line| {
             let line = line.strip_prefix("pub ").unwrap_or(line);
             line.strip_prefix("mod ")?.strip_suffix(';')
