@@ -27,15 +27,14 @@ prepare() {
 
 # Compiles a crate: compile cairn-web. Afterwards $program is the file.
 compile() {
-  # No path of this machine is in the program, so that its hash is the same wherever it is built. Cargo names
+  # No path of this machine is in the program, because it would change the page's hash. Cargo names
   # the clone's files by relative paths. A flag with the clone's path would keep other clones from reusing the libraries.
-  local rust home flags
-  rust=$(rustc --print sysroot) home=${CARGO_HOME:-$HOME/.cargo}
+  local crates flags
+  # The name of this folder depends on the registry or mirror.
+  crates=$(dirname "$(../tools/scripts/crate-folder blst)")
+  flags="--remap-path-prefix=$crates=/crates"$'\x1f'"--remap-path-prefix=$(rustc --print sysroot)=/rust"
   program="${CARGO_TARGET_DIR:-../target}/$wasm/web/${1//-/_}.wasm"
-  flags="--remap-path-prefix=$home=/cargo --remap-path-prefix=$rust=/rust"
-  # Unrolled rounds of SHA-2 would add 5 kB to the page's first visit.
-  flags+=' --cfg sha2_backend_soft="compact"'
-  RUSTFLAGS=$flags cargo build --quiet --locked --profile web --target "$wasm" -p "$1"
+  CARGO_ENCODED_RUSTFLAGS=$flags cargo build --quiet --locked --profile web --target "$wasm" -p "$1"
 }
 
 # Writes the JavaScript and the types of $program into a folder.

@@ -9,23 +9,20 @@ import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
-import { numberExports } from "./exports.mjs";
 
 const [page, dist] = ["page/", "dist/"];
 const read = (name) => readFileSync(page + name, "utf8");
 const hash = (text) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
 // The page has no `using`, and these lines would keep unused classes in the bundle.
-const generated = readFileSync("generated/cairn.js", "utf8").replace(/^if \(Symbol\.dispose\).*$/gm, "");
-const [program, bindings] = numberExports(readFileSync("generated/cairn_bg.wasm"), generated);
+const bindings = readFileSync("generated/cairn.js", "utf8").replace(/^if \(Symbol\.dispose\).*$/gm, "");
+const program = readFileSync("generated/cairn_bg.wasm");
 
 const bundle = async (entry) => {
   const built = await build({
     entryPoints: [page + entry],
     bundle: true,
     minify: true,
-    // Only the code of wasm-bindgen uses these.
-    mangleProps: /^__(wbg_ptr|destroy_into_raw|wrap|unwrap)$/,
     write: false,
     format: "iife",
     target: ["chrome86", "firefox102", "safari15"],
@@ -38,22 +35,17 @@ const bundle = async (entry) => {
   return built.outputFiles[0].text.trim().replaceAll("</script", "<\\/script");
 };
 
-// Brotli predicts a character by the class of the one before it. So common instructions that are alike share a class.
-const OPCODES = [0x20, 0x21, 0x22, 0x41, 0x10, 0x28, 0x36, 0x29, 0x37, 0x2d, 0x3a, 0x0d, 0x0c, 0x0b, 0x6a, 0x40, 0x00];
-const CLASSED = `([{%.,:;AEI"'=)> `;
-
 /**
  * Bytes as text that HTML leaves as it is and that servers compress almost as well as the bytes. Each is a character
- * above U+0100; 94 frequent ones, which stand first, are visible ASCII instead. Most ascend with the bytes, which
+ * above U+0100; 94 frequent ones, which stand first, are visible ASCII instead. They ascend with the bytes, which
  * compresses better. `program` in main.ts reads it.
  */
 const textOf = (bytes) => {
   const often = new Array(256).fill(0);
   for (const byte of bytes) often[byte]++;
   const ascii = Array.from({ length: 95 }, (_, at) => 0x20 + at).filter((code) => code !== 0x3c);
-  const others = [...often.keys()].filter((byte) => !OPCODES.includes(byte)).sort((a, b) => often[b] - often[a] || a - b);
-  const ascending = others.slice(0, ascii.length - OPCODES.length).sort((a, b) => a - b);
-  const order = ascii.map((code) => OPCODES[CLASSED.indexOf(String.fromCharCode(code))] ?? ascending.shift());
+  const frequent = [...often.keys()].sort((a, b) => often[b] - often[a] || a - b).slice(0, ascii.length);
+  const order = frequent.sort((a, b) => a - b);
   const codes = Array.from({ length: 256 }, (_, byte) => 0x100 + byte);
   const head = order.map((byte) => codes[byte]);
   order.forEach((byte, at) => (codes[byte] = ascii[at]));
@@ -104,7 +96,6 @@ const write = (name, text) => {
     params: {
       [constants.BROTLI_PARAM_QUALITY]: 11,
       [constants.BROTLI_PARAM_LGWIN]: 24,
-      [constants.BROTLI_PARAM_LGBLOCK]: 18,
       [constants.BROTLI_PARAM_SIZE_HINT]: text.length,
     },
   });

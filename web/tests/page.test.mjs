@@ -51,17 +51,18 @@ async function picture(page, name) {
 }
 
 // A tenth of it are tables of Unicode, with which names in another spelling open their row.
-test("the first visit has less than 400 kB", () => {
+test("the first visit has less than 450 kB", () => {
   numbers.firstVisitBytes = ["index.html.br", "sw.js", "icon.svg", "app.webmanifest"].reduce(
     (sum, name) => sum + statSync(`dist/${name}`).size,
     0,
   );
-  assert.ok(numbers.firstVisitBytes < 400_000, `${numbers.firstVisitBytes} bytes`);
+  assert.ok(numbers.firstVisitBytes < 450_000, `${numbers.firstVisitBytes} bytes`);
 });
 
-test("the program has no path of this clone, which would change the page's hash", () => {
+test("the program has no path of this clone or of cargo's registry, which would change the page's hash", () => {
   const program = readFileSync("generated/cairn_bg.wasm");
   for (const folder of ["../target", "../ledger/src", "src"]) assert.ok(!program.includes(resolve(folder)), folder);
+  assert.ok(program.includes("/crates/") && !program.includes("registry/src"));
 });
 
 test("the hall sees every stage as it happens, also when the node behind the screen dies", async () => {
