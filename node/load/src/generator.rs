@@ -429,56 +429,62 @@ mod tests {
         generator.call(Instant::now() + LEAD, SHORT).await
     }
 
-    #[tokio::test]
-    async fn every_call_of_a_server_that_answers_is_answered_over_old_and_new_connections() {
-        let generated = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-        let identity = Identity::from_pem(generated.cert.pem(), generated.key_pair.serialize_pem());
-        let clear = Echo::start(3_000, None, || {}).unwrap();
-        let encrypted = Echo::start(3_000, Some(identity), || {}).unwrap();
-        let ways = [(&clear, None), (&encrypted, Some(tls().unwrap()))];
-        for ((echo, tls), fresh) in ways.iter().flat_map(|way| [(way, false), (way, true)]) {
-            let mut generator = generator(echo.address, GET_STATUS);
-            generator.fresh = fresh;
-            generator.tls = tls.clone();
-            let tally = called(generator).await;
-            assert_eq!((tally.due, tally.sent, tally.answered()), (300, 300, 300));
-            assert_eq!((tally.rejected, tally.lost_connections), (0, 0));
+    mod slow {
+        use super::*;
+
+        #[tokio::test]
+        async fn every_call_of_a_server_that_answers_is_answered_over_old_and_new_connections() {
+            let generated =
+                rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+            let identity =
+                Identity::from_pem(generated.cert.pem(), generated.key_pair.serialize_pem());
+            let clear = Echo::start(3_000, None, || {}).unwrap();
+            let encrypted = Echo::start(3_000, Some(identity), || {}).unwrap();
+            let ways = [(&clear, None), (&encrypted, Some(tls().unwrap()))];
+            for ((echo, tls), fresh) in ways.iter().flat_map(|way| [(way, false), (way, true)]) {
+                let mut generator = generator(echo.address, GET_STATUS);
+                generator.fresh = fresh;
+                generator.tls = tls.clone();
+                let tally = called(generator).await;
+                assert_eq!((tally.due, tally.sent, tally.answered()), (300, 300, 300));
+                assert_eq!((tally.rejected, tally.lost_connections), (0, 0));
+            }
+            let mut full = generator(clear.address, GET_STATUS);
+            full.pace = Pace::Full(8);
+            // Long enough for an answer on a busy machine.
+            let tally = full.call(Instant::now() + LEAD, SHORT * 10).await;
+            assert!(tally.within > 0 && tally.disconnected == 0, "{tally:?}");
         }
-        let mut full = generator(clear.address, GET_STATUS);
-        full.pace = Pace::Full(8);
-        // Long enough for an answer on a busy machine.
-        let tally = full.call(Instant::now() + LEAD, SHORT * 10).await;
-        assert!(tally.within > 0 && tally.disconnected == 0, "{tally:?}");
-    }
 
-    #[tokio::test]
-    async fn what_has_no_message_is_rejected() {
-        let echo = Echo::start(3_000, None, || {}).unwrap();
-        let tally = called(generator(echo.address, "/cairn.v1.NoService/Nothing")).await;
-        assert_eq!((tally.due, tally.rejected, tally.answered()), (300, 300, 0));
-    }
+        #[tokio::test]
+        async fn what_has_no_message_is_rejected() {
+            let echo = Echo::start(3_000, None, || {}).unwrap();
+            let tally = called(generator(echo.address, "/cairn.v1.NoService/Nothing")).await;
+            assert_eq!((tally.due, tally.rejected, tally.answered()), (300, 300, 0));
+        }
 
-    #[tokio::test]
-    async fn who_is_not_answered_gives_up_and_comes_back_and_nobody_is_counted_twice() {
-        let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let mut generator = generator(silent.local_addr().unwrap(), GET_STATUS);
-        generator.timeout = SHORT / 10;
-        generator.retry = true;
-        let time = Duration::from_millis(3 * RETRY_DELAY_MS);
-        let tally = generator.call(Instant::now() + LEAD, time).await;
-        assert_eq!((tally.due, tally.answered()), (3_000, 0));
-        assert!(
-            tally.retries > 0 && tally.retries <= 2 * tally.due,
-            "{tally:?}"
-        );
-        assert_eq!(tally.timed_out, tally.due + tally.retries);
-    }
+        #[tokio::test]
+        async fn who_is_not_answered_gives_up_and_comes_back_and_nobody_is_counted_twice() {
+            let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+            let mut generator = generator(silent.local_addr().unwrap(), GET_STATUS);
+            generator.timeout = SHORT / 10;
+            generator.retry = true;
+            let time = Duration::from_millis(3 * RETRY_DELAY_MS);
+            let tally = generator.call(Instant::now() + LEAD, time).await;
+            assert_eq!((tally.due, tally.answered()), (3_000, 0));
+            assert!(
+                tally.retries > 0 && tally.retries <= 2 * tally.due,
+                "{tally:?}"
+            );
+            assert_eq!(tally.timed_out, tally.due + tally.retries);
+        }
 
-    #[test]
-    fn every_connection_has_an_address_of_its_own() {
-        let mut all: Vec<_> = (0..5_000).map(|number| source(1, number)).collect();
-        all.dedup();
-        assert_eq!(all.len(), 5_000);
-        assert_eq!(source(3, 250), Ipv4Addr::new(127, 3, 1, 1));
+        #[test]
+        fn every_connection_has_an_address_of_its_own() {
+            let mut all: Vec<_> = (0..5_000).map(|number| source(1, number)).collect();
+            all.dedup();
+            assert_eq!(all.len(), 5_000);
+            assert_eq!(source(3, 250), Ipv4Addr::new(127, 3, 1, 1));
+        }
     }
 }

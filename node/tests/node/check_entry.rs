@@ -6,7 +6,7 @@ use cairn_proto::v1;
 use tonic::{Code, Status};
 use tonic_types::StatusExt;
 
-use crate::cluster::{Cluster, author, eventually};
+use crate::fixture::{Cluster, author, eventually};
 
 async fn check(cluster: &Cluster, entry: &v1::SignedEntry) -> Result<v1::RejectReason, Status> {
     let entry = canonical::encode(entry);

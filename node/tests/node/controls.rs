@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::cluster::{Cluster, eventually};
+use crate::fixture::{Cluster, eventually};
 
 /// Edits a node's settings.
 fn replace(cluster: &Cluster, id: u8, old: &str, new: &str) {

@@ -4,7 +4,7 @@ use cairn_ledger::{canonical, hash};
 use cairn_proto::v1;
 use cairn_proto::v1::{EntryKind, EntryState};
 
-use crate::cluster::{Cluster, REGION, authority, eventually, order_to_yellow};
+use crate::fixture::{Cluster, REGION, authority, eventually, order_to_yellow};
 
 /// Submits an entry of the authority, and waits until it is in a block.
 async fn commit(

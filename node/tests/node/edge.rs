@@ -12,7 +12,7 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig};
 
-use crate::cluster::{Cluster, TIMEOUT, authority, eventually};
+use crate::fixture::{Cluster, TIMEOUT, authority, eventually};
 
 /// A socket with `from` as its source address.
 async fn socket(from: [u8; 4], to: SocketAddr) -> TcpStream {

@@ -12,7 +12,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt;
 
-use crate::cluster::{Cluster, REGION, authority, eventually, office, order_to_yellow};
+use crate::fixture::{Cluster, REGION, authority, eventually, office, order_to_yellow};
 
 const CODE: [u8; 32] = [0xc0; 32];
 

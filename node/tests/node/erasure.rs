@@ -17,7 +17,7 @@ use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use futures::StreamExt as _;
 
-use crate::cluster::{Cluster, INSTALLED, author, eventually, now_ms, office};
+use crate::fixture::{Cluster, INSTALLED, author, eventually, now_ms, office};
 
 /// A restricted document, and the text by which its body is recognised.
 pub struct Secret {
@@ -392,100 +392,105 @@ fn tables(data: &Path) -> BTreeMap<PathBuf, u64> {
         .collect()
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "a measurement that takes minutes: see docs/testing.md"]
-async fn erasure_under_load() {
-    const BATCH: u32 = 10_000;
-    // So many bodies are erased by their kind. Without it, one among 300,000 is erased by its id.
-    let bodies = std::env::var("CAIRN_ERASED_BODIES").ok();
-    let bodies: Option<u32> = bodies.map(|bodies| bodies.parse().unwrap());
-    let all = bodies.unwrap_or(300_000);
-    let mut cluster = Cluster::in_edition(7);
-    (1..=4).for_each(|id| cluster.set(id, "[snapshots]\nafter_erasure_seconds = 0"));
-    cluster.form().await;
-    let secret = Secret::new(&cluster, 1);
-    cluster.certified(1, secret.entry.clone()).await;
-    let (began, mut height) = (Instant::now(), 0);
-    for first in (0..all).step_by(BATCH as usize) {
-        let numbers = first..all.min(first + BATCH);
-        let entries = match bodies {
-            Some(_) => Secret::copies(&cluster, 1, numbers.clone()),
-            None => numbers.clone().map(|it| cluster.evidence(it)).collect(),
-        };
-        let (statuses, _) = cluster.stream(cluster.leader().await, entries).await;
-        assert_eq!(statuses.len(), numbers.len());
-        height = statuses.iter().fold(height, |most, it| most.max(it.height));
-    }
-    println!("{all} entries were recorded in {:.0?}", began.elapsed());
-    let erasure = match bodies {
-        Some(_) => erasure_of_documents(&cluster, height),
-        None => secret.erasure(&cluster),
-    };
-    let leader = cluster.leader().await;
-    let away = leader % 4 + 1;
-    let kept = Secret::new(&cluster, 2);
-    cluster.certified(away, kept.entry.clone()).await;
-    secret.assert_in(&cluster.data(away));
-    cluster.stop(away).await;
-    let running = (1..=4).filter(|id| *id != away);
-
-    // The public listener takes fewer calls on a connection.
-    let ledger = LedgerServiceClient::new(cluster.operators_channel(leader).await);
-    let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
-    let ticks = tokio::time::interval(Duration::from_millis(10));
-    let ticks = futures::stream::unfold(ticks, async |mut ticks| Some((ticks.tick().await, ticks)));
-    let writes = ticks.take_until(stopped).zip(futures::stream::iter(all..));
-    let writes = writes.map(|(_, number)| {
-        let (entry, mut ledger) = (
-            cairn_ledger::canonical::encode(&cluster.evidence(number)),
-            ledger.clone(),
-        );
-        async move {
-            let (began, wait_for) = (Instant::now(), v1::WaitFor::Certified.into());
-            ledger
-                .submit_entry(v1::SubmitEntryRequest { entry, wait_for })
-                .await
-                .unwrap();
-            began.elapsed()
-        }
-    });
-    let erase = async {
-        let (before, began) = (tables(&cluster.data(leader)), Instant::now());
-        cluster.certified(leader, erasure).await;
-        for id in running.clone() {
-            finished(&cluster, id).await;
-        }
-        let (after, took) = (tables(&cluster.data(leader)), began.elapsed());
-        let new = after.iter().filter(|(path, _)| !before.contains_key(*path));
-        let [new, all] =
-            [new.map(|it| it.1).sum::<u64>(), after.values().sum()].map(|bytes| bytes >> 20);
-        println!(
-            "three nodes finished in {took:.1?}; on the leader, {new} of {all} MiB of tables are new"
-        );
-        drop(stop);
-    };
-    let (waits, ()) = tokio::join!(writes.buffer_unordered(1_000).collect::<Vec<_>>(), erase);
-    println!(
-        "the longest of {} writes took {:.0?}",
-        waits.len(),
-        waits.iter().max().unwrap()
-    );
-    let began = Instant::now();
-    cluster.start(away).await;
-    finished(&cluster, away).await;
-    println!(
-        "the stopped node caught up and finished in {:.1?}",
-        began.elapsed()
-    );
-    for id in 1..=4 {
-        secret.assert_gone_from(&cluster.data(id));
-        kept.assert_in(&cluster.data(id));
-    }
-}
-
 /// Waits for the end of an erasure of any size.
 async fn finished(cluster: &Cluster, id: u8) {
     while !cluster.log(id).contains("erased bodies are gone") {
         tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+mod by_hand {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    #[ignore = "a measurement that takes minutes: see docs/testing.md"]
+    async fn erasure_under_load() {
+        const BATCH: u32 = 10_000;
+        // So many bodies are erased by their kind. Without it, one among 300,000 is erased by its id.
+        let bodies = std::env::var("CAIRN_ERASED_BODIES").ok();
+        let bodies: Option<u32> = bodies.map(|bodies| bodies.parse().unwrap());
+        let all = bodies.unwrap_or(300_000);
+        let mut cluster = Cluster::in_edition(7);
+        (1..=4).for_each(|id| cluster.set(id, "[snapshots]\nafter_erasure_seconds = 0"));
+        cluster.form().await;
+        let secret = Secret::new(&cluster, 1);
+        cluster.certified(1, secret.entry.clone()).await;
+        let (began, mut height) = (Instant::now(), 0);
+        for first in (0..all).step_by(BATCH as usize) {
+            let numbers = first..all.min(first + BATCH);
+            let entries = match bodies {
+                Some(_) => Secret::copies(&cluster, 1, numbers.clone()),
+                None => numbers.clone().map(|it| cluster.evidence(it)).collect(),
+            };
+            let (statuses, _) = cluster.stream(cluster.leader().await, entries).await;
+            assert_eq!(statuses.len(), numbers.len());
+            height = statuses.iter().fold(height, |most, it| most.max(it.height));
+        }
+        println!("{all} entries were recorded in {:.0?}", began.elapsed());
+        let erasure = match bodies {
+            Some(_) => erasure_of_documents(&cluster, height),
+            None => secret.erasure(&cluster),
+        };
+        let leader = cluster.leader().await;
+        let away = leader % 4 + 1;
+        let kept = Secret::new(&cluster, 2);
+        cluster.certified(away, kept.entry.clone()).await;
+        secret.assert_in(&cluster.data(away));
+        cluster.stop(away).await;
+        let running = (1..=4).filter(|id| *id != away);
+
+        // The public listener takes fewer calls on a connection.
+        let ledger = LedgerServiceClient::new(cluster.operators_channel(leader).await);
+        let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
+        let ticks = tokio::time::interval(Duration::from_millis(10));
+        let ticks =
+            futures::stream::unfold(ticks, async |mut ticks| Some((ticks.tick().await, ticks)));
+        let writes = ticks.take_until(stopped).zip(futures::stream::iter(all..));
+        let writes = writes.map(|(_, number)| {
+            let (entry, mut ledger) = (
+                cairn_ledger::canonical::encode(&cluster.evidence(number)),
+                ledger.clone(),
+            );
+            async move {
+                let (began, wait_for) = (Instant::now(), v1::WaitFor::Certified.into());
+                ledger
+                    .submit_entry(v1::SubmitEntryRequest { entry, wait_for })
+                    .await
+                    .unwrap();
+                began.elapsed()
+            }
+        });
+        let erase = async {
+            let (before, began) = (tables(&cluster.data(leader)), Instant::now());
+            cluster.certified(leader, erasure).await;
+            for id in running.clone() {
+                finished(&cluster, id).await;
+            }
+            let (after, took) = (tables(&cluster.data(leader)), began.elapsed());
+            let new = after.iter().filter(|(path, _)| !before.contains_key(*path));
+            let [new, all] =
+                [new.map(|it| it.1).sum::<u64>(), after.values().sum()].map(|bytes| bytes >> 20);
+            println!(
+                "three nodes finished in {took:.1?}; on the leader, {new} of {all} MiB of tables are new"
+            );
+            drop(stop);
+        };
+        let (waits, ()) = tokio::join!(writes.buffer_unordered(1_000).collect::<Vec<_>>(), erase);
+        println!(
+            "the longest of {} writes took {:.0?}",
+            waits.len(),
+            waits.iter().max().unwrap()
+        );
+        let began = Instant::now();
+        cluster.start(away).await;
+        finished(&cluster, away).await;
+        println!(
+            "the stopped node caught up and finished in {:.1?}",
+            began.elapsed()
+        );
+        for id in 1..=4 {
+            secret.assert_gone_from(&cluster.data(id));
+            kept.assert_in(&cluster.data(id));
+        }
     }
 }

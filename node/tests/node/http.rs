@@ -9,7 +9,7 @@ use tonic::body::Body;
 use tonic::codegen::http::{Request, Response};
 use tower::Service as _;
 
-use crate::cluster::{Cluster, REGION, authority, eventually, now_ms, order_to_yellow};
+use crate::fixture::{Cluster, REGION, authority, eventually, now_ms, order_to_yellow};
 
 /// Asks node 1 over HTTP/2.
 async fn ask(

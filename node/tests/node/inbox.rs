@@ -12,7 +12,7 @@ use ed25519_dalek::SigningKey;
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
-use crate::cluster::{Cluster, authority, eventually, now_ms, office};
+use crate::fixture::{Cluster, authority, eventually, now_ms, office};
 
 fn own(key: SigningKey) -> Credential {
     Credential::own(Box::new(key))

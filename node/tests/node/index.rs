@@ -7,7 +7,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::index_service_client::IndexServiceClient;
 use cairn_storage::{Memory, Purpose, RocksDisk, StateStore};
 
-use crate::cluster::{Cluster, eventually};
+use crate::fixture::{Cluster, eventually};
 
 async fn finds_everything(cluster: &Cluster, id: u8) {
     let request = v1::ListLeavesRequest {

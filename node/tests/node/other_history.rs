@@ -4,7 +4,7 @@ use std::fs;
 
 use cairn_testnet::copy_folder;
 
-use crate::cluster::Cluster;
+use crate::fixture::Cluster;
 
 const MEMBERS: [u8; 4] = [1, 2, 3, 4];
 

@@ -5,167 +5,7 @@ use std::time::Duration;
 use cairn_proto::v1;
 use tonic_types::StatusExt;
 
-use crate::cluster::{Cluster, eventually};
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
-    let mut cluster = Cluster::new();
-    for id in 1..=4 {
-        cluster.run_ok("check", id, &[]).await;
-    }
-    // The settings of another machine: this address is reserved for documentation.
-    let args = ["--grpc", "192.0.2.77:7401", "--strict"];
-    for (args, expected) in [(&args[..2], 0), (&args[..], 1)] {
-        let (code, text) = cluster.run("check", 1, args).await;
-        assert_eq!(code, Some(expected), "{text}");
-        assert!(text.contains("does not have that address"), "{text}");
-    }
-
-    // Alone a node certifies nothing, and says so with a stable reason.
-    cluster.start(2).await;
-    let mut ledger = cluster.ledger(2).await;
-    let early = ledger.get_checkpoint(v1::GetCheckpointRequest::default());
-    let early = early.await.unwrap_err();
-    let details = early.get_error_details();
-    assert_eq!(details.error_info().unwrap().reason, "NO_CERTIFIED_VIEW");
-    assert!(details.retry_info().is_some());
-    assert!(!cluster.healthy(2).await);
-
-    // Together they certify the genesis without a leader; entries need one.
-    cluster.start_all().await;
-    cluster.caught_up(2, 0).await;
-    cluster.wait_until_healthy(2).await;
-    cluster.hang_up(2);
-    cluster.wait_for_log(2, "SIGHUP").await;
-    cluster.wait_until_healthy(2).await;
-    let early = cluster.submit(2, cluster.evidence(0)).await.unwrap_err();
-    let details = early.get_error_details();
-    assert_eq!(details.error_info().unwrap().reason, "NO_LEADER");
-
-    cluster.run_ok("init", 1, &["--wait", "20"]).await;
-    // The same node again: another one may not have heard of it yet, and then forms the same
-    // cluster from the same genesis, which Raft allows.
-    let text = cluster.run_ok("init", 1, &[]).await;
-    assert!(text.contains("nothing to do"), "{text}");
-
-    // Reflection lists the served services, and the operator's service is not public.
-    let public = cluster.reflected(3).await;
-    assert!(
-        public.contains(&"cairn.v1.CodeStatusService".to_owned()),
-        "{public:?}"
-    );
-    assert!(!public.contains(&"cairn.v1.AdminService".to_owned()));
-    assert!(cluster.admin_is_not_public(3).await);
-
-    // Submits entries through every node. Submitting one again gives the same answer.
-    let mut ids = Vec::new();
-    for number in 1..=12 {
-        let entry = cluster.evidence(number);
-        let node = u8::try_from(number % 4 + 1).unwrap();
-        let status = cluster.certified(node, entry.clone()).await;
-        let again = cluster.certified(node % 4 + 1, entry).await;
-        assert_eq!(status, again);
-        ids.push(status.entry_id);
-    }
-    cluster.wait_until_healthy(2).await;
-    let before = cluster.verified_checkpoint(1).await;
-    assert!(before.tree_size >= 12);
-
-    // No further checkpoint is requested once everything is certified, so the chain stops growing.
-    cluster.caught_up(2, before.height).await;
-    let tip = cluster.status(2).await.applied_height;
-    tokio::time::sleep(Duration::from_millis(1_500)).await;
-    let rest = eventually(async || match cluster.status(2).await {
-        rest if rest.certified_height == rest.applied_height => Ok(rest),
-        status => Err(format!("not all is certified: {status:?}")),
-    })
-    .await;
-    assert!(rest.applied_height <= tip + 1, "{tip}, {rest:?}");
-
-    // A folder in use, and a port in use.
-    let (code, text) = cluster.run("run", 1, &[]).await;
-    assert_eq!(code, Some(1), "{text}");
-    assert!(
-        text.contains("another process uses the data folder"),
-        "{text}"
-    );
-
-    // Many entries on one stream are answered in order. A request without an entry ends the stream after those
-    // answers.
-    let watching = cluster.watch(3, before.height + 1).await;
-    let entries: Vec<_> = (1_000..1_600).map(|n| cluster.evidence(n)).collect();
-    let (answers, error) = cluster.stream(2, entries.clone()).await;
-    let places: Vec<u64> = answers.iter().map(|status| status.leaf_index).collect();
-    assert_eq!(answers.len(), entries.len());
-    assert!(places.is_sorted_by(|a, b| a + 1 == *b), "{places:?}");
-    let details = error.get_error_details();
-    assert_eq!(details.error_info().unwrap().reason, "FIELD_INVALID");
-    watching.await.unwrap();
-    let metrics = cluster.metrics(2);
-    assert!(metrics.contains("cairn_connected_peers 3"), "{metrics}");
-    assert!(
-        metrics.contains("method=\"LedgerService/SubmitEntries\""),
-        "{metrics}"
-    );
-
-    let text = cluster.run_ok("status", 2, &[]).await;
-    assert_eq!(text.matches("  connected").count(), 3, "{text}");
-    // As by default, without openraft's errors about calls that outlive a shutdown.
-    let levels = "info,openraft::raft::raft_inner=off,h2=debug";
-    cluster.run_ok("log-levels", 2, &[levels]).await;
-    cluster
-        .wait_for_log(2, "log levels changed by the operator")
-        .await;
-    cluster.certified(2, cluster.evidence(900)).await;
-    cluster.wait_for_log(2, "DEBUG").await;
-    let (code, text) = cluster.run("log-levels", 2, &["loud=very"]).await;
-    assert_eq!(code, Some(1), "{text}");
-
-    // The leader dies; three of four go on.
-    let leader = cluster.leader().await;
-    cluster.kill(leader);
-    let other = leader % 4 + 1;
-    eventually(
-        async || match cluster.connected(other, leader.into()).await {
-            true => Err(format!("node {other} has not noticed the kill")),
-            false => Ok(()),
-        },
-    )
-    .await;
-    // The disk checks depend on the machine, so only the lines about members are compared.
-    let (_, text) = cluster.run("doctor", other, &[]).await;
-    assert_eq!(text.matches("ok     member").count(), 2, "{text}");
-    assert_eq!(text.matches("WRONG  member").count(), 1, "{text}");
-    let (_, text) = cluster.run("doctor", leader, &[]).await;
-    assert!(text.contains("does not run"), "{text}");
-    assert_eq!(text.matches("ok     member").count(), 3, "{text}");
-    for number in 13..=20 {
-        let status = cluster.certified(other, cluster.evidence(number)).await;
-        ids.push(status.entry_id);
-    }
-    let during = cluster.verified_checkpoint(other).await;
-    assert!(during.height > before.height && during.tree_size >= 620);
-
-    // It comes back, catches up, and has everything.
-    cluster.start(leader).await;
-    cluster.caught_up(leader, during.height).await;
-    for id in &ids {
-        cluster.receipt_verifies(leader, id).await;
-    }
-    let status = cluster.certified(leader, cluster.evidence(21)).await;
-    assert_eq!(status.state(), v1::EntryState::Certified);
-    cluster.listing_and_blocks_agree(leader).await;
-
-    for id in 1..=4 {
-        cluster.stop(id).await;
-        assert!(!cluster.log(id).contains(" ERROR "), "{}", cluster.log(id));
-    }
-    // And all of them come back together.
-    cluster.start_all().await;
-    cluster.caught_up(3, during.height).await;
-    cluster.receipt_verifies(3, &ids[0]).await;
-    cluster.certified(4, cluster.evidence(22)).await;
-}
+use crate::fixture::{Cluster, eventually};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn exchanged_key_files_are_named_with_their_owner_also_where_a_node_has_run() {
@@ -281,4 +121,168 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
             .await;
     }
     cluster.receipt_verifies(5, &first.entry_id).await;
+}
+
+mod cluster {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+    async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
+        let mut cluster = Cluster::new();
+        for id in 1..=4 {
+            cluster.run_ok("check", id, &[]).await;
+        }
+        // The settings of another machine: this address is reserved for documentation.
+        let args = ["--grpc", "192.0.2.77:7401", "--strict"];
+        for (args, expected) in [(&args[..2], 0), (&args[..], 1)] {
+            let (code, text) = cluster.run("check", 1, args).await;
+            assert_eq!(code, Some(expected), "{text}");
+            assert!(text.contains("does not have that address"), "{text}");
+        }
+
+        // Alone a node certifies nothing, and says so with a stable reason.
+        cluster.start(2).await;
+        let mut ledger = cluster.ledger(2).await;
+        let early = ledger.get_checkpoint(v1::GetCheckpointRequest::default());
+        let early = early.await.unwrap_err();
+        let details = early.get_error_details();
+        assert_eq!(details.error_info().unwrap().reason, "NO_CERTIFIED_VIEW");
+        assert!(details.retry_info().is_some());
+        assert!(!cluster.healthy(2).await);
+
+        // Together they certify the genesis without a leader; entries need one.
+        cluster.start_all().await;
+        cluster.caught_up(2, 0).await;
+        cluster.wait_until_healthy(2).await;
+        cluster.hang_up(2);
+        cluster.wait_for_log(2, "SIGHUP").await;
+        cluster.wait_until_healthy(2).await;
+        let early = cluster.submit(2, cluster.evidence(0)).await.unwrap_err();
+        let details = early.get_error_details();
+        assert_eq!(details.error_info().unwrap().reason, "NO_LEADER");
+
+        cluster.run_ok("init", 1, &["--wait", "20"]).await;
+        // The same node again: another one may not have heard of it yet, and then forms the same
+        // cluster from the same genesis, which Raft allows.
+        let text = cluster.run_ok("init", 1, &[]).await;
+        assert!(text.contains("nothing to do"), "{text}");
+
+        // Reflection lists the served services, and the operator's service is not public.
+        let public = cluster.reflected(3).await;
+        assert!(
+            public.contains(&"cairn.v1.CodeStatusService".to_owned()),
+            "{public:?}"
+        );
+        assert!(!public.contains(&"cairn.v1.AdminService".to_owned()));
+        assert!(cluster.admin_is_not_public(3).await);
+
+        // Submits entries through every node. Submitting one again gives the same answer.
+        let mut ids = Vec::new();
+        for number in 1..=12 {
+            let entry = cluster.evidence(number);
+            let node = u8::try_from(number % 4 + 1).unwrap();
+            let status = cluster.certified(node, entry.clone()).await;
+            let again = cluster.certified(node % 4 + 1, entry).await;
+            assert_eq!(status, again);
+            ids.push(status.entry_id);
+        }
+        cluster.wait_until_healthy(2).await;
+        let before = cluster.verified_checkpoint(1).await;
+        assert!(before.tree_size >= 12);
+
+        // No further checkpoint is requested once everything is certified, so the chain stops growing.
+        cluster.caught_up(2, before.height).await;
+        let tip = cluster.status(2).await.applied_height;
+        tokio::time::sleep(Duration::from_millis(1_500)).await;
+        let rest = eventually(async || match cluster.status(2).await {
+            rest if rest.certified_height == rest.applied_height => Ok(rest),
+            status => Err(format!("not all is certified: {status:?}")),
+        })
+        .await;
+        assert!(rest.applied_height <= tip + 1, "{tip}, {rest:?}");
+
+        // A folder in use, and a port in use.
+        let (code, text) = cluster.run("run", 1, &[]).await;
+        assert_eq!(code, Some(1), "{text}");
+        assert!(
+            text.contains("another process uses the data folder"),
+            "{text}"
+        );
+
+        // Many entries on one stream are answered in order. A request without an entry ends the stream after those
+        // answers.
+        let watching = cluster.watch(3, before.height + 1).await;
+        let entries: Vec<_> = (1_000..1_600).map(|n| cluster.evidence(n)).collect();
+        let (answers, error) = cluster.stream(2, entries.clone()).await;
+        let places: Vec<u64> = answers.iter().map(|status| status.leaf_index).collect();
+        assert_eq!(answers.len(), entries.len());
+        assert!(places.is_sorted_by(|a, b| a + 1 == *b), "{places:?}");
+        let details = error.get_error_details();
+        assert_eq!(details.error_info().unwrap().reason, "FIELD_INVALID");
+        watching.await.unwrap();
+        let metrics = cluster.metrics(2);
+        assert!(metrics.contains("cairn_connected_peers 3"), "{metrics}");
+        assert!(
+            metrics.contains("method=\"LedgerService/SubmitEntries\""),
+            "{metrics}"
+        );
+
+        let text = cluster.run_ok("status", 2, &[]).await;
+        assert_eq!(text.matches("  connected").count(), 3, "{text}");
+        // As by default, without openraft's errors about calls that outlive a shutdown.
+        let levels = "info,openraft::raft::raft_inner=off,h2=debug";
+        cluster.run_ok("log-levels", 2, &[levels]).await;
+        cluster
+            .wait_for_log(2, "log levels changed by the operator")
+            .await;
+        cluster.certified(2, cluster.evidence(900)).await;
+        cluster.wait_for_log(2, "DEBUG").await;
+        let (code, text) = cluster.run("log-levels", 2, &["loud=very"]).await;
+        assert_eq!(code, Some(1), "{text}");
+
+        // The leader dies; three of four go on.
+        let leader = cluster.leader().await;
+        cluster.kill(leader);
+        let other = leader % 4 + 1;
+        eventually(
+            async || match cluster.connected(other, leader.into()).await {
+                true => Err(format!("node {other} has not noticed the kill")),
+                false => Ok(()),
+            },
+        )
+        .await;
+        // The disk checks depend on the machine, so only the lines about members are compared.
+        let (_, text) = cluster.run("doctor", other, &[]).await;
+        assert_eq!(text.matches("ok     member").count(), 2, "{text}");
+        assert_eq!(text.matches("WRONG  member").count(), 1, "{text}");
+        let (_, text) = cluster.run("doctor", leader, &[]).await;
+        assert!(text.contains("does not run"), "{text}");
+        assert_eq!(text.matches("ok     member").count(), 3, "{text}");
+        for number in 13..=20 {
+            let status = cluster.certified(other, cluster.evidence(number)).await;
+            ids.push(status.entry_id);
+        }
+        let during = cluster.verified_checkpoint(other).await;
+        assert!(during.height > before.height && during.tree_size >= 620);
+
+        // It comes back, catches up, and has everything.
+        cluster.start(leader).await;
+        cluster.caught_up(leader, during.height).await;
+        for id in &ids {
+            cluster.receipt_verifies(leader, id).await;
+        }
+        let status = cluster.certified(leader, cluster.evidence(21)).await;
+        assert_eq!(status.state(), v1::EntryState::Certified);
+        cluster.listing_and_blocks_agree(leader).await;
+
+        for id in 1..=4 {
+            cluster.stop(id).await;
+            assert!(!cluster.log(id).contains(" ERROR "), "{}", cluster.log(id));
+        }
+        // And all of them come back together.
+        cluster.start_all().await;
+        cluster.caught_up(3, during.height).await;
+        cluster.receipt_verifies(3, &ids[0]).await;
+        cluster.certified(4, cluster.evidence(22)).await;
+    }
 }

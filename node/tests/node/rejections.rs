@@ -20,7 +20,7 @@ use tonic_health::pb::health_client::HealthClient;
 use tonic_types::StatusExt;
 use tower::{Service, ServiceExt};
 
-use crate::cluster::{Cluster, TIMEOUT, author, authority, office, order_to_yellow};
+use crate::fixture::{Cluster, TIMEOUT, author, authority, office, order_to_yellow};
 
 fn reason(status: &Status) -> String {
     let details = status.get_error_details();

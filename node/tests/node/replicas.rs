@@ -14,7 +14,7 @@ use prost::Message as _;
 use tonic::Code;
 use tonic_types::StatusExt as _;
 
-use crate::cluster::{Cluster, REGION, authority, eventually, order_to_yellow};
+use crate::fixture::{Cluster, REGION, authority, eventually, order_to_yellow};
 
 fn code(number: u32) -> [u8; 32] {
     hash::plain(&number.to_be_bytes()).0

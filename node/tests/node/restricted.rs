@@ -12,7 +12,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt;
 
-use crate::cluster::{Cluster, INSTALLED, REGION, authority, office, order_to_yellow};
+use crate::fixture::{Cluster, INSTALLED, REGION, authority, office, order_to_yellow};
 
 const CODES: [[u8; 32]; 2] = [[1; 32], [2; 32]];
 

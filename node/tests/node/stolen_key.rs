@@ -16,7 +16,7 @@ use libp2p::swarm::dial_opts::DialOpts;
 use libp2p::{Multiaddr, PeerId, StreamProtocol, SwarmBuilder, noise, tcp, yamux};
 use tokio::task::JoinSet;
 
-use crate::cluster::{Cluster, network_key, now_ms};
+use crate::fixture::{Cluster, network_key, now_ms};
 
 const DAY_MS: u64 = 86_400_000;
 /// The frame header: length, request id and frame type.

@@ -5,7 +5,7 @@ use cairn_proto::v1;
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use crate::cluster::{Cluster, TIMEOUT, eventually};
+use crate::fixture::{Cluster, TIMEOUT, eventually};
 
 fn reason(status: &Status) -> (Code, String) {
     let info = status.get_details_error_info();

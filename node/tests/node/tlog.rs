@@ -10,7 +10,7 @@ use cairn_ledger::tlog::{self, TreeHead};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 
-use crate::cluster::{Cluster, eventually};
+use crate::fixture::{Cluster, eventually};
 
 /// What a node answers to a GET.
 async fn get(cluster: &Cluster, path: &str) -> (u16, Bytes) {

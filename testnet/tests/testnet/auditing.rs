@@ -90,29 +90,33 @@ fn help_examples(words: &[&str]) -> Vec<String> {
     examples
 }
 
-#[test]
-#[ignore = "needs grpcurl, SQLite and gRPC for Python: tools/test --all"]
-fn the_guide_and_the_examples_of_the_help_run_as_printed() {
-    let has_grpc = |python: &&str| succeeds(python, &["-c", "import grpc, grpc_tools.protoc"]);
-    // Debian's packages are for its own Python, which need not be the first one.
-    let python = ["python3", "/usr/bin/python3"].into_iter().find(has_grpc);
-    let mut steps = blocks("docs/auditing.md");
-    let stop = steps.pop().unwrap();
-    let examples = help_examples(&["audit"]);
-    assert!(examples.len() >= 15, "{examples:?}");
-    steps.extend(examples);
-    steps.extend([ERRORS, CLIENT_CHECKS].map(str::to_owned));
-    // The real script would compile first.
-    assert!(repository().join("testnet/scenarios/auditing").exists());
-    let prelude = format!(
-        "testnet/scenarios/auditing() {{ '{}' --data testnet/data scenario auditing \"$@\"; }}\n\
-         python3() {{ command {} -B \"$@\"; }}\n",
-        env!("CARGO_BIN_EXE_cairn-testnet"),
-        python.unwrap_or("python3"),
-    );
-    let output = Checkout::new().run(&[&prelude, TIME_STAMPS, &steps.concat(), &stop].concat());
-    for expected in EXPECTED {
-        assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
+mod needs_audit_tools {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs grpcurl, SQLite and gRPC for Python: tools/test --all"]
+    fn the_guide_and_the_examples_of_the_help_run_as_printed() {
+        let has_grpc = |python: &&str| succeeds(python, &["-c", "import grpc, grpc_tools.protoc"]);
+        // Debian's packages are for its own Python, which need not be the first one.
+        let python = ["python3", "/usr/bin/python3"].into_iter().find(has_grpc);
+        let mut steps = blocks("docs/auditing.md");
+        let stop = steps.pop().unwrap();
+        let examples = help_examples(&["audit"]);
+        assert!(examples.len() >= 15, "{examples:?}");
+        steps.extend(examples);
+        steps.extend([ERRORS, CLIENT_CHECKS].map(str::to_owned));
+        // The real script would compile first.
+        assert!(repository().join("testnet/scenarios/auditing").exists());
+        let prelude = format!(
+            "testnet/scenarios/auditing() {{ '{}' --data testnet/data scenario auditing \"$@\"; }}\n\
+             python3() {{ command {} -B \"$@\"; }}\n",
+            env!("CARGO_BIN_EXE_cairn-testnet"),
+            python.unwrap_or("python3"),
+        );
+        let output = Checkout::new().run(&[&prelude, TIME_STAMPS, &steps.concat(), &stop].concat());
+        for expected in EXPECTED {
+            assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
+        }
+        assert_outputs("auditing", &output);
     }
-    assert_outputs("auditing", &output);
 }

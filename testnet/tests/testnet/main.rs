@@ -2,9 +2,8 @@
 #![allow(clippy::print_stderr, clippy::unwrap_used)]
 
 mod auditing;
-mod bench;
-mod chaos;
-mod demo;
+mod faults;
+mod long;
 mod manual;
 mod operators;
 mod repository;

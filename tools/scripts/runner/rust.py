@@ -11,74 +11,80 @@ from pathlib import Path
 import selection
 from report import first_error
 from run import BuildFailed, Run
+from selection import Test
 
 #: Always the whole workspace: another selection of crates compiles libraries again, with other features.
 TARGETS = ["--workspace", "--locked", "--tests"]
+COMPILE = f"cargo nextest run {' '.join(TARGETS)} --no-run"
 JUNIT = Path("target/nextest/junit.xml")
 #: Many tests of commands wait, so one test for each core would leave a small machine idle.
 MIN_UNIT_THREADS = 4
 
 
 @functools.cache
-def listed(*filters: str) -> list[str]:
-    """The tests that pass nextest's filters, each as its program and its name."""
-    command = ["cargo", "nextest", "list", *TARGETS, "--cargo-quiet", "--message-format=json", "--run-ignored=all"]
-    suites = json.loads(subprocess.check_output([*command, *filters]))["rust-suites"]
+def built() -> list[str]:
+    """Options that describe the finished build. nextest then does not wait for cargo's lock, which clippy may hold."""
+    commands = {
+        "binaries": ["nextest", "list", *TARGETS, "--cargo-quiet", "--message-format=json", "--list-type=binaries-only"],
+        "cargo": ["metadata", "--locked", "--format-version=1", "--no-deps"],
+    }
+    JUNIT.parent.mkdir(parents=True, exist_ok=True)
+    for name, command in commands.items():
+        JUNIT.with_name(f"{name}.json").write_bytes(subprocess.check_output(["cargo", *command]))
+    return [f"--{name}-metadata={JUNIT.with_name(name)}.json" for name in commands]
+
+
+@functools.cache
+def listed(*filters: str) -> list[Test]:
+    """The tests that pass nextest's filters."""
+    command = ["cargo", "nextest", "list", *built(), "--message-format=json", "--run-ignored=all", *filters]
     return [
-        f"{program} {name}"
-        for program, suite in suites.items()
-        for name, case in suite["testcases"].items()
+        Test(program, path, case["ignored"])
+        for program, suite in json.loads(subprocess.check_output(command))["rust-suites"].items()
+        for path, case in suite["testcases"].items()
         if case["filter-match"]["status"] == "matches"
     ]
 
 
-@functools.cache
-def programs() -> Path:
-    """A file that names the tests' programs. With it, nextest does not wait for cargo's lock, which clippy may hold."""
-    command = ["cargo", "nextest", "list", *TARGETS, "--cargo-quiet", "--message-format=json", "--list-type=binaries-only"]
-    file = JUNIT.with_name("programs.json")
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_bytes(subprocess.check_output(command))
-    return file
-
-
 def compile_tests(run: Run) -> None:
-    run.build(f"cargo nextest run {' '.join(TARGETS)} --no-run")
-    if unused := selection.unused(listed()):
-        run.report.failed.append((selection.__file__, "No test begins with:\n" + "\n".join(unused)))
+    run.build(COMPILE)
+    profiles = {name: listed(f"--profile={name}") for name in selection.PROFILES}
+    if mistakes := list(selection.mistakes(listed("--ignore-default-filter"), profiles)):
+        run.report.failed.append(("the stages of the Rust tests", "\n".join(mistakes)))
         raise BuildFailed
 
 
 def stage(run: Run, name: str) -> None:
-    tests = [test for test in listed() if selection.stage_of(test) == name]
-    # Clusters share the machine only where a test that fails because of that is repeated.
-    options = ["--retries=1", "--profile=pairs"] if name == "nodes" and run.may_repeat else ["--retries=0"]
+    # It would override the profile, and a second attempt could hide lost data.
+    os.environ.pop("NEXTEST_RETRIES", None)
+    options = [*built(), f"--profile={name}", "--no-fail-fast"]
+    if name == "nodes" and not run.may_repeat:
+        options += ["--retries=0", "--test-threads=1"]
     if name == "unit" and len(os.sched_getaffinity(0)) < MIN_UNIT_THREADS:
         options.append(f"--test-threads={MIN_UNIT_THREADS}")
-    exactly(run, tests, [f"--binaries-metadata={programs()}", *options, "--no-fail-fast"])
+    run_or_skip(run, listed(f"--profile={name}"), options)
 
 
 def named(run: Run, words: list[str], is_quick: bool) -> None:
     """Runs the tests that somebody has selected with nextest's own arguments."""
-    compile_tests(run)
+    run.build(COMPILE)
+    profile = ["--profile=unit"] if is_quick else []
+    options = [*TARGETS, "--cargo-quiet", *profile, *words]
     if any(word.startswith(("-E", "--filter", "--run-ignored")) or word == "--" for word in words):
         # nextest would add these filters to ours.
-        nextest(run, [*TARGETS, "--cargo-quiet", *words])
+        nextest(run, options)
         return
-    names = [word for word in words if not word.startswith("-") and not word.isdigit()]
-    tests = [test for test in listed(*names) if selection.stage_of(test) != "manual"]
-    tests = [test for test in tests if not is_quick or selection.stage_of(test) == "unit"]
+    tests = listed(*profile, *(word for word in words if not word.startswith("-") and not word.isdigit()))
     if not tests:
         run.report.failed.append((" ".join(words), "No test of these stages has such a name: see cargo nextest list"))
-    exactly(run, tests, [*TARGETS, "--cargo-quiet", *words])
+    run_or_skip(run, tests, options)
 
 
-def exactly(run: Run, tests: list[str], options: list[str]) -> None:
-    """Runs those of the tests that can run here, and reports the others as skipped."""
-    needs = selection.NEEDS.items()
-    tests = [test for test in tests if all(run.has(test, it) for pattern, it in needs if test.startswith(pattern))]
-    if tests:
-        nextest(run, ["--run-ignored=all", *selection.filtersets(tests), *options])
+def run_or_skip(run: Run, tests: list[Test], options: list[str]) -> None:
+    """Runs the `tests` that the options select, and reports those that cannot run here as skipped."""
+    skipped = [f" - test(={test.path})" for test in tests if not run.has(str(test), test.needs)]
+    if len(skipped) < len(tests):
+        nextest(run, ["--run-ignored=all", f"--filterset=all(){''.join(skipped)}", *options])
 
 
 def nextest(run: Run, options: list[str]) -> None:

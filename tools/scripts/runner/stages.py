@@ -9,6 +9,7 @@ from __future__ import annotations
 import subprocess
 
 import rust
+import selection
 from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, SPIN, WASM32
 from run import Run, Stage
 
@@ -89,7 +90,7 @@ AHEAD = {
 QUICK = {name: ALL[name] for name in ("format", "clippy", "unit")}
 #: The stages with tests, and the stage that builds what they use.
 BUILT_BY = {
-    **dict.fromkeys(("unit", "cluster", "slow", "faults", "nodes", "extended", "long-tests"), "compile"),
+    **dict.fromkeys(selection.STAGES, "compile"),
     **dict.fromkeys(("packages", "pages"), "build"),
 }
 #: The stages after which more dependencies are compiled, and no compiler runs.

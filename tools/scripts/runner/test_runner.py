@@ -1,6 +1,7 @@
 """The runner, with real commands that fail, skip, or leave processes behind."""
 
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -13,16 +14,19 @@ import rust
 import selection
 import stages
 from needs import Need
-from run import Run
+from run import BuildFailed, Run
 
-FLAKY_CRATE = """
-#[test]
-fn passes() {}
+FAILS_ONCE = """
 #[test]
 fn fails_once() {
-    assert!(std::fs::create_dir("tried").is_err(), "the first error");
+    assert!(std::fs::create_dir("../tried").is_err(), "the first error");
 }
 """
+PASSES, IGNORED = "#[test] fn passes() {}", "#[test] #[ignore] fn ignored() {}"
+
+
+def module(path, tests):
+    return "".join(f"mod {name} {{" for name in path.split("::")) + tests + "}" * len(path.split("::"))
 
 
 class RunnerTest(unittest.TestCase):
@@ -34,8 +38,8 @@ class RunnerTest(unittest.TestCase):
         os.chdir(self.folder)
         mock.patch("tempfile.tempdir", str(self.folder)).start()
         mock.patch.dict(os.environ).start()
-        for module in ("run", "campaigns"):
-            mock.patch(f"{module}.say").start()
+        for name in ("run", "campaigns"):
+            mock.patch(f"{name}.say").start()
         os.environ.pop("CAIRN_TEST_FULL", None)
 
     def use_campaigns(self, long_runs):
@@ -45,6 +49,21 @@ class RunnerTest(unittest.TestCase):
         mock.patch("campaigns.PROGRESS", self.folder / "progress").start()
         mock.patch("stages.ALL", {"unit": campaigns.command("true")}).start()
         mock.patch("stages.BUILT_BY", {}).start()
+
+    def use_workspace(self, node="", library=""):
+        """A small workspace with the real profiles, which name the two programs with real nodes."""
+        Path("Cargo.toml").write_text('workspace = { members = ["node", "testnet"], resolver = "3" }')
+        for name, tests in (("node", node), ("testnet", "")):
+            Path(name, "tests").mkdir(parents=True)
+            Path(name, "tests", f"{name}.rs").write_text(tests)
+            Path(name, "Cargo.toml").write_text(f'package = {{ name = "cairn-{name}", edition = "2024" }}')
+        Path("node/src").mkdir()
+        Path("node/src/lib.rs").write_text(library)
+        shutil.copytree(self.root / ".config", ".config")
+        shutil.copy(self.root / "rust-toolchain.toml", ".")
+        subprocess.check_call(["cargo", "generate-lockfile", "--quiet", "--offline"])
+        rust.built.cache_clear()
+        rust.listed.cache_clear()
 
     def test_a_suite_is_repeated_only_where_allowed_and_keeps_its_first_error_and_logs(self):
         line = "sh -c 'mkdir tried || exit 0; echo FAIL: first; touch $TMPDIR/node.log; exit 1'"
@@ -61,22 +80,69 @@ class RunnerTest(unittest.TestCase):
         run.test("sh -c 'echo >>attempts; false'", is_repeatable=True)
         self.assertEqual((run.finish(), Path("attempts").read_text()), (1, "\n\n"))
 
-    def test_a_rust_test_is_repeated_only_in_the_stage_nodes(self):
-        Path("Cargo.toml").write_text('package = { name = "flaky", edition = "2024" }\nlib.path = "lib.rs"')
-        Path("lib.rs").write_text(FLAKY_CRATE)
-        Path(".config").mkdir()
-        profiles = [f'profile.{name}.junit.path = "../junit.xml"' for name in ("default", "pairs")]
-        Path(".config/nextest.toml").write_text("\n".join(profiles))
-        shutil.copy(self.root / "rust-toolchain.toml", ".")
-        subprocess.check_call(["cargo", "generate-lockfile", "--quiet", "--offline"])
-        os.environ["NEXTEST_RETRIES"] = "5"
-        for stage, word, passed in (("nodes", "FLAKY", 2), ("faults", "FAILED", 1), ("cluster", "FAILED", 1)):
-            run = Run(True)
-            with mock.patch("selection.STAGES", {stage: ["flaky "]}):
-                rust.stage(run, stage)
-            self.assertRegex(run.report.summary(), f"{word}: flaky fails_once\n.*\n    the first error")
-            self.assertEqual((len(run.report.passed), len(run.folders)), (passed, 1))
+    def test_a_rust_test_is_repeated_only_in_the_stage_nodes_and_not_in_campaigns(self):
+        self.use_workspace(node=FAILS_ONCE + module("faults", FAILS_ONCE) + module("cluster", FAILS_ONCE))
+        for stage, may_repeat, result in (
+            ("nodes", True, "FLAKY: cairn-node::node "),
+            ("nodes", False, "FAILED: cairn-node::node "),
+            ("faults", True, "FAILED: cairn-node::node faults::"),
+            ("cluster", True, "FAILED: cairn-node::node cluster::"),
+        ):
+            os.environ["NEXTEST_RETRIES"] = "5"
+            run = Run(may_repeat)
+            rust.stage(run, stage)
+            self.assertRegex(run.report.summary(), f"{result}fails_once\n.*\n    the first error")
+            self.assertEqual((len(run.report.passed), len(run.folders)), (int("FLAKY" in result), 1))
             os.rmdir("tried")
+
+    def test_a_rust_test_has_the_stage_of_its_module_and_its_program(self):
+        names = ("unit", "cluster", "faults", "long", "other")
+        guarded = module("extended", "/// Guarded by `passes`.\n#[test]\nfn guarded() {}")
+        self.use_workspace(
+            node="".join(module(name, PASSES) for name in names) + guarded + module("by_hand", IGNORED),
+            library=module("faults", PASSES) + module("a::slow", PASSES) + module("needs_softhsm", IGNORED),
+        )
+        rust.compile_tests(Run(True))
+        found = {name: sorted(map(str, rust.listed(f"--profile={name}"))) for name in selection.PROFILES}
+        expected = {
+            "unit": ["cairn-node faults::passes", "cairn-node::node unit::passes"],
+            "cluster": ["cairn-node::node cluster::passes"],
+            "slow": ["cairn-node a::slow::passes", "cairn-node needs_softhsm::ignored"],
+            "faults": ["cairn-node::node faults::passes"],
+            "nodes": ["cairn-node::node other::passes"],
+            "extended": ["cairn-node::node extended::guarded"],
+            "long-tests": ["cairn-node::node long::passes"],
+            "by-hand": ["cairn-node::node by_hand::ignored"],
+        }
+        self.assertEqual(found, expected)
+
+    def test_a_rust_test_in_the_wrong_module_fails_the_build(self):
+        cases = {
+            "faults::long": (PASSES, "is in faults and long-tests"),
+            "slow": (PASSES, "is in no stage"),
+            "needs_a_misspelt_tool": (IGNORED, "must have #[ignore] exactly"),
+            "needs_root": (PASSES, "must have #[ignore] exactly"),
+            "by_hand": (PASSES, "must have #[ignore] exactly"),
+            "cluster::needs_root": (IGNORED, "out of the stage cluster"),
+            "a::extended": ("#[test] fn unguarded() {}", "must name a faster test"),
+            "b::extended": ("/// Guarded by `renamed`.\n#[test]\nfn orphan() {}", "must name a faster test"),
+            "c::extended": ("/// Guarded by `orphan`.\n#[test]\nfn outside() {}", "must name a faster test"),
+        }
+        self.use_workspace(node="".join(module(path, test) for path, (test, _) in cases.items()))
+        run = Run(True)
+        self.assertRaises(BuildFailed, rust.compile_tests, run)
+        for path, (_, text) in cases.items():
+            self.assertRegex(run.report.summary(), f" {path}::.*{re.escape(text)}")
+
+    def test_a_name_selects_no_test_that_is_run_by_hand_or_lacks_what_it_needs(self):
+        self.use_workspace(library="".join(module(name, IGNORED) for name in ("by_hand", "needs_a", "needs_b")))
+        mock.patch("selection.NEEDS", {"needs_a": [Need("a", "true")], "needs_b": [Need("b", "false")]}).start()
+        run = Run(True)
+        rust.named(run, ["ignored"], is_quick=False)
+        self.assertEqual([name for _, name in run.report.passed], ["cairn-node needs_a::ignored"])
+        self.assertEqual((run.report.skipped, run.finish()), ([("cairn-node needs_b::ignored", "needs b")], 0))
+        rust.named(run, ["ignored"], is_quick=True)
+        self.assertIn("No test of these stages", run.report.summary())
 
     def test_what_cannot_run_is_skipped_and_fails_in_ci(self):
         run = Run(True)
@@ -175,13 +241,9 @@ class RunnerTest(unittest.TestCase):
             self.assertEqual(campaigns.read_progress(Path("progress")), (17, []))
         self.assertEqual(campaigns.say.call_count, 5)
 
-    def test_a_test_that_left_ci_has_a_guard_that_did_not(self):
-        for moved, guard in selection.GUARDED_BY.items():
-            self.assertEqual(selection.stage_of(moved), "extended")
-            self.assertIn(selection.stage_of(guard), stages.ALL)
-            self.assertIn(guard, selection.unused([moved]))
-
     def test_all_begins_with_the_default_and_has_every_stage_of_rust_tests(self):
         self.assertEqual(stages.with_builds(list(stages.ALL))[: len(stages.DEFAULT)], list(stages.DEFAULT))
-        self.assertEqual(set(selection.STAGES) - set(stages.ALL), {"manual", "long-tests", "extended"})
-        self.assertEqual({selection.stage_of(pattern) for pattern in selection.NEEDS} & set(stages.DEFAULT), set())
+        self.assertEqual(set(selection.STAGES) & set(stages.DEFAULT), set(selection.DEFAULT_STAGES))
+        self.assertEqual(set(selection.STAGES) & set(stages.ALL), set(selection.CI_STAGES))
+        os.chdir(self.root)
+        self.assertLessEqual(set(selection.STAGES), {*stages.ALL, *campaigns.long_runs(0)})

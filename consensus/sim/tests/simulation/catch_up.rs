@@ -15,25 +15,6 @@ fn a_member_behind_the_purge_catches_up_from_a_copy_while_writes_go_on() {
     simulate(11, Setup::FOUR, behind_the_purge).0.unwrap();
 }
 
-/// Bugs 9 and 10: after an interruption at any time, either the old or the new state is in use.
-#[test]
-fn an_install_that_is_interrupted_leaves_the_old_state_or_the_new_one() {
-    logs();
-    let (mut before, mut after) = (0, 0);
-    for moment in 0..32 {
-        let scenario = |world| interrupted(world, moment);
-        match simulate(100 + moment, Setup::FOUR, scenario).0.unwrap() {
-            true => after += 1,
-            false => before += 1,
-        }
-    }
-    println!("interrupted before the new state was there: {before}, after: {after}");
-    assert!(
-        before > 0 && after > 0,
-        "both sides of the instant were hit"
-    );
-}
-
 #[test]
 fn a_member_whose_copy_is_gone_after_an_install_makes_another_from_its_state() {
     logs();
@@ -64,4 +45,27 @@ fn a_copy_that_contradicts_what_a_member_signed_stops_it() {
     logs();
     let acknowledged = simulate(14, Setup::FOUR, conflicting_copy).0.unwrap();
     assert!(acknowledged > 0);
+}
+
+mod slow {
+    use super::*;
+
+    /// Bugs 9 and 10: after an interruption at any time, either the old or the new state is in use.
+    #[test]
+    fn an_install_that_is_interrupted_leaves_the_old_state_or_the_new_one() {
+        logs();
+        let (mut before, mut after) = (0, 0);
+        for moment in 0..32 {
+            let scenario = |world| interrupted(world, moment);
+            match simulate(100 + moment, Setup::FOUR, scenario).0.unwrap() {
+                true => after += 1,
+                false => before += 1,
+            }
+        }
+        println!("interrupted before the new state was there: {before}, after: {after}");
+        assert!(
+            before > 0 && after > 0,
+            "both sides of the instant were hit"
+        );
+    }
 }

@@ -31,21 +31,6 @@ fn raise_terms(members: u64, in_turn: bool) {
 }
 
 #[test]
-fn a_member_that_keeps_raising_the_term_only_delays() {
-    raise_terms(4, false);
-}
-
-#[test]
-fn a_member_that_keeps_raising_the_term_of_each_in_turn_only_delays() {
-    raise_terms(4, true);
-}
-
-#[test]
-fn a_member_that_keeps_raising_the_term_of_six_others_only_delays() {
-    raise_terms(7, true);
-}
-
-#[test]
 fn what_is_committed_never_falls_back() {
     logs();
     simulate(26, Setup::FOUR, fallen_commit).0.unwrap();
@@ -67,4 +52,23 @@ fn a_leader_that_makes_itself_the_only_voter_and_leaves_is_replaced() {
 fn a_leader_whose_clock_is_far_behind_records_nothing_by_a_false_time() {
     logs();
     simulate(24, Setup::FOUR, leader_behind).0.unwrap();
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn a_member_that_keeps_raising_the_term_only_delays() {
+        raise_terms(4, false);
+    }
+
+    #[test]
+    fn a_member_that_keeps_raising_the_term_of_each_in_turn_only_delays() {
+        raise_terms(4, true);
+    }
+
+    #[test]
+    fn a_member_that_keeps_raising_the_term_of_six_others_only_delays() {
+        raise_terms(7, true);
+    }
 }

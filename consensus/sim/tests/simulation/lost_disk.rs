@@ -19,15 +19,6 @@ fn recovery(world: &World, id: u64) -> Option<Recovery> {
 }
 
 #[test]
-fn a_member_returns_under_the_policies_that_allow_it() {
-    for (seed, setup) in (0..).zip(Setup::LIKELY) {
-        scenarios::run(seed, setup, Scenario::LostDisk)
-            .outcome
-            .unwrap();
-    }
-}
-
-#[test]
 fn it_waits_for_every_member_and_the_leader_counts_its_reverted_log() {
     run_with(1, Setup::FIVE, |world| async move {
         begin(&world).await;
@@ -158,5 +149,18 @@ fn a_change_that_waits_for_it_must_keep_the_promise_or_have_given_it_up() {
             let epoch = world.core(1).unwrap().epochs().borrow().newest().epoch;
             assert_eq!(epoch, u64::from(detect_only));
         });
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn a_member_returns_under_the_policies_that_allow_it() {
+        for (seed, setup) in (0..).zip(Setup::LIKELY) {
+            scenarios::run(seed, setup, Scenario::LostDisk)
+                .outcome
+                .unwrap();
+        }
     }
 }

@@ -9,15 +9,6 @@ use cairn_storage::Disk as _;
 use crate::rollback::{crash, pause, record, run_with};
 
 #[test]
-fn every_likely_ledger_serves_reads_and_backups_while_nothing_is_certified() {
-    for (seed, setup) in (0..).zip(Setup::LIKELY) {
-        scenarios::run(seed, setup, Scenario::Outage)
-            .outcome
-            .unwrap();
-    }
-}
-
-#[test]
 fn a_node_that_starts_alone_knows_until_when_its_block_was_the_latest() {
     for entry_waits in [false, true] {
         run_with(1, Setup::THREE, |world| async move {
@@ -76,4 +67,17 @@ fn a_member_whose_cosignatures_come_through_a_third_one_counts() {
         pause().await;
         assert!(world.core(2).unwrap().cosigners().unwrap().is_lost());
     });
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn every_likely_ledger_serves_reads_and_backups_while_nothing_is_certified() {
+        for (seed, setup) in (0..).zip(Setup::LIKELY) {
+            scenarios::run(seed, setup, Scenario::Outage)
+                .outcome
+                .unwrap();
+        }
+    }
 }

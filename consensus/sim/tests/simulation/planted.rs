@@ -55,23 +55,27 @@ fn under_a_policy_that_only_detects_two_conflicting_certificates_are_caught() {
     println!("caught: {}", caught.expect_err("the checker must see it"));
 }
 
-/// Some planted bugs of different kinds.
-#[test]
-fn planted_bugs_are_caught_within_their_budgets() {
-    const QUICK: [Planted; 9] = [
-        Planted::ReturnsTooEarly,
-        Planted::CommitTravelsTooEarly,
-        Planted::InstallInPlace,
-        Planted::EarlierTermsCounted,
-        Planted::CopyKeepsOldMembers,
-        Planted::VoteNotSynced,
-        Planted::NoTailMarker,
-        Planted::GuardNotSynced,
-        Planted::StaleAcknowledgements,
-    ];
-    for bug in table().iter().filter(|bug| QUICK.contains(&bug.planted)) {
-        let caught = hunt(bug).unwrap_or_else(|| panic!("{} is not caught", bug.what));
-        assert_eq!(caught.without, Ok(()), "{}, without it", bug.what);
-        println!("{}: after {} seeds: {}", bug.what, caught.seeds, caught.by);
+mod slow {
+    use super::*;
+
+    /// Some planted bugs of different kinds.
+    #[test]
+    fn planted_bugs_are_caught_within_their_budgets() {
+        const QUICK: [Planted; 9] = [
+            Planted::ReturnsTooEarly,
+            Planted::CommitTravelsTooEarly,
+            Planted::InstallInPlace,
+            Planted::EarlierTermsCounted,
+            Planted::CopyKeepsOldMembers,
+            Planted::VoteNotSynced,
+            Planted::NoTailMarker,
+            Planted::GuardNotSynced,
+            Planted::StaleAcknowledgements,
+        ];
+        for bug in table().iter().filter(|bug| QUICK.contains(&bug.planted)) {
+            let caught = hunt(bug).unwrap_or_else(|| panic!("{} is not caught", bug.what));
+            assert_eq!(caught.without, Ok(()), "{}, without it", bug.what);
+            println!("{}: after {} seeds: {}", bug.what, caught.seeds, caught.by);
+        }
     }
 }

@@ -65,12 +65,6 @@ fn vectors() -> Value {
 }
 
 #[test]
-#[ignore = "prints the vectors; run by hand when a format changes on purpose"]
-fn print_the_vectors() {
-    println!("{:#}", vectors());
-}
-
-#[test]
 fn verifiers_conclude_what_is_stated() {
     let json = committed();
     for (kind, read) in KINDS {
@@ -550,4 +544,14 @@ fn read_journal(given: &Value) -> Value {
         "head": journal.head.to_string(),
         "facts": facts.collect::<Vec<_>>(),
     })
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "prints the vectors; run by hand when a format changes on purpose"]
+    fn print_the_vectors() {
+        println!("{:#}", vectors());
+    }
 }

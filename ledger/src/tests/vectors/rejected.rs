@@ -286,12 +286,6 @@ fn vectors() -> Value {
 }
 
 #[test]
-#[ignore = "prints the vectors; run by hand when a format changes on purpose"]
-fn print_the_rejected_vectors() {
-    println!("{:#}", vectors());
-}
-
-#[test]
 fn verifiers_reject_every_changed_file() {
     let json = committed();
     for kind in ["pass", "trust", "journal", "lottery"] {
@@ -308,4 +302,14 @@ fn verifiers_reject_every_changed_file() {
 #[test]
 fn the_same_changes_are_made() {
     assert_eq!(vectors(), committed());
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "prints the vectors; run by hand when a format changes on purpose"]
+    fn print_the_rejected_vectors() {
+        println!("{:#}", vectors());
+    }
 }

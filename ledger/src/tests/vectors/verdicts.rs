@@ -362,16 +362,20 @@ fn vectors() -> Value {
 }
 
 #[test]
-#[ignore = "writes the vectors; run by hand when a format changes on purpose"]
-fn write_the_vectors() {
-    std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
-}
-
-#[test]
 fn scans_rollbacks_and_answers_of_an_index_get_their_verdicts() {
     let committed = std::fs::read_to_string(PATH).unwrap();
     assert_eq!(
         vectors(),
         serde_json::from_str::<Value>(&committed).unwrap()
     );
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "writes the vectors; run by hand when a format changes on purpose"]
+    fn write_the_vectors() {
+        std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
+    }
 }

@@ -150,14 +150,6 @@ fn map_proof_of(v: &Value) -> v1::MapProof {
     }
 }
 
-#[test]
-#[ignore = "prints the vectors; run by hand when a format changes on purpose"]
-fn print_the_vectors() {
-    let vectors = generate::vectors();
-    println!("{vectors:#}");
-    println!("{}", String::from_utf8_lossy(&receipt_file(&vectors)));
-}
-
 /// The file that `docs/verify-a-receipt.md` shows how to check.
 fn receipt_file(vectors: &Value) -> Bytes {
     verify::write_file(&v1::ProofFile {
@@ -624,4 +616,16 @@ fn rejected_changes_holders_and_acts_are_hashed_as_stated() {
     let mut without = shown.clone();
     without.acts.remove(1);
     assert!(acts::verify_window(&log, window.0, window.1, window.2, &without).is_err());
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "prints the vectors; run by hand when a format changes on purpose"]
+    fn print_the_vectors() {
+        let vectors = generate::vectors();
+        println!("{vectors:#}");
+        println!("{}", String::from_utf8_lossy(&receipt_file(&vectors)));
+    }
 }

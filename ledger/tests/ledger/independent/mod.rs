@@ -494,41 +494,45 @@ fn the_published_certificates_are_verified_from_the_document_alone() {
     }
 }
 
-#[test]
-fn both_verifiers_reject_every_flipped_bit_of_a_receipt() {
-    let json = vectors();
-    let ledger = ledger(&json);
-    let chain = cairn_ledger::chain::Chain::from_bytes(&ledger.genesis).unwrap();
-    // The restart has twice the signatures: every seventh bit.
-    for (bytes, step) in [
-        (&json["receipt"]["bytes"], 1),
-        (&json["epoch_change"]["receipt"], 1),
-        (&json["restart"]["receipt"], 7),
-    ] {
-        let bytes = hex(bytes);
-        assert!(first::receipt(&chain, &bytes).is_some());
-        for flipped in flipped(&bytes).step_by(step) {
-            assert!(ledger.receipt(&flipped).is_err());
-            assert_eq!(first::receipt(&chain, &flipped), None);
+mod slow {
+    use super::*;
+
+    #[test]
+    fn both_verifiers_reject_every_flipped_bit_of_a_receipt() {
+        let json = vectors();
+        let ledger = ledger(&json);
+        let chain = cairn_ledger::chain::Chain::from_bytes(&ledger.genesis).unwrap();
+        // The restart has twice the signatures: every seventh bit.
+        for (bytes, step) in [
+            (&json["receipt"]["bytes"], 1),
+            (&json["epoch_change"]["receipt"], 1),
+            (&json["restart"]["receipt"], 7),
+        ] {
+            let bytes = hex(bytes);
+            assert!(first::receipt(&chain, &bytes).is_some());
+            for flipped in flipped(&bytes).step_by(step) {
+                assert!(ledger.receipt(&flipped).is_err());
+                assert_eq!(first::receipt(&chain, &flipped), None);
+            }
         }
     }
-}
 
-/// A flipped bit in the key asks about another key, which may be absent for the same reason.
-#[test]
-fn both_verifiers_agree_on_every_flipped_bit_of_a_map_receipt() {
-    let json = vectors();
-    let ledger = ledger(&json);
-    let chain = cairn_ledger::chain::Chain::from_bytes(&ledger.genesis).unwrap();
-    for (name, v) in json["map_receipt"].as_object().unwrap() {
-        let bytes = hex(&v["bytes"]);
-        let untouched = ledger.map_receipt(&bytes).unwrap();
-        for flipped in flipped(&bytes) {
-            let found = ledger.map_receipt(&flipped).ok();
-            assert_eq!(found, first::map_receipt(&chain, &flipped), "{name}");
-            if let Some((namespace, key, value)) = found {
-                assert!(value.is_empty(), "{name}");
-                assert!((namespace, key) != (untouched.0.clone(), untouched.1.clone()));
+    /// A flipped bit in the key asks about another key, which may be absent for the same reason.
+    #[test]
+    fn both_verifiers_agree_on_every_flipped_bit_of_a_map_receipt() {
+        let json = vectors();
+        let ledger = ledger(&json);
+        let chain = cairn_ledger::chain::Chain::from_bytes(&ledger.genesis).unwrap();
+        for (name, v) in json["map_receipt"].as_object().unwrap() {
+            let bytes = hex(&v["bytes"]);
+            let untouched = ledger.map_receipt(&bytes).unwrap();
+            for flipped in flipped(&bytes) {
+                let found = ledger.map_receipt(&flipped).ok();
+                assert_eq!(found, first::map_receipt(&chain, &flipped), "{name}");
+                if let Some((namespace, key, value)) = found {
+                    assert!(value.is_empty(), "{name}");
+                    assert!((namespace, key) != (untouched.0.clone(), untouched.1.clone()));
+                }
             }
         }
     }

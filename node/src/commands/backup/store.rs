@@ -574,12 +574,6 @@ mod tests {
     }
 
     #[tokio::test]
-    #[ignore = "needs a server: testnet/backup-s3 starts one"]
-    async fn the_same_holds_in_a_bucket() {
-        keeps_what_is_needed(&std::env::var("CAIRN_TEST_BUCKET").unwrap()).await;
-    }
-
-    #[tokio::test]
     async fn a_file_that_cannot_be_written_is_an_error() {
         let location = tempfile::tempdir().unwrap();
         let store = Store::open(location.path().to_str().unwrap(), &CHAIN, Some(1));
@@ -617,6 +611,16 @@ mod tests {
             let error = store.prune(1, &[5]).await.unwrap_err().to_string();
             assert!(error.contains(path.to_str().unwrap()), "{error}");
             assert!(path.exists());
+        }
+    }
+
+    mod by_hand {
+        use super::*;
+
+        #[tokio::test]
+        #[ignore = "needs a server: testnet/backup-s3 starts one"]
+        async fn the_same_holds_in_a_bucket() {
+            keeps_what_is_needed(&std::env::var("CAIRN_TEST_BUCKET").unwrap()).await;
         }
     }
 }

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use tokio::net::UnixDatagram;
 
 use super::NODE;
-use crate::cluster::{Cluster, TIMEOUT, eventually};
+use crate::fixture::{Cluster, TIMEOUT, eventually};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_cairn-node");
 

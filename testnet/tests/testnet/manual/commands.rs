@@ -80,11 +80,16 @@ fn page(program: &str) -> String {
     page
 }
 
-#[test]
-fn the_references_of_commands_are_current() {
-    for program in ["cairn", "cairn-node"] {
-        let page = page(program);
-        assert!(page.matches("\n## ").count() > 10, "{page}");
-        assert_current(&format!("docs/reference/{program}.md"), &page);
+/// This starts no node.
+mod unit {
+    use super::*;
+
+    #[test]
+    fn the_references_of_commands_are_current() {
+        for program in ["cairn", "cairn-node"] {
+            let page = page(program);
+            assert!(page.matches("\n## ").count() > 10, "{page}");
+            assert_current(&format!("docs/reference/{program}.md"), &page);
+        }
     }
 }

@@ -34,33 +34,38 @@ fn settings(source: &str) -> Vec<(&str, String)> {
     found
 }
 
-#[test]
-fn the_reference_of_settings_is_current() {
-    let source = fs::read_to_string(repository().join(SOURCE)).unwrap();
-    let mut page = INTRODUCTION.to_owned();
-    for (key, comment) in settings(&source) {
-        let parts = comment.split_once(" Default: ");
-        let (meaning, default) =
-            parts.unwrap_or_else(|| panic!("{SOURCE}: the comment of {key} needs \"Default: \""));
-        let variable = format!("CAIRN_{}", key.to_uppercase());
-        let variable = match source.contains(&format!("env = \"{variable}\"")) {
-            true => format!("`{variable}`"),
-            false => String::new(),
-        };
-        page += &format!(
-            "| `{key}` | {variable} | {} | {meaning} |\n",
-            default.trim_end_matches('.')
-        );
+/// This starts no node.
+mod unit {
+    use super::*;
+
+    #[test]
+    fn the_reference_of_settings_is_current() {
+        let source = fs::read_to_string(repository().join(SOURCE)).unwrap();
+        let mut page = INTRODUCTION.to_owned();
+        for (key, comment) in settings(&source) {
+            let parts = comment.split_once(" Default: ");
+            let (meaning, default) = parts
+                .unwrap_or_else(|| panic!("{SOURCE}: the comment of {key} needs \"Default: \""));
+            let variable = format!("CAIRN_{}", key.to_uppercase());
+            let variable = match source.contains(&format!("env = \"{variable}\"")) {
+                true => format!("`{variable}`"),
+                false => String::new(),
+            };
+            page += &format!(
+                "| `{key}` | {variable} | {} | {meaning} |\n",
+                default.trim_end_matches('.')
+            );
+        }
+        for variable in source
+            .split("env = \"")
+            .skip(1)
+            .filter_map(|rest| rest.split('"').next())
+        {
+            assert!(
+                page.contains(&format!("`{variable}`")),
+                "no setting has {variable}"
+            );
+        }
+        assert_current("docs/reference/settings.md", &page);
     }
-    for variable in source
-        .split("env = \"")
-        .skip(1)
-        .filter_map(|rest| rest.split('"').next())
-    {
-        assert!(
-            page.contains(&format!("`{variable}`")),
-            "no setting has {variable}"
-        );
-    }
-    assert_current("docs/reference/settings.md", &page);
 }

@@ -65,17 +65,6 @@ fn a_node_that_starts_alone_serves_its_newest_certified_block() {
 }
 
 #[test]
-fn a_backup_has_the_newest_certified_block() {
-    let (site, certified) = outage();
-    back_up(&site, 1);
-    let verified = site.node(1, "backups --from backups --verify");
-    assert!(
-        verified.contains(&format!("height {certified} is intact")),
-        "{certified}: {verified}"
-    );
-}
-
-#[test]
 fn status_probe_and_metrics_say_that_nothing_is_certified() {
     let mut site = Site::with_members(3);
     let address = site.ports(1).metrics;
@@ -93,41 +82,6 @@ fn status_probe_and_metrics_say_that_nothing_is_certified() {
         "needed_roles 2",
     ] {
         until(&format!("cairn_{metric}\n"), || get(address, "/metrics"));
-    }
-}
-
-#[test]
-fn an_operator_brings_a_member_back_alone_after_a_lost_disk() {
-    let (mut site, _) = outage();
-    let refused = site.node(3, RECOVER);
-    assert!(refused.contains("so they were kept"), "{refused}");
-    wipe(&site, 3);
-    site.start(3);
-    until("older than what it signed", || site.node(3, "status"));
-    site.kill(3);
-    assert!(
-        !site.node_succeeds(3, "recover"),
-        "the confirmation is missing"
-    );
-
-    site.kill(2);
-    let waits = site.node(3, &format!("{RECOVER} --wait 2"));
-    assert!(waits.contains("member 2 has not answered"), "{waits}");
-    site.start(2);
-    for from in ["", "--from backups"] {
-        let recovered = site.node(3, &format!("{RECOVER} --wait 90 {from}"));
-        assert!(
-            recovered.contains("may vote and cosign again"),
-            "{recovered}"
-        );
-        assert_eq!(recovered.contains("backup     of block"), !from.is_empty());
-        site.start(3);
-        site.record();
-        let lookup = format!("evidence show --file waits --node {}", site.ports(3).grpc);
-        until("exit status: 0", || site.cairn(&lookup).status.to_string());
-        back_up(&site, 3);
-        site.kill(3);
-        wipe(&site, 3);
     }
 }
 
@@ -179,4 +133,55 @@ fn two_of_three_go_on_by_their_operators_word_but_do_not_recover() {
     wipe(&site, 3);
     let refused = site.node(3, &format!("{RECOVER} --wait 90"));
     assert!(refused.contains("cannot return safely"), "{refused}");
+}
+
+/// These check that no data are lost, so they get no second attempt.
+mod faults {
+    use super::*;
+
+    #[test]
+    fn a_backup_has_the_newest_certified_block() {
+        let (site, certified) = outage();
+        back_up(&site, 1);
+        let verified = site.node(1, "backups --from backups --verify");
+        assert!(
+            verified.contains(&format!("height {certified} is intact")),
+            "{certified}: {verified}"
+        );
+    }
+
+    #[test]
+    fn an_operator_brings_a_member_back_alone_after_a_lost_disk() {
+        let (mut site, _) = outage();
+        let refused = site.node(3, RECOVER);
+        assert!(refused.contains("so they were kept"), "{refused}");
+        wipe(&site, 3);
+        site.start(3);
+        until("older than what it signed", || site.node(3, "status"));
+        site.kill(3);
+        assert!(
+            !site.node_succeeds(3, "recover"),
+            "the confirmation is missing"
+        );
+
+        site.kill(2);
+        let waits = site.node(3, &format!("{RECOVER} --wait 2"));
+        assert!(waits.contains("member 2 has not answered"), "{waits}");
+        site.start(2);
+        for from in ["", "--from backups"] {
+            let recovered = site.node(3, &format!("{RECOVER} --wait 90 {from}"));
+            assert!(
+                recovered.contains("may vote and cosign again"),
+                "{recovered}"
+            );
+            assert_eq!(recovered.contains("backup     of block"), !from.is_empty());
+            site.start(3);
+            site.record();
+            let lookup = format!("evidence show --file waits --node {}", site.ports(3).grpc);
+            until("exit status: 0", || site.cairn(&lookup).status.to_string());
+            back_up(&site, 3);
+            site.kill(3);
+            wipe(&site, 3);
+        }
+    }
 }

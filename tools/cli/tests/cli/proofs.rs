@@ -177,29 +177,6 @@ fn a_truncated_proof_file_is_exit_10() {
     }
 }
 
-/// Changes one bit in each part of the file. The library's tests try every bit.
-#[test]
-fn an_edited_proof_file_is_exit_10_or_proves_the_same() {
-    let scene = Scene::with_document();
-    let id = scene.id();
-    for whole in [
-        scene.entry_proof(3),
-        scene.map_proof("evidence", &document().0),
-    ] {
-        let good = verify(&scene.write("good.proof", &whole), &id);
-        for at in (0..whole.len()).step_by(29) {
-            let mut edited = whole.clone();
-            edited[at] ^= 1 << (at % 8);
-            let (code, printed) = verify(&scene.write("edited.proof", &edited), &id);
-            // Changing a line ending may have no effect.
-            assert!(
-                code == 10 || (code, &printed) == (0, &good.1),
-                "byte {at}: {printed}"
-            );
-        }
-    }
-}
-
 #[test]
 fn a_document_that_was_recorded_before_is_not_reported_as_new() {
     let scene = Scene::with_document();
@@ -214,5 +191,32 @@ fn a_document_that_was_recorded_before_is_not_reported_as_new() {
         let done = cairn(&record).args(flags).assert().success();
         assert!(stdout_of(&done).starts_with("recorded before "));
         assert_eq!(stderr_of(&done).contains("keeps another title"), warns);
+    }
+}
+
+mod slow {
+    use super::*;
+
+    /// Changes one bit in each part of the file. The library's tests try every bit.
+    #[test]
+    fn an_edited_proof_file_is_exit_10_or_proves_the_same() {
+        let scene = Scene::with_document();
+        let id = scene.id();
+        for whole in [
+            scene.entry_proof(3),
+            scene.map_proof("evidence", &document().0),
+        ] {
+            let good = verify(&scene.write("good.proof", &whole), &id);
+            for at in (0..whole.len()).step_by(29) {
+                let mut edited = whole.clone();
+                edited[at] ^= 1 << (at % 8);
+                let (code, printed) = verify(&scene.write("edited.proof", &edited), &id);
+                // Changing a line ending may have no effect.
+                assert!(
+                    code == 10 || (code, &printed) == (0, &good.1),
+                    "byte {at}: {printed}"
+                );
+            }
+        }
     }
 }

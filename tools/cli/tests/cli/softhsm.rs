@@ -56,49 +56,53 @@ fn token(live: &Live) -> String {
     live.path("token.key")
 }
 
-#[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_signs_for_a_script_with_a_relative_module_and_a_pin_of_its_own() {
-    let live = Live::start();
-    let key = token(&live);
-    cairn(&["key", "show", &key]).assert().success();
-    let mut record = vec!["evidence", "record", "--key", &key, "--file", "key.pem"];
-    record.extend(["--passphrase-file", "secrets"]);
-    live.write("secrets", "of the tag key\n");
-    let stderr = stderr_of(&run(&live, &record).code(1));
-    assert!(stderr.contains("add a line KEYFILE=PIN"), "{stderr}");
-    live.write("secrets", format!("of the tag key\ntoken.key={PIN}\n"));
-    run(&live, &record).success();
-    assert_eq!(live.kinds(), [EntryKind::Evidence]);
-}
+mod needs_softhsm {
+    use super::*;
 
-#[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_at_a_waiting_desk_signs_with_no_other_pin_and_gets_none_after_a_restart() {
-    let lottery = Lottery::opened(Ledger::current(), |rules| {
-        rules.seed_profile = v1::SeedProfile::Closed.into();
-        rules.objection_window_ms = 3_600_000;
-    });
-    let mut lottery = lottery.contributed();
-    lottery.publish_all();
-    lottery.ledger.block(Vec::new());
-    let (page, live) = (format!("/lottery/{}", lottery.id), Live::of(lottery.ledger));
-    folder(&live, &[&token(&live)]);
-    let desk = Desk::start(&live, &live.node.url);
-    let deed = [("document", "deed.pdf", "a deed")];
-    let pin = [("passphrase-author", PIN)];
-    desk.post(&format!("{page}/certify"), &pin, &deed).unwrap();
-    wait_until("the wait", || desk.get(&page).contains("/stop\""));
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_signs_for_a_script_with_a_relative_module_and_a_pin_of_its_own() {
+        let live = Live::start();
+        let key = token(&live);
+        cairn(&["key", "show", &key]).assert().success();
+        let mut record = vec!["evidence", "record", "--key", &key, "--file", "key.pem"];
+        record.extend(["--passphrase-file", "secrets"]);
+        live.write("secrets", "of the tag key\n");
+        let stderr = stderr_of(&run(&live, &record).code(1));
+        assert!(stderr.contains("add a line KEYFILE=PIN"), "{stderr}");
+        live.write("secrets", format!("of the tag key\ntoken.key={PIN}\n"));
+        run(&live, &record).success();
+        assert_eq!(live.kinds(), [EntryKind::Evidence]);
+    }
 
-    let draft = |pin: &str| {
-        let permit = [("body.hash", "permit.pdf", "a permit")];
-        desk.post("/entry/evidence", &[("passphrase-author", pin)], &permit)
-    };
-    assert!(draft("000000").unwrap_err().contains("The PIN is wrong"));
-    assert!(draft("").unwrap_err().contains("Enter its PIN"));
-    draft(PIN).unwrap();
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_at_a_waiting_desk_signs_with_no_other_pin_and_gets_none_after_a_restart() {
+        let lottery = Lottery::opened(Ledger::current(), |rules| {
+            rules.seed_profile = v1::SeedProfile::Closed.into();
+            rules.objection_window_ms = 3_600_000;
+        });
+        let mut lottery = lottery.contributed();
+        lottery.publish_all();
+        lottery.ledger.block(Vec::new());
+        let (page, live) = (format!("/lottery/{}", lottery.id), Live::of(lottery.ledger));
+        folder(&live, &[&token(&live)]);
+        let desk = Desk::start(&live, &live.node.url);
+        let deed = [("document", "deed.pdf", "a deed")];
+        let pin = [("passphrase-author", PIN)];
+        desk.post(&format!("{page}/certify"), &pin, &deed).unwrap();
+        wait_until("the wait", || desk.get(&page).contains("/stop\""));
 
-    drop(desk);
-    let shown = Desk::start(&live, &live.node.url).settled(&page);
-    assert!(shown.contains("Enter its PIN"), "{shown}");
+        let draft = |pin: &str| {
+            let permit = [("body.hash", "permit.pdf", "a permit")];
+            desk.post("/entry/evidence", &[("passphrase-author", pin)], &permit)
+        };
+        assert!(draft("000000").unwrap_err().contains("The PIN is wrong"));
+        assert!(draft("").unwrap_err().contains("Enter its PIN"));
+        draft(PIN).unwrap();
+
+        drop(desk);
+        let shown = Desk::start(&live, &live.node.url).settled(&page);
+        assert!(shown.contains("Enter its PIN"), "{shown}");
+    }
 }

@@ -9,13 +9,11 @@ mod follow_ups;
 mod html;
 mod inbox;
 mod lotteries;
-mod model;
-mod nodes;
 mod orders;
 mod outputs;
 mod refusals;
 mod review;
-mod uploads;
+mod slow;
 mod visibility;
 
 use std::fs;

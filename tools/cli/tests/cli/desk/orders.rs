@@ -219,11 +219,15 @@ fn overlapping_orders(first_fault: usize) {
     panic!("a dead end: {}", text(&desk.get("/codes")));
 }
 
-#[test]
-fn two_orders_that_share_a_code_both_end_and_ease_nobody_if_every_submission_meets_a_fault() {
-    std::thread::scope(|scope| {
-        for first in first_faults() {
-            scope.spawn(move || overlapping_orders(first));
-        }
-    });
+mod slow {
+    use super::*;
+
+    #[test]
+    fn two_orders_that_share_a_code_both_end_and_ease_nobody_if_every_submission_meets_a_fault() {
+        std::thread::scope(|scope| {
+            for first in first_faults() {
+                scope.spawn(move || overlapping_orders(first));
+            }
+        });
+    }
 }

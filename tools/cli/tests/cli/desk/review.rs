@@ -31,36 +31,6 @@ fn has_signed(live: &Live) -> bool {
 }
 
 #[test]
-fn every_kind_says_what_it_does_and_whether_it_can_be_undone_before_anything_is_signed() {
-    let (lottery, _) = flats();
-    let (id, live) = (lottery.id.to_string(), Live::of(lottery.ledger));
-    let beacon = hex::encode(beacon::chain_hash(&private_beacon()));
-    for language in ["zh", "en"] {
-        let desk = Desk::of(&live, language, &["notary"]);
-        // That kind has no form.
-        for kind in kinds::all().filter(|it| it.kind != cairn_proto::v1::EntryKind::NamedValue) {
-            let name = kind_word(kind.kind);
-            let sent = desk.submit(
-                &format!("/entry/{name}"),
-                &[("body.lottery_id", &id), ("body.beacon", &beacon)],
-                &[],
-            );
-            let check = sent.unwrap_or_else(|page| panic!("{name}: {}", text(&page)));
-            assert!(check.starts_with("/check/"), "{name} leads to {check}");
-            let page = desk.get(&check);
-            for key in ["effect", "undo"] {
-                assert!(
-                    !said(&page, key).is_empty(),
-                    "{name} lacks {key}: {}",
-                    text(&page)
-                );
-            }
-        }
-    }
-    assert!(!has_signed(&live));
-}
-
-#[test]
 fn a_step_of_one_click_signs_nothing_if_its_form_had_no_review() {
     let mut lottery = Lottery::open(Ledger::current());
     lottery.fill();
@@ -313,5 +283,40 @@ fn the_window_is_announced_and_nobody_is_absent_before_it_has_closed() {
         live.node
             .change(|ledger| ledger.block_at(at_ms, Vec::new()));
         assert_eq!(facts(&desk.get(&page), "absentees"), Vec::from_iter(absent));
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn every_kind_says_what_it_does_and_whether_it_can_be_undone_before_anything_is_signed() {
+        let (lottery, _) = flats();
+        let (id, live) = (lottery.id.to_string(), Live::of(lottery.ledger));
+        let beacon = hex::encode(beacon::chain_hash(&private_beacon()));
+        for language in ["zh", "en"] {
+            let desk = Desk::of(&live, language, &["notary"]);
+            // That kind has no form.
+            for kind in kinds::all().filter(|it| it.kind != cairn_proto::v1::EntryKind::NamedValue)
+            {
+                let name = kind_word(kind.kind);
+                let sent = desk.submit(
+                    &format!("/entry/{name}"),
+                    &[("body.lottery_id", &id), ("body.beacon", &beacon)],
+                    &[],
+                );
+                let check = sent.unwrap_or_else(|page| panic!("{name}: {}", text(&page)));
+                assert!(check.starts_with("/check/"), "{name} leads to {check}");
+                let page = desk.get(&check);
+                for key in ["effect", "undo"] {
+                    assert!(
+                        !said(&page, key).is_empty(),
+                        "{name} lacks {key}: {}",
+                        text(&page)
+                    );
+                }
+            }
+        }
+        assert!(!has_signed(&live));
     }
 }

@@ -201,33 +201,6 @@ fn a_running_gate_follows_each_of_its_files_and_outlasts_a_broken_one() {
 }
 
 #[test]
-fn a_gate_with_nodes_renews_its_trust_file_and_keeps_its_lifetime() {
-    let (city, nanjing) = (Scene::city(), Scene::city());
-    let (trust, theirs) = (city.path("week.trust"), nanjing.trust());
-    let export = [
-        "trust", "export", "--out", &trust, "--days", "7", "--with", &theirs,
-    ];
-    json(&city.node().args(&export));
-    let (ledger, green) = moved(&city, 7601);
-    let node = Node::start(&ledger);
-    let mut gate = Running::start(&trust, &["--node", &node.url]);
-    let began = Instant::now();
-    while gate.verdict(&green) != "accepted" {
-        assert!(began.elapsed() < Duration::from_secs(120), "not renewed");
-        std::thread::sleep(Duration::from_millis(100));
-    }
-    let shown = json(&["trust", "show", &trust]);
-    assert_eq!(shown["not_after_ms"], ledger.certified_ms() + 7 * DAY);
-    assert_eq!(shown["ledgers"][0]["epoch"], 1);
-    assert_eq!(shown["ledgers"][1]["chain_id"], nanjing.id());
-
-    let mut offline = Running::start(&trust, &["--node", &dead_url(), "--timeout", "1"]);
-    let note = offline.note();
-    assert!(note.contains("was not renewed"), "{note}");
-    assert_eq!(offline.verdict(&green), "accepted");
-}
-
-#[test]
 fn an_idle_gate_warns_days_before_its_trust_file_ends() {
     let city = Scene::city();
     let now = (city.start() + 24 * DAY).to_string();
@@ -262,4 +235,35 @@ fn whoever_proposes_or_signs_a_change_reads_what_gates_need() {
     scene.write("change.draft", rules);
     let needs = json(&sign)["gates"].to_string();
     assert!(needs.contains("a program that knows edition 7"), "{needs}");
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn a_gate_with_nodes_renews_its_trust_file_and_keeps_its_lifetime() {
+        let (city, nanjing) = (Scene::city(), Scene::city());
+        let (trust, theirs) = (city.path("week.trust"), nanjing.trust());
+        let export = [
+            "trust", "export", "--out", &trust, "--days", "7", "--with", &theirs,
+        ];
+        json(&city.node().args(&export));
+        let (ledger, green) = moved(&city, 7601);
+        let node = Node::start(&ledger);
+        let mut gate = Running::start(&trust, &["--node", &node.url]);
+        let began = Instant::now();
+        while gate.verdict(&green) != "accepted" {
+            assert!(began.elapsed() < Duration::from_secs(120), "not renewed");
+            std::thread::sleep(Duration::from_millis(100));
+        }
+        let shown = json(&["trust", "show", &trust]);
+        assert_eq!(shown["not_after_ms"], ledger.certified_ms() + 7 * DAY);
+        assert_eq!(shown["ledgers"][0]["epoch"], 1);
+        assert_eq!(shown["ledgers"][1]["chain_id"], nanjing.id());
+
+        let mut offline = Running::start(&trust, &["--node", &dead_url(), "--timeout", "1"]);
+        let note = offline.note();
+        assert!(note.contains("was not renewed"), "{note}");
+        assert_eq!(offline.verdict(&green), "accepted");
+    }
 }

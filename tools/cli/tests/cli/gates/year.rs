@@ -256,82 +256,86 @@ fn enter(gate: &mut RunningGate, ledger: &Ledger, n: u8, now_ms: u64) -> bool {
     true
 }
 
-#[test]
-fn one_gate_runs_through_a_year() {
-    let mut city = City::new();
-    city.arrive(20);
-    let scene = Scene::of(city.ledger.clone());
-    let path = scene.trust();
-    let mut gate = RunningGate::open(Path::new(&path), None).unwrap();
-    let policy = GatePolicy::default();
-    let (keys_at_first, mut asked_on) = (city.map_keys(), Vec::new());
+mod slow {
+    use super::*;
 
-    for day in 1..=365 {
-        city.ledger.advance_to(CREATED_MS + day * DAY);
-        city.govern(day);
-        if day % 30 == 15 {
-            city.arrive(3);
-        }
-        let keys = city.map_keys();
-        city.check_in();
-        if day > EDITION_DAY && day % 10 == 5 {
-            city.renew();
-        }
-        if day % 30 == 0 {
-            city.erase();
-        }
-        // After the first of each, daily work costs no key.
-        assert!(day <= 30 || city.map_keys() == keys, "day {day}");
-        let expected = match day {
-            28..=54 => "yellow",
-            55..=64 => "expired",
-            _ => "green",
-        };
-        assert_eq!(city.late_holder(day), expected, "day {day}");
-        if day % 3 == 0 {
-            city.order(city.green(day), day % 90 == 0);
-        }
+    #[test]
+    fn one_gate_runs_through_a_year() {
+        let mut city = City::new();
+        city.arrive(20);
+        let scene = Scene::of(city.ledger.clone());
+        let path = scene.trust();
+        let mut gate = RunningGate::open(Path::new(&path), None).unwrap();
+        let policy = GatePolicy::default();
+        let (keys_at_first, mut asked_on) = (city.map_keys(), Vec::new());
 
-        // The passes from before today's order have just become too old.
-        let now_ms = city.ledger.now + policy.max_age_ms + policy.clock_tolerance_ms;
-        city.ledger.advance_to(now_ms);
-        if day % NETWORK_EVERY_DAYS == 0 {
-            let warnings = gate.warnings(now_ms);
-            assert_eq!(warnings[0].reason, Concern::TrustEnds, "day {day}");
-            let newer = scene.write("newer.trust", trust_file(&city.ledger));
-            trust::update(Path::new(&path), Path::new(&newer), None).unwrap();
-        }
-        gate.refresh();
-        if enter(&mut gate, &city.ledger, city.green(1_000 + day), now_ms) {
-            asked_on.push(day);
-        }
-        for n in city.red() {
-            let kept = city.people[usize::from(n)].kept.as_ref().unwrap();
-            let fresh = pass(&city.ledger, n).to_text();
-            assert!(!admits(&mut gate, kept, now_ms), "day {day}, code {n}");
-            assert!(!admits(&mut gate, &fresh, now_ms), "day {day}, code {n}");
-        }
-        if let Some(stolen) = &mut city.stolen {
-            stolen.advance_to(now_ms);
-            let verdict = gate.judge(&pass(stolen, 1).to_text(), now_ms, None);
-            let Verdict::Rejected { why, .. } = verdict else {
-                panic!("former keys let somebody in on day {day}");
+        for day in 1..=365 {
+            city.ledger.advance_to(CREATED_MS + day * DAY);
+            city.govern(day);
+            if day % 30 == 15 {
+                city.arrive(3);
+            }
+            let keys = city.map_keys();
+            city.check_in();
+            if day > EDITION_DAY && day % 10 == 5 {
+                city.renew();
+            }
+            if day % 30 == 0 {
+                city.erase();
+            }
+            // After the first of each, daily work costs no key.
+            assert!(day <= 30 || city.map_keys() == keys, "day {day}");
+            let expected = match day {
+                28..=54 => "yellow",
+                55..=64 => "expired",
+                _ => "green",
             };
-            assert_eq!(why.reason(), "REMOVED_MEMBERS", "day {day}");
-        }
-        if day % NETWORK_EVERY_DAYS < 22 {
-            assert_eq!(gate.warnings(now_ms), [], "day {day}");
-        }
-    }
+            assert_eq!(city.late_holder(day), expected, "day {day}");
+            if day % 3 == 0 {
+                city.order(city.green(day), day % 90 == 0);
+            }
 
-    assert_eq!(asked_on, [60, 130, 210, 215]);
-    let header = city.ledger.header();
-    assert_eq!((header.epoch, header.rules_version), (4, 8));
-    enter(&mut gate, &city.ledger, LATE, city.ledger.now);
-    for n in city.numbers(|_, person| person.red_until_ms <= city.ledger.now) {
-        enter(&mut gate, &city.ledger, n, city.ledger.now);
+            // The passes from before today's order have just become too old.
+            let now_ms = city.ledger.now + policy.max_age_ms + policy.clock_tolerance_ms;
+            city.ledger.advance_to(now_ms);
+            if day % NETWORK_EVERY_DAYS == 0 {
+                let warnings = gate.warnings(now_ms);
+                assert_eq!(warnings[0].reason, Concern::TrustEnds, "day {day}");
+                let newer = scene.write("newer.trust", trust_file(&city.ledger));
+                trust::update(Path::new(&path), Path::new(&newer), None).unwrap();
+            }
+            gate.refresh();
+            if enter(&mut gate, &city.ledger, city.green(1_000 + day), now_ms) {
+                asked_on.push(day);
+            }
+            for n in city.red() {
+                let kept = city.people[usize::from(n)].kept.as_ref().unwrap();
+                let fresh = pass(&city.ledger, n).to_text();
+                assert!(!admits(&mut gate, kept, now_ms), "day {day}, code {n}");
+                assert!(!admits(&mut gate, &fresh, now_ms), "day {day}, code {n}");
+            }
+            if let Some(stolen) = &mut city.stolen {
+                stolen.advance_to(now_ms);
+                let verdict = gate.judge(&pass(stolen, 1).to_text(), now_ms, None);
+                let Verdict::Rejected { why, .. } = verdict else {
+                    panic!("former keys let somebody in on day {day}");
+                };
+                assert_eq!(why.reason(), "REMOVED_MEMBERS", "day {day}");
+            }
+            if day % NETWORK_EVERY_DAYS < 22 {
+                assert_eq!(gate.warnings(now_ms), [], "day {day}");
+            }
+        }
+
+        assert_eq!(asked_on, [60, 130, 210, 215]);
+        let header = city.ledger.header();
+        assert_eq!((header.epoch, header.rules_version), (4, 8));
+        enter(&mut gate, &city.ledger, LATE, city.ledger.now);
+        for n in city.numbers(|_, person| person.red_until_ms <= city.ledger.now) {
+            enter(&mut gate, &city.ledger, n, city.ledger.now);
+        }
+        // An order has its state, and a counter for its day. The rest is what the members have decided.
+        let (people, grown) = (city.people.len() - 20, city.map_keys() - keys_at_first);
+        assert!(grown <= people + 2 * (city.orders + 1) + 20, "{grown} keys");
     }
-    // An order has its state, and a counter for its day. The rest is what the members have decided.
-    let (people, grown) = (city.people.len() - 20, city.map_keys() - keys_at_first);
-    assert!(grown <= people + 2 * (city.orders + 1) + 20, "{grown} keys");
 }

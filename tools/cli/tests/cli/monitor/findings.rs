@@ -360,29 +360,6 @@ fn silence_is_reported_and_so_is_its_end() {
 }
 
 #[test]
-fn it_outlasts_its_nodes() {
-    let mut ledger = city();
-    let node = Node::for_auditors(&ledger);
-    let (show, auditor) = (changeable(&node), Auditor::of(&ledger));
-    auditor.configure("silence = '500 ms'");
-    let running = auditor.start(&[&node.url], &["--timeout", "2"]);
-    running.event("no-recent-certificate");
-    show(None);
-    running.event("node-unreachable");
-    order(&mut ledger, CodeStatus::Red, [1]);
-    show(Some(&ledger));
-    running.event("order");
-
-    // A problem that has ended is reported again when it returns.
-    let resolved = "SELECT id FROM events WHERE type = 'resolved'
-        AND json ->> '$.details.event' LIKE 'node-unreachable:%'";
-    wait_until(|| !auditor.query(resolved).is_empty());
-    show(None);
-    let reported = "SELECT id FROM events WHERE type = 'node-unreachable'";
-    wait_until(|| auditor.query(reported).len() > 1);
-}
-
-#[test]
 fn a_monitor_that_begins_after_an_erasure_resumes_from_a_true_state_and_finds_broken_rules() {
     use cairn_ledger::apply::{self, Bodies};
     use cairn_ledger::keyspace;
@@ -420,4 +397,31 @@ fn a_monitor_that_begins_after_an_erasure_resumes_from_a_true_state_and_finds_br
     });
     let run = auditor.once(&[&Node::for_auditors(&ledger).url], &[], 10);
     assert_eq!(run.one("rules-violated")["height"], 6);
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn it_outlasts_its_nodes() {
+        let mut ledger = city();
+        let node = Node::for_auditors(&ledger);
+        let (show, auditor) = (changeable(&node), Auditor::of(&ledger));
+        auditor.configure("silence = '500 ms'");
+        let running = auditor.start(&[&node.url], &["--timeout", "2"]);
+        running.event("no-recent-certificate");
+        show(None);
+        running.event("node-unreachable");
+        order(&mut ledger, CodeStatus::Red, [1]);
+        show(Some(&ledger));
+        running.event("order");
+
+        // A problem that has ended is reported again when it returns.
+        let resolved = "SELECT id FROM events WHERE type = 'resolved'
+            AND json ->> '$.details.event' LIKE 'node-unreachable:%'";
+        wait_until(|| !auditor.query(resolved).is_empty());
+        show(None);
+        let reported = "SELECT id FROM events WHERE type = 'node-unreachable'";
+        wait_until(|| auditor.query(reported).len() > 1);
+    }
 }

@@ -1,15 +1,15 @@
 //! Files as people save them: in several encodings, and as workbooks with formats and hidden parts.
 //!
 //! - Writing them: this file, `sheet`, `xml`, `binary`.
-//! - Tests: `walk` gives them to every command, `random` reads random sheets, `values` has lists with rows
+//! - Tests: `slow::walk` gives them to every command, `random` reads random sheets, `values` has lists with rows
 //!   that name nobody, and `limits` has large and damaged files.
 
 mod binary;
 mod limits;
 mod random;
 mod sheet;
+mod slow;
 mod values;
-mod walk;
 mod xml;
 
 use sheet::{Sheet, Value};

@@ -118,116 +118,6 @@ fn has_counted_a_try(key: &TokenKey) -> bool {
 }
 
 #[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_checks_the_pin_while_another_step_waits() {
-    with_softhsm(|| {
-        let [key] = tokens(["office"]);
-        let waiting = Token::open(&key, PIN).unwrap();
-        assert_eq!(refusal(&key, "000000").cause(), Some(&Cause::WrongPin));
-        assert!(has_counted_a_try(&key));
-        assert_signs(&waiting);
-
-        // A step that begins and ends meanwhile leaves the login, for which a keypad would ask again.
-        spoil_kept_pin(&waiting);
-        assert_signs(&Token::open(&key, PIN).unwrap());
-        assert_signs(&waiting);
-    });
-}
-
-#[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_keeps_a_login_whatever_happens_to_other_tokens() {
-    with_softhsm(|| {
-        let [key, other] = tokens(["office", "other"]);
-        let waiting = Token::open(&key, PIN).unwrap();
-        spoil_kept_pin(&waiting);
-        let absent = TokenKey {
-            public: [7; 32],
-            ..key
-        };
-        assert_eq!(refusal(&absent, PIN).cause(), Some(&Cause::NoToken));
-        assert_eq!(refusal(&other, "000000").cause(), Some(&Cause::WrongPin));
-        assert_signs(&Token::open(&other, PIN).unwrap());
-        // The same module under another name.
-        std::os::unix::fs::symlink(MODULE, "link.so").unwrap();
-        assert_eq!(keys(Path::new("link.so")).unwrap().len(), 2);
-        assert_signs(&waiting);
-    });
-}
-
-#[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_signs_again_after_the_token_was_away() {
-    with_softhsm(|| {
-        let [key] = tokens(["office"]);
-        let waiting = Token::open(&key, PIN).unwrap();
-        fs::rename("tokens", "away").unwrap();
-        let failure = waiting.signature(b"text").unwrap_err();
-        assert!(failure.0.contains("plugged in"), "{failure}");
-        assert_eq!(refusal(&key, PIN).cause(), Some(&Cause::NoToken));
-        fs::rename("away", "tokens").unwrap();
-        assert_signs(&waiting);
-    });
-}
-
-#[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_gets_no_empty_pin_and_no_refused_one_again() {
-    with_softhsm(|| {
-        let [key] = tokens(["office"]);
-        assert!(needs_pin(&key).unwrap());
-        assert!(refusal(&key, "").to_string().contains("the PIN is empty"));
-        assert!(!has_counted_a_try(&key));
-
-        // As if somebody had changed the PIN during a wait.
-        let waiting = Token::open(&key, PIN).unwrap();
-        spoil_kept_pin(&waiting);
-        waiting.module.leave(waiting.user);
-        assert!(waiting.signature(b"text").is_err() && has_counted_a_try(&key));
-        drop(Token::open(&key, PIN).unwrap());
-        assert!(waiting.signature(b"text").is_err() && !has_counted_a_try(&key));
-
-        let short = refusal(&key, "12").to_string();
-        assert!(short.contains("too short or too long"), "{short}");
-    });
-}
-
-/// SoftHSM signs in parts with RSA, but not with Ed25519.
-#[test]
-#[ignore = "needs SoftHSM: tools/test --all"]
-fn softhsm_gets_the_pin_for_each_signature_or_the_key_is_refused_at_once() {
-    with_softhsm(|| {
-        new_token("strict", |session| ed25519(session, true));
-        new_token("rsa", |session| {
-            let bits = Attribute::ModulusBits(2048.into());
-            generate(session, &Mechanism::RsaPkcsKeyPairGen, bits, true);
-        });
-        let refused = refusal(&key_of("strict"), PIN).to_string();
-        assert!(refused.contains("wants the PIN once"), "{refused}");
-
-        let signed = SharedModule::of(Path::new(MODULE)).with(|module| {
-            let mut all = module.tokens()?.into_iter().flatten();
-            let token = all.find(|token| token.about.label() == "rsa").unwrap();
-            token.present(UserType::User, PIN)?;
-            let find = |class| token.session.find_objects(&[Attribute::Class(class)]);
-            let [public, private] = [ObjectClass::PUBLIC_KEY, ObjectClass::PRIVATE_KEY]
-                .map(|class| find(class).unwrap()[0]);
-            let rsa = Mechanism::Sha256RsaPkcs;
-            assert!(objects::always_authenticates(&token.session, private));
-            assert!(token.session.sign(&rsa, private, b"text").is_err());
-            assert!(signs_in_parts(&token.beside()?, &rsa, private));
-            for text in [b"one", b"two"] {
-                let signature = sign_with_pin(&token, &rsa, private, PIN, text)?;
-                let verified = token.session.verify(&rsa, public, text, &signature);
-                verified.unwrap();
-            }
-            sign_with_pin(&token, &rsa, private, "000000", b"three")
-        });
-        assert_eq!(signed.unwrap_err().cause(), Some(&Cause::WrongPin));
-    });
-}
-
-#[test]
 fn what_is_no_module_is_named_with_what_to_do() {
     let folder = tempfile::tempdir().unwrap();
     let unloadable = folder.path().join("module.so");
@@ -240,5 +130,119 @@ fn what_is_no_module_is_named_with_what_to_do() {
     ] {
         let failure = keys(module).unwrap_err().to_string();
         assert!(failure.contains(expected), "{failure}");
+    }
+}
+
+mod needs_softhsm {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_checks_the_pin_while_another_step_waits() {
+        with_softhsm(|| {
+            let [key] = tokens(["office"]);
+            let waiting = Token::open(&key, PIN).unwrap();
+            assert_eq!(refusal(&key, "000000").cause(), Some(&Cause::WrongPin));
+            assert!(has_counted_a_try(&key));
+            assert_signs(&waiting);
+
+            // A step that begins and ends meanwhile leaves the login, for which a keypad would ask again.
+            spoil_kept_pin(&waiting);
+            assert_signs(&Token::open(&key, PIN).unwrap());
+            assert_signs(&waiting);
+        });
+    }
+
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_keeps_a_login_whatever_happens_to_other_tokens() {
+        with_softhsm(|| {
+            let [key, other] = tokens(["office", "other"]);
+            let waiting = Token::open(&key, PIN).unwrap();
+            spoil_kept_pin(&waiting);
+            let absent = TokenKey {
+                public: [7; 32],
+                ..key
+            };
+            assert_eq!(refusal(&absent, PIN).cause(), Some(&Cause::NoToken));
+            assert_eq!(refusal(&other, "000000").cause(), Some(&Cause::WrongPin));
+            assert_signs(&Token::open(&other, PIN).unwrap());
+            // The same module under another name.
+            std::os::unix::fs::symlink(MODULE, "link.so").unwrap();
+            assert_eq!(keys(Path::new("link.so")).unwrap().len(), 2);
+            assert_signs(&waiting);
+        });
+    }
+
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_signs_again_after_the_token_was_away() {
+        with_softhsm(|| {
+            let [key] = tokens(["office"]);
+            let waiting = Token::open(&key, PIN).unwrap();
+            fs::rename("tokens", "away").unwrap();
+            let failure = waiting.signature(b"text").unwrap_err();
+            assert!(failure.0.contains("plugged in"), "{failure}");
+            assert_eq!(refusal(&key, PIN).cause(), Some(&Cause::NoToken));
+            fs::rename("away", "tokens").unwrap();
+            assert_signs(&waiting);
+        });
+    }
+
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_gets_no_empty_pin_and_no_refused_one_again() {
+        with_softhsm(|| {
+            let [key] = tokens(["office"]);
+            assert!(needs_pin(&key).unwrap());
+            assert!(refusal(&key, "").to_string().contains("the PIN is empty"));
+            assert!(!has_counted_a_try(&key));
+
+            // As if somebody had changed the PIN during a wait.
+            let waiting = Token::open(&key, PIN).unwrap();
+            spoil_kept_pin(&waiting);
+            waiting.module.leave(waiting.user);
+            assert!(waiting.signature(b"text").is_err() && has_counted_a_try(&key));
+            drop(Token::open(&key, PIN).unwrap());
+            assert!(waiting.signature(b"text").is_err() && !has_counted_a_try(&key));
+
+            let short = refusal(&key, "12").to_string();
+            assert!(short.contains("too short or too long"), "{short}");
+        });
+    }
+
+    /// SoftHSM signs in parts with RSA, but not with Ed25519.
+    #[test]
+    #[ignore = "needs SoftHSM: tools/test --all"]
+    fn softhsm_gets_the_pin_for_each_signature_or_the_key_is_refused_at_once() {
+        with_softhsm(|| {
+            new_token("strict", |session| ed25519(session, true));
+            new_token("rsa", |session| {
+                let bits = Attribute::ModulusBits(2048.into());
+                generate(session, &Mechanism::RsaPkcsKeyPairGen, bits, true);
+            });
+            let refused = refusal(&key_of("strict"), PIN).to_string();
+            assert!(refused.contains("wants the PIN once"), "{refused}");
+
+            let signed = SharedModule::of(Path::new(MODULE)).with(|module| {
+                let mut all = module.tokens()?.into_iter().flatten();
+                let token = all.find(|token| token.about.label() == "rsa").unwrap();
+                token.present(UserType::User, PIN)?;
+                let find = |class| token.session.find_objects(&[Attribute::Class(class)]);
+                let [public, private] = [ObjectClass::PUBLIC_KEY, ObjectClass::PRIVATE_KEY]
+                    .map(|class| find(class).unwrap()[0]);
+                let rsa = Mechanism::Sha256RsaPkcs;
+                assert!(objects::always_authenticates(&token.session, private));
+                assert!(token.session.sign(&rsa, private, b"text").is_err());
+                assert!(signs_in_parts(&token.beside()?, &rsa, private));
+                for text in [b"one", b"two"] {
+                    let signature = sign_with_pin(&token, &rsa, private, PIN, text)?;
+                    let verified = token.session.verify(&rsa, public, text, &signature);
+                    verified.unwrap();
+                }
+                sign_with_pin(&token, &rsa, private, "000000", b"three")
+            });
+            assert_eq!(signed.unwrap_err().cause(), Some(&Cause::WrongPin));
+        });
     }
 }

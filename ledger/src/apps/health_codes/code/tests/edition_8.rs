@@ -290,16 +290,20 @@ fn vectors() -> Value {
 }
 
 #[test]
-#[ignore = "writes the vectors; run by hand when a format changes on purpose"]
-fn write_the_vectors() {
-    std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
-}
-
-#[test]
 fn edition_8_makes_the_blocks_of_its_vectors() {
     let committed = std::fs::read_to_string(PATH).unwrap();
     assert_eq!(
         vectors(),
         serde_json::from_str::<Value>(&committed).unwrap()
     );
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "writes the vectors; run by hand when a format changes on purpose"]
+    fn write_the_vectors() {
+        std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
+    }
 }

@@ -172,12 +172,6 @@ fn vectors() -> Value {
 }
 
 #[test]
-#[ignore = "writes the vectors; run by hand when a format changes on purpose"]
-fn write_the_vectors() {
-    std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
-}
-
-#[test]
 fn the_same_blocks_and_proofs_are_made() {
     let committed = std::fs::read_to_string(PATH).unwrap();
     let committed: Value = serde_json::from_str(&committed).unwrap();
@@ -198,4 +192,14 @@ fn the_same_blocks_and_proofs_are_made() {
         "red red expired expired",
     ];
     assert_eq!([0, 1, 2].map(shown), expected);
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "writes the vectors; run by hand when a format changes on purpose"]
+    fn write_the_vectors() {
+        std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
+    }
 }

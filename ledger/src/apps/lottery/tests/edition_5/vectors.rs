@@ -164,15 +164,6 @@ fn vectors(edition: u32) -> Value {
 }
 
 #[test]
-#[ignore = "writes the vectors; run by hand when a format changes on purpose"]
-fn write_the_vectors() {
-    for edition in [5, 6, 7] {
-        let path = format!("{FOLDER}/housing-{edition}.json");
-        std::fs::write(path, format!("{:#}\n", vectors(edition))).unwrap();
-    }
-}
-
-#[test]
 fn the_same_proofs_and_facts_are_made() {
     for edition in [5, 6, 7] {
         let committed =
@@ -181,5 +172,18 @@ fn the_same_proofs_and_facts_are_made() {
             vectors(edition),
             serde_json::from_str::<Value>(&committed).unwrap()
         );
+    }
+}
+
+mod by_hand {
+    use super::*;
+
+    #[test]
+    #[ignore = "writes the vectors; run by hand when a format changes on purpose"]
+    fn write_the_vectors() {
+        for edition in [5, 6, 7] {
+            let path = format!("{FOLDER}/housing-{edition}.json");
+            std::fs::write(path, format!("{:#}\n", vectors(edition))).unwrap();
+        }
     }
 }

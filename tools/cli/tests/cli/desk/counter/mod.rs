@@ -194,73 +194,77 @@ fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_or_the_pap
     assert_eq!(shop.redemptions(), 2);
 }
 
-#[test]
-fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over() {
-    let shop = Shop::open();
-    let (node, second) = (&shop.live.node, Scene::of(shop.live.ledger.clone()));
-    folder_in("zh", &second, &[&key_file(&shop.live, SHOP)]);
-    let (mut desk, other) = (
-        Desk::impatient(&shop.live, &node.url),
-        Desk::start(&second, &node.url),
-    );
-    let faults = Faults::at(node, [&*shop.live, &second], 0);
-    for (rank, fault) in FAULTS.into_iter().enumerate() {
-        let fresh = || shop.code(rank, SHOP, 0).to_text();
-        let (mut page, mut met) = (String::new(), None);
-        // On a slow machine, a scan can give up before it sends anything.
-        while met.is_none() {
-            faults.arm();
-            page = shop.scan(&desk, &fresh());
-            met = faults.end(node, &mut desk, &shop.live, &shop.counter);
-        }
-        let is_told = answer(&page) == "yes";
-        let is_recorded = fault != Fault::ProcessBefore;
-        assert!(
-            !is_told || matches!(fault, Fault::Answer | Fault::ProcessAfter),
-            "{fault:?}"
-        );
-        let expected: &[&str] = match fault {
-            _ if is_told => &[],
-            Fault::Answer | Fault::Quorum => &["owed"],
-            Fault::ProcessAfter => &["in-doubt"],
-            Fault::ProcessBefore => &["open"],
-        };
-        if matches!(expected, ["owed" | "in-doubt"]) {
-            let page = desk.get(&shop.counter);
-            assert_ne!(answer(&page), "unknown", "{fault:?}");
-            assert!(page.contains("随时可以回来"), "{}", text(&page));
-            assert_eq!(page.contains("还没有发放，"), expected == ["in-doubt"]);
-            // Without the confirmation, the scan stays.
-            let form = forms(&page).pop().unwrap();
-            let fields = [form.values(), vec![("goods", "settled")]].concat();
-            let refused = desk.submit(&form.action, &fields, &[]).unwrap_err();
-            assert!(refused.contains("没有删除"), "{}", text(&refused));
-        }
-        assert_eq!(
-            facts(&desk.get(&shop.counter), "scan"),
-            expected,
-            "{fault:?}"
-        );
+mod slow {
+    use super::*;
 
-        assert_eq!(shop.serve(&other, rank), !is_recorded, "{fault:?}");
-        let elsewhere = shop.scan(&other, &fresh());
-        assert!(!elsewhere.contains("补发") || !is_recorded);
-        assert_eq!(elsewhere.contains("先扫码的柜台"), is_recorded, "{fault:?}");
-        assert_eq!(
-            shop.serve(&desk, rank),
-            is_recorded && !is_told,
-            "{fault:?}"
+    #[test]
+    fn of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over() {
+        let shop = Shop::open();
+        let (node, second) = (&shop.live.node, Scene::of(shop.live.ledger.clone()));
+        folder_in("zh", &second, &[&key_file(&shop.live, SHOP)]);
+        let (mut desk, other) = (
+            Desk::impatient(&shop.live, &node.url),
+            Desk::start(&second, &node.url),
         );
-        assert!(
-            !shop.serve(&desk, rank) && !shop.serve(&other, rank),
-            "{fault:?}"
-        );
+        let faults = Faults::at(node, [&*shop.live, &second], 0);
+        for (rank, fault) in FAULTS.into_iter().enumerate() {
+            let fresh = || shop.code(rank, SHOP, 0).to_text();
+            let (mut page, mut met) = (String::new(), None);
+            // On a slow machine, a scan can give up before it sends anything.
+            while met.is_none() {
+                faults.arm();
+                page = shop.scan(&desk, &fresh());
+                met = faults.end(node, &mut desk, &shop.live, &shop.counter);
+            }
+            let is_told = answer(&page) == "yes";
+            let is_recorded = fault != Fault::ProcessBefore;
+            assert!(
+                !is_told || matches!(fault, Fault::Answer | Fault::ProcessAfter),
+                "{fault:?}"
+            );
+            let expected: &[&str] = match fault {
+                _ if is_told => &[],
+                Fault::Answer | Fault::Quorum => &["owed"],
+                Fault::ProcessAfter => &["in-doubt"],
+                Fault::ProcessBefore => &["open"],
+            };
+            if matches!(expected, ["owed" | "in-doubt"]) {
+                let page = desk.get(&shop.counter);
+                assert_ne!(answer(&page), "unknown", "{fault:?}");
+                assert!(page.contains("随时可以回来"), "{}", text(&page));
+                assert_eq!(page.contains("还没有发放，"), expected == ["in-doubt"]);
+                // Without the confirmation, the scan stays.
+                let form = forms(&page).pop().unwrap();
+                let fields = [form.values(), vec![("goods", "settled")]].concat();
+                let refused = desk.submit(&form.action, &fields, &[]).unwrap_err();
+                assert!(refused.contains("没有删除"), "{}", text(&refused));
+            }
+            assert_eq!(
+                facts(&desk.get(&shop.counter), "scan"),
+                expected,
+                "{fault:?}"
+            );
 
-        desk.kill();
-        desk = Desk::impatient(&shop.live, &node.url);
-        let again = shop.scan(&desk, &fresh());
-        assert_eq!(again.contains("本柜台提示过"), is_recorded, "{fault:?}");
+            assert_eq!(shop.serve(&other, rank), !is_recorded, "{fault:?}");
+            let elsewhere = shop.scan(&other, &fresh());
+            assert!(!elsewhere.contains("补发") || !is_recorded);
+            assert_eq!(elsewhere.contains("先扫码的柜台"), is_recorded, "{fault:?}");
+            assert_eq!(
+                shop.serve(&desk, rank),
+                is_recorded && !is_told,
+                "{fault:?}"
+            );
+            assert!(
+                !shop.serve(&desk, rank) && !shop.serve(&other, rank),
+                "{fault:?}"
+            );
+
+            desk.kill();
+            desk = Desk::impatient(&shop.live, &node.url);
+            let again = shop.scan(&desk, &fresh());
+            assert_eq!(again.contains("本柜台提示过"), is_recorded, "{fault:?}");
+        }
+        assert_eq!(shop.redemptions(), FAULTS.len());
+        assert_eq!(facts(&desk.get(&shop.counter), "handed_over").len(), 3);
     }
-    assert_eq!(shop.redemptions(), FAULTS.len());
-    assert_eq!(facts(&desk.get(&shop.counter), "handed_over").len(), 3);
 }

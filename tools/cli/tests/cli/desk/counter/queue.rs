@@ -111,16 +111,20 @@ fn serve_queue(delays: [Delay; 5]) {
     assert_eq!(facts(&desk.get(&shop.counter), "handed_over").len(), 5);
 }
 
-#[test]
-fn each_winner_gets_one_prize_however_late_the_answers_are() {
-    use Delay::{Closed, Ledger, Typing};
-    std::thread::scope(|scope| {
-        for delays in [
-            [Ledger(6_000), Ledger(0), Typing, Closed, Ledger(500)],
-            [Typing, Ledger(4_900), Closed, Ledger(15_000), Ledger(0)],
-            [Closed, Typing, Ledger(2_000), Ledger(7_000), Ledger(5_100)],
-        ] {
-            scope.spawn(move || serve_queue(delays));
-        }
-    });
+mod slow {
+    use super::*;
+
+    #[test]
+    fn each_winner_gets_one_prize_however_late_the_answers_are() {
+        use Delay::{Closed, Ledger, Typing};
+        std::thread::scope(|scope| {
+            for delays in [
+                [Ledger(6_000), Ledger(0), Typing, Closed, Ledger(500)],
+                [Typing, Ledger(4_900), Closed, Ledger(15_000), Ledger(0)],
+                [Closed, Typing, Ledger(2_000), Ledger(7_000), Ledger(5_100)],
+            ] {
+                scope.spawn(move || serve_queue(delays));
+            }
+        });
+    }
 }

@@ -4,7 +4,7 @@ use cairn_testnet::TestFolder;
 
 use crate::{printed, testnet};
 
-fn chaos(options: &[&str]) {
+pub fn chaos(options: &[&str]) {
     let data = TestFolder::new().unwrap();
     let output = testnet(data.path(), &[&["chaos"], options].concat());
     assert!(output.status.success(), "{}", printed(&output));
@@ -18,18 +18,6 @@ fn what_was_acknowledged_survives_kills_also_of_all_nodes_at_once() {
 #[test]
 fn a_node_with_damaged_files_says_so_or_answers_the_truth() {
     chaos(&["--damage", "--flips", "60", "--seed", "1"]);
-}
-
-#[test]
-#[ignore = "needs root and nftables: tools/test --all"]
-fn what_was_acknowledged_survives_cut_and_slow_lines() {
-    chaos(&["--cuts", "4", "--seed", "1"]);
-}
-
-#[test]
-#[ignore = "needs root: tools/test --all"]
-fn a_node_whose_disk_is_full_says_so_and_the_others_go_on() {
-    chaos(&["--full-disk", "--seed", "1"]);
 }
 
 #[test]
@@ -54,11 +42,6 @@ fn two_of_three_with_detect_only_get_through_an_outage_and_a_restart() {
 }
 
 #[test]
-fn a_round_of_the_long_run_loses_nothing_and_raises_no_false_alarm() {
-    chaos(&["--long", "0", "--writers", "2", "--seed", "1"]);
-}
-
-#[test]
 fn a_missing_program_is_reported_before_the_ledger_is_filled() {
     let data = TestFolder::new().unwrap();
     let options = ["chaos", "--grow", "100", "--late-program", "missing"];
@@ -67,4 +50,14 @@ fn a_missing_program_is_reported_before_the_ledger_is_filled() {
     assert!(!output.status.success(), "{text}");
     assert!(text.contains("cannot find the program missing"), "{text}");
     assert!(!text.contains("filled/s"), "{text}");
+}
+
+mod needs_namespaces {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs root and nftables: tools/test --all"]
+    fn what_was_acknowledged_survives_cut_and_slow_lines() {
+        chaos(&["--cuts", "4", "--seed", "1"]);
+    }
 }

@@ -9,9 +9,9 @@ use cairn_office::card::{self, KeyFiles};
 use cairn_office::key_file;
 use cairn_proto::v1::{ChoiceResult, CodeStatus};
 
-use super::html::forms;
-use super::lotteries::{self, FLATS, borrowed, choose, flats, rules_form, undrawn};
-use super::{Desk, facts};
+use crate::desk::html::forms;
+use crate::desk::lotteries::{self, FLATS, borrowed, choose, flats, rules_form, undrawn};
+use crate::desk::{Desk, facts};
 use crate::fake::Ledger;
 use crate::fake::genesis::{REGION, REGISTRAR};
 use crate::saved::{texts, workbooks};

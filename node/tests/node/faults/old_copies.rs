@@ -4,7 +4,7 @@ use std::fs;
 
 use cairn_testnet::copy_folder;
 
-use crate::cluster::{Cluster, eventually};
+use crate::fixture::{Cluster, eventually};
 
 const OLDER: &str = "this node's data is older than what it signed";
 

@@ -6,8 +6,8 @@ use std::time::Duration;
 use futures::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::{Instant, timeout};
 
-use super::*;
 use crate::log::testing::CapturedLog;
+use crate::peers::*;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 

@@ -9,10 +9,10 @@ use cairn_ledger::lottery::beacon;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 
-use super::{texts, workbooks};
 use crate::command::{cairn, plan};
 use crate::fake::Ledger;
 use crate::fake::genesis::{BEACON, HEALTH, REGION, SHOP, public, seed_key};
+use crate::saved::{texts, workbooks};
 use crate::scene::Scene;
 use crate::scene::city::pass;
 use crate::scene::codes::{DAY, GRANTERS, code};
@@ -23,7 +23,7 @@ use crate::scene::lottery::{Lottery, ROWS, identity};
 
 /// The commands and flags of one kind in `flags.txt` whose commands begin with one of these words.
 fn listed(kind: &str, beginnings: &[&str]) -> BTreeSet<String> {
-    let lines = include_str!("flags.txt").lines();
+    let lines = include_str!("../flags.txt").lines();
     let flags = lines
         .filter_map(|line| line.strip_prefix(kind))
         .map(str::trim);

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use bytes::Bytes;
 use cairn_storage::{DamagedLog, Memory, Purpose, RocksDatabaseVersions, RocksDisk, Slot};
 
-use crate::cluster::{Cluster, eventually};
+use crate::fixture::{Cluster, eventually};
 
 /// The title of the ninth document.
 const TITLE: &[u8] = b"recording 9";

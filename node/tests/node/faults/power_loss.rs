@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::cluster::Cluster;
+use crate::fixture::Cluster;
 
 /// Sizes in RocksDB's write-ahead log.
 const BLOCK: usize = 32 << 10;

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use cairn_ledger::hash;
 use cairn_proto::v1;
 
-use crate::cluster::{Cluster, INSTALLED, author};
 use crate::erasure::Secret;
+use crate::fixture::{Cluster, INSTALLED, author};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() {

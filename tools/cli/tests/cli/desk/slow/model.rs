@@ -22,10 +22,10 @@ use cairn_ledger::map;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
 use prost::Message as _;
 
-use super::faults::{Faults, first_faults};
-use super::html::{Form, forms, text};
-use super::review::said;
-use super::{Desk, facts, folder_in};
+use crate::desk::faults::{Faults, first_faults};
+use crate::desk::html::{Form, forms, text};
+use crate::desk::review::said;
+use crate::desk::{Desk, facts, folder_in};
 use crate::fake::genesis::{BEACON, MEMBERS, OFFICES, REGISTRAR, chain, private_beacon, seed_key};
 use crate::fake::{Ledger, Node};
 use crate::scene::Scene;
@@ -550,7 +550,7 @@ fn a_lottery_ends_and_records_nothing_twice_if_every_submission_meets_a_fault() 
                 "recorded twice after {taken:?}"
             );
         }
-        for fault in super::faults::FAULTS {
+        for fault in crate::desk::faults::FAULTS {
             assert!(
                 taken.contains(&format!("{fault:?}")),
                 "no {fault:?} in {taken:?}"

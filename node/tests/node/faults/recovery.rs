@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use crate::cluster::Cluster;
-use crate::damaged_log::BadSector;
+use super::damaged_log::BadSector;
+use crate::fixture::Cluster;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {

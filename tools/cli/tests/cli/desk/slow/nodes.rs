@@ -1,6 +1,6 @@
 //! The desk when its node is down or behind.
 
-use super::{Desk, facts, folder};
+use crate::desk::{Desk, facts, folder};
 use crate::fake::{Ledger, Node, dead_url};
 use crate::monitor::{auditor, stories};
 use crate::scene::live::Live;

@@ -6,8 +6,8 @@ use cairn_storage::{
     Batch, Disk as _, DiskRead as _, Durability, Limit, Memory, Purpose, RocksDisk,
 };
 
-use crate::cluster::{Cluster, eventually};
 use crate::diagnoses::damage_largest_table;
+use crate::fixture::{Cluster, eventually};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_running_node_repairs_a_damaged_table_but_only_once_a_day() {

@@ -1,0 +1,3 @@
+//! Tests that take several seconds each.
+
+mod membership;

@@ -1,0 +1,3 @@
+//! These tests wait for timeouts on real sockets.
+
+mod slow;

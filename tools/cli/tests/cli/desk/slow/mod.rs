@@ -1,0 +1,5 @@
+//! Tests that take several seconds each, or wait for timeouts on real sockets.
+
+mod model;
+mod nodes;
+mod uploads;
