@@ -15,6 +15,8 @@ use cairn_client::settings::Tls;
 use cairn_office::language::Language;
 use cairn_platform::own_file;
 use cairn_proto::v1::EntryKind;
+use futures::TryFutureExt as _;
+use futures::future::BoxFuture;
 use maud::{Markup, html};
 
 use crate::counter::Counter;
@@ -297,21 +299,27 @@ impl Desk {
     }
 
     /// Answers a request that only reads. Without a node, nothing is in doubt, and the page says just that.
-    pub async fn show(
-        &self,
+    pub fn show<'a>(
+        &'a self,
         tab: Tab,
-        handler: impl Future<Output = Result<Reply, DeskError>>,
-    ) -> Response {
-        let read = async { handler.await.map_err(DeskError::of_reading) };
-        self.respond(tab, read).await
+        handler: impl Future<Output = Result<Reply, DeskError>> + Send + 'a,
+    ) -> BoxFuture<'a, Response> {
+        self.respond(tab, handler.map_err(DeskError::of_reading))
     }
 
     /// Answers a request. A failure becomes a page that says what to do.
-    pub async fn respond(
-        &self,
+    ///
+    /// The boxes save a third of the compile time. Without them, the compiler proves that a whole tree of futures
+    /// is `Send` again for each of axum's layers.
+    pub fn respond<'a>(
+        &'a self,
         tab: Tab,
-        handler: impl Future<Output = Result<Reply, DeskError>>,
-    ) -> Response {
+        handler: impl Future<Output = Result<Reply, DeskError>> + Send + 'a,
+    ) -> BoxFuture<'a, Response> {
+        Box::pin(self.render(tab, Box::pin(handler)))
+    }
+
+    async fn render(&self, tab: Tab, handler: BoxFuture<'_, Result<Reply, DeskError>>) -> Response {
         let msg = self.messages();
         if !self.is_set_up() && tab != Tab::Settings {
             return redirect("/settings");
