@@ -27,7 +27,7 @@ office 1
 install -D ../2/member.card housing/member.card
 install -D ../3/member.card institute/member.card
 # The drill `upgrade` needs an edition that the previous release knows.
-printf 'name = "Suzhou housing"\nrules_version = 7\n' > plan.toml
+printf 'name = "Suzhou housing"\nrules_version = 8\n' > plan.toml
 step "genesis new" "--card commerce/member.card" "" '--name "Suzhou housing"' "--plan plan.toml"
 shows "mandates granted by" step "genesis show"
 

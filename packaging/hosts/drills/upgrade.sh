@@ -10,10 +10,10 @@ at 2 new-node; step install
 office 2; cp new-node/member.card .; rm -r new-node
 decided 1 3
 at 2; eventually says "has switched" run runuser -u cairn-node -- cairn-node doctor
-sed -i '1i auto_repair = true' ../etc/cairn/node.toml
+sed -i '1i newer_setting = true' ../etc/cairn/node.toml
 section upgrades.md#go-back-to-the-previous-release
-refused auto_repair step dpkg-deb
-sed -i '/^auto_repair/d' ../etc/cairn/node.toml
+refused newer_setting step dpkg-deb
+sed -i '/^newer_setting/d' ../etc/cairn/node.toml
 step "mv -f"
 
 for n in 1 2 3; do

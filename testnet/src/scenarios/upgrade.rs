@@ -19,10 +19,10 @@ use crate::harness::layout::Layout;
 use crate::harness::process;
 use crate::scene::{REJECTED, Scene};
 
-/// The first release to which a node can go back.
-const FIRST_WITH_WAY_BACK: [u32; 3] = [0, 1, 2];
-/// The newest edition that this release knows, and the format of its data folders.
-const ITS_FORMAT: (u32, &str) = (7, "5\n");
+/// The releases to which a node can go back, each with the newest edition that it knows.
+const WAYS_BACK: [([u32; 3], u32); 2] = [([0, 1, 2], 7), ([0, 1, 3], 8)];
+/// The newest edition that these releases know, and the format of their data folders.
+const THEIR_FORMAT: (u32, &str) = (8, "5\n");
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
 const AHEAD: u64 = 40;
 /// The pause between the documents of the office that writes all the time.
@@ -37,7 +37,8 @@ const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 pub struct Older {
     /// `None`: that of this build.
     program: Option<PathBuf>,
-    has_way_back: bool,
+    /// The newest edition that it knows, if a node can go back to it.
+    way_back: Option<u32>,
 }
 
 impl Older {
@@ -51,24 +52,22 @@ impl Older {
         let version = text.split_whitespace().nth(1).unwrap_or_default();
         let numbers: Result<Vec<u32>, _> = version.split('.').map(str::parse).collect();
         let numbers = numbers.with_context(|| format!("{} names no version", program.display()))?;
+        let mut releases = WAYS_BACK.into_iter();
+        let release = releases.rfind(|(release, _)| release[..] <= numbers[..]);
         Ok(Older {
             program: Some(program.to_owned()),
-            has_way_back: numbers[..] >= FIRST_WITH_WAY_BACK[..],
+            way_back: release.map(|(_, edition)| edition),
         })
     }
 
-    /// The edition that the ledger begins with. The way back matters most for the last one before the newest.
+    /// The edition that the ledger begins with. The way back matters most for the older program's newest one.
     pub fn first_edition(&self) -> u32 {
-        if self.has_way_back {
-            NEWEST_RULES - 1
-        } else {
-            1
-        }
+        self.way_back.unwrap_or(1)
     }
 
     /// Call it before the nodes start.
     pub fn install(&self, cluster: &mut Cluster) -> anyhow::Result<()> {
-        if self.has_way_back {
+        if self.way_back.is_some() {
             cluster.serve_replicas()?;
         }
         let ids = cluster.ids();
@@ -143,7 +142,7 @@ async fn replace_programs(
     older: &Older,
     document: &mut u32,
 ) -> anyhow::Result<()> {
-    let (Some(program), true) = (older.program.as_deref(), older.has_way_back) else {
+    let Some(program) = older.way_back.and(older.program.as_deref()) else {
         record(scene, document, BIDI_TITLE, 0).await?;
         return switch(scene, cluster, None, document, "programs replaced").await;
     };
@@ -227,6 +226,9 @@ async fn change_editions(
     let (began, ids) = (Instant::now(), cluster.ids());
     let rules = scene.cairn.run(args!["rules", "show"]).await?;
     Field(&rules, "rules_version").is(first)?;
+    if first == NEWEST_RULES {
+        return Ok(());
+    }
     for version in first + 1..=NEWEST_RULES {
         let under_way = match version == edition_6::EDITION {
             true => Some(edition_6::before(scene).await?),
@@ -248,10 +250,10 @@ async fn change_editions(
         if let Some(left) = left {
             edition_7::after(scene, cluster, left).await?;
         }
-        for &id in ids.iter().filter(|_| version <= ITS_FORMAT.0) {
+        for &id in ids.iter().filter(|_| version <= THEIR_FORMAT.0) {
             let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
             ensure!(
-                format == ITS_FORMAT.1,
+                format == THEIR_FORMAT.1,
                 "node {id} has the format {format} under edition {version}, so it cannot go back"
             );
         }
