@@ -62,19 +62,19 @@ enum Command {
 
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Example:\n  testnet/up\n  testnet/up seven --nodes 7\n  testnet/up city --replicas 2"
+    after_help = "Example:\n  testnet/up\n  testnet/up tests --nodes 1\n  testnet/up seven --nodes 7\n  testnet/up city --replicas 2"
 )]
 struct Up {
     /// The cluster's name, a folder below the data folder
     #[arg(default_value = "local")]
     name: String,
-    /// The number of institutions of a new cluster
-    #[arg(long, value_name = "N", value_parser = institutions::parse_count)]
+    /// The number of institutions of a new cluster: 3, 4, 5 or 7, or 1 for an application's tests [default: 4]
+    #[arg(long, value_name = "N", value_parser = institutions::parse_count_or_one)]
     nodes: Option<usize>,
     /// Add read replicas until the cluster has this many, as the nodes 101, 102 and so on
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=crate::harness::cluster::MAX_REPLICAS))]
     replicas: u64,
-    /// How many members of a new cluster sign a mandate [default: 2]
+    /// How many members of a new cluster sign a mandate [default: 2, or the only one]
     #[arg(long, value_name = "N")]
     granters: Option<u32>,
     /// The edition of the rules with which a new cluster begins [default: the newest]

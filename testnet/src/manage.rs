@@ -52,9 +52,9 @@ pub async fn up(
         Some(plan) => {
             if nodes.is_some_and(|nodes| nodes != plan.nodes.len()) {
                 bail!(
-                    "the cluster \"{name}\" has {} nodes and keeps them; make another one: \
+                    "the cluster \"{name}\" has {}, which cannot change; make another one: \
                      testnet/up NAME --nodes N, or delete it: {} --delete",
-                    plan.nodes.len(),
+                    count(plan.nodes.len() as u64, "node", "nodes"),
                     layout.stop_command(),
                     name = layout.name(),
                 );
@@ -76,7 +76,8 @@ pub async fn up(
             // What a failed first attempt left behind.
             layout.delete()?;
             let nodes = nodes.unwrap_or(DEFAULT_NODES);
-            eprintln!("making keys and a genesis for {nodes} institutions");
+            let institutions = count(nodes as u64, "institution", "institutions");
+            eprintln!("making keys and a genesis for {institutions}");
             layout.create_root()?;
             let ports = PortBlock::reserve(nodes)?;
             let cluster = create_cluster(&layout, &programs, ports, overrides).await?;

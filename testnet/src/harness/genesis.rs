@@ -77,12 +77,28 @@ struct GenesisPlan<'a> {
     rules_version: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     limits: Option<LimitsPlan>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    policy: Option<PolicyPlan>,
     member: Vec<MemberPlan<'a>>,
     author: Vec<AuthorPlan<'a>>,
     mandate: Vec<MandatePlan<'a>>,
     mandate_policy: MandatePolicyPlan,
     private_beacon: [BeaconPlan; 1],
 }
+
+#[derive(Serialize)]
+struct PolicyPlan {
+    threshold: u32,
+    min_roles: u32,
+    detect_only: bool,
+}
+
+/// A single member could certify a fork, which the rules accept only with `detect_only`.
+const SINGLE_MEMBER: PolicyPlan = PolicyPlan {
+    threshold: 1,
+    min_roles: 1,
+    detect_only: true,
+};
 
 #[derive(Serialize)]
 struct BeaconPlan {
@@ -172,7 +188,7 @@ pub struct Overrides<'a> {
     pub seed: Option<&'a Seed>,
     /// The rules that the ledger begins with, instead of the newest.
     pub rules_version: Option<u32>,
-    /// How many members grant a mandate together, instead of two.
+    /// How many members grant a mandate together, instead of two or the only one.
     pub granters: Option<u32>,
     /// Whether institutions, regions and reasons have Chinese names.
     pub chinese: bool,
@@ -229,6 +245,7 @@ pub async fn create_cluster(
         name: key,
         role: "organiser",
     }));
+    let is_single = members.len() == 1;
     let mut plan = GenesisPlan {
         name: named("A Cairn testnet on one machine"),
         created_at_ms: seed.map(|_| REHEARSAL_CREATED_MS),
@@ -236,6 +253,7 @@ pub async fn create_cluster(
         limits: seed.map(|_| LimitsPlan {
             max_entry_lifetime_ms: REHEARSAL_LIFETIME_MS,
         }),
+        policy: is_single.then_some(SINGLE_MEMBER),
         member: members,
         author: authors,
         mandate: [("authority", REGION), ("neighbour", NEIGHBOUR)]
@@ -253,7 +271,7 @@ pub async fn create_cluster(
             .collect::<anyhow::Result<_>>()?,
         mandate_policy: MandatePolicyPlan {
             granters,
-            required: overrides.granters.unwrap_or(2),
+            required: overrides.granters.unwrap_or(if is_single { 1 } else { 2 }),
         },
         private_beacon: [BeaconPlan {
             id: BEACON,

@@ -1,6 +1,6 @@
 //! The institutions of a test cluster, by the number of nodes.
 
-/// The role of a member. A certificate needs members of two roles.
+/// The role of a member. A certificate needs members of two roles, unless there is only one member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
     Notary,
@@ -55,8 +55,17 @@ pub fn of(count: usize) -> Vec<Institution> {
 pub fn parse_count(text: &str) -> Result<usize, String> {
     match text.parse() {
         Ok(count @ (3 | 4 | 5 | 7)) => Ok(count),
+        Ok(1) => Err("must be 3, 4, 5 or 7; only the command up starts a single node".to_owned()),
         _ => Err("must be 3, 4, 5 or 7".to_owned()),
     }
+}
+
+/// Reads `--nodes` of `up`. The other commands need several roles, or a node that can fail.
+pub fn parse_count_or_one(text: &str) -> Result<usize, String> {
+    if text.parse() == Ok(1) {
+        return Ok(1);
+    }
+    parse_count(text).map_err(|_| "must be 1, 3, 4, 5 or 7".to_owned())
 }
 
 #[cfg(test)]

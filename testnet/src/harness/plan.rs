@@ -66,7 +66,7 @@ impl ClusterPlan {
         urls.map(|n| format!("http://{}", n.ports.grpc)).collect()
     }
 
-    /// The first node of a role; every cluster has one.
+    /// The first node of a role; every cluster of several nodes has one.
     pub(crate) fn first(&self, role: Role) -> anyhow::Result<&NodePlan> {
         let found = self.nodes.iter().find(|n| n.role == role.name());
         found.with_context(|| format!("no member is a {}", role.name()))

@@ -27,7 +27,8 @@ impl Commands {
         Ok(Commands {
             notary: author(Role::Notary)?,
             registrar: layout.key("registrar"),
-            institute: author(Role::Institute)?,
+            // A single node is the notary's.
+            institute: author(Role::Institute).or_else(|_| author(Role::Notary))?,
             organiser: layout.key("organiser"),
             layout: layout.clone(),
         })

@@ -8,6 +8,7 @@ mod manual;
 mod operators;
 mod repository;
 mod scenarios;
+mod single_node;
 mod surroundings;
 
 use std::path::Path;
