@@ -6,20 +6,21 @@ use std::process::ExitCode;
 use clap::{Args, Parser, Subcommand};
 
 use crate::harness::genesis::Overrides;
+use crate::harness::installation;
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
 use crate::{bench, chaos, clock_command, manage, scenarios};
 
 /// A Cairn ledger on one machine, with real nodes that talk over libp2p on loopback.
 #[derive(Debug, Parser)]
-#[command(name = "cairn-testnet", version, after_help = EXAMPLES)]
+#[command(name = "cairn-testnet", version, after_help = installation::commands(EXAMPLES))]
 struct Cli {
     /// Where testnets keep their keys, databases and logs
     #[arg(
         long,
         global = true,
         env = "CAIRN_TESTNET_DATA",
-        default_value = "testnet/data",
+        default_value_os_t = installation::default_data(),
         value_name = "DIR"
     )]
     data: PathBuf,
@@ -31,10 +32,10 @@ const EXAMPLES: &str = "\
 Examples:
   testnet/demo                                   the whole scenario, 543,384 applicants
   testnet/demo --applicants 2000 --winners 300   the same, small
-  testnet/scenarios/housing                      another scenario
   testnet/up                                     a cluster that stays
   testnet/status
   testnet/down
+  testnet/scenarios/housing
   CAIRN_TESTNET_PORTS=18000 testnet/up           where the ports from 7400 on are somebody else's";
 
 #[derive(Debug, Subcommand)]
@@ -62,7 +63,7 @@ enum Command {
 
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Example:\n  testnet/up\n  testnet/up tests --nodes 1\n  testnet/up seven --nodes 7\n  testnet/up city --replicas 2"
+    after_help = installation::commands("Example:\n  testnet/up\n  testnet/up tests --nodes 1\n  testnet/up seven --nodes 7\n  testnet/up city --replicas 2")
 )]
 struct Up {
     /// The cluster's name, a folder below the data folder
@@ -90,7 +91,7 @@ struct Up {
 
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Example:\n  testnet/down\n  testnet/down --node 2\n  testnet/down demo --delete"
+    after_help = installation::commands("Example:\n  testnet/down\n  testnet/down --node 2\n  testnet/down demo --delete")
 )]
 struct Down {
     /// The cluster's name
@@ -99,13 +100,13 @@ struct Down {
     /// Delete its keys, databases and logs too
     #[arg(long)]
     delete: bool,
-    /// Stop only this node; testnet/up starts it again
+    /// Stop only this node; the command up starts it again
     #[arg(long, value_name = "N", conflicts_with = "delete")]
     node: Option<u64>,
 }
 
 #[derive(Debug, Args)]
-#[command(after_help = "Example:\n  testnet/status\n  testnet/status demo -o json")]
+#[command(after_help = installation::commands("Example:\n  testnet/status\n  testnet/status demo -o json"))]
 struct Status {
     /// The cluster's name
     #[arg(default_value = "local")]

@@ -9,17 +9,19 @@ use crate::harness::auditors;
 use crate::harness::cairn::{Cairn, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::genesis::{Overrides, create_cluster};
+use crate::harness::installation;
 use crate::harness::layout::Layout;
 use crate::harness::plan::ClusterPlan;
 use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
+use crate::harness::shell;
 use crate::harness::signals::interrupted;
 use crate::harness::variables;
 use crate::scene::Scene;
 use crate::steps::{Steps, count};
 
 /// A demo that takes seconds, and leaves its nodes running.
-pub const SMALL_DEMO: &str = "testnet/demo --applicants 2000 --winners 300 --keep";
+pub const SMALL_DEMO: &str = "demo --applicants 2000 --winners 300 --keep";
 /// Unless `--nodes` says otherwise.
 const DEFAULT_NODES: usize = 4;
 /// How long a replica may take for its copy.
@@ -33,8 +35,9 @@ fn load_plan(layout: &Layout) -> anyhow::Result<ClusterPlan> {
     ClusterPlan::load(layout)?.with_context(|| {
         let name = layout.name();
         format!(
-            "there is no cluster \"{name}\" in {}; make it with: testnet/up {name}",
-            layout.root().display()
+            "there is no cluster \"{name}\" in {}; make it with: {}",
+            layout.root().display(),
+            layout.start_command()
         )
     })
 }
@@ -53,8 +56,9 @@ pub async fn up(
             if nodes.is_some_and(|nodes| nodes != plan.nodes.len()) {
                 bail!(
                     "the cluster \"{name}\" has {}, which cannot change; make another one: \
-                     testnet/up NAME --nodes N, or delete it: {} --delete",
+                     {}, or delete it: {} --delete",
                     count(plan.nodes.len() as u64, "node", "nodes"),
+                    layout.command("up NAME --nodes N"),
                     layout.stop_command(),
                     name = layout.name(),
                 );
@@ -133,10 +137,23 @@ pub async fn up(
     print_commands(&layout, &programs, &cluster.plan, None);
     if is_empty {
         println!(
-            "\nthis ledger is empty; for one with a lottery, passes and a desk, run:\n  {SMALL_DEMO}"
+            "\nthis ledger is empty; for one with a lottery, passes and a desk, run:\n  {}",
+            layout.command(SMALL_DEMO)
         );
     }
-    Ok(())
+    keep_running(layout).await
+}
+
+/// Ends a command that leaves nodes running. A container ends with its first process, so that one has to wait.
+pub async fn keep_running(layout: Layout) -> anyhow::Result<()> {
+    if std::process::id() != 1 {
+        return Ok(());
+    }
+    println!(
+        "\nThe nodes run as long as this container, and the commands above work inside it. Ctrl-C stops it."
+    );
+    interrupted().await;
+    down(layout, false).await
 }
 
 /// Adds replicas until there are `count`. Each begins with another member.
@@ -169,7 +186,7 @@ fn print_endpoints(layout: &Layout, plan: &ClusterPlan) {
     println!("  chain id  {}", plan.chain_id);
     println!("  genesis   {}", layout.genesis().display());
     println!("  keys      {}", layout.root().join("keys").display());
-    if let (Some(first), true) = (plan.nodes.first(), std::env::var_os("CAIRN_WEB").is_some()) {
+    if let (Some(first), true) = (plan.nodes.first(), installation::page().is_some()) {
         println!("  browser   http://{}/", first.ports.grpc);
     }
     for node in &plan.nodes {
@@ -191,20 +208,20 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
     };
     let at = first.ports.grpc;
     let shared = format!("--node http://{at} --chain-id {}", plan.chain_id);
-    let cairn = programs.cairn.display();
+    let cairn = shell::word(&programs.cairn);
     let second = match code {
         Some(code) => format!("{cairn} code status {code} {shared}"),
         None => format!(
             "{cairn} evidence record --key {} --file {} --title \"A plan\" {shared}",
-            layout.author_key(first.raft_id).display(),
-            layout.plan().display(),
+            shell::word(&layout.author_key(first.raft_id)),
+            shell::word(&layout.plan()),
         ),
     };
     println!("\nthree commands to try:");
     variables::print_unset(layout, &plan.chain_id);
     println!("  {cairn} checkpoint show {shared}");
     println!("  {second}");
-    println!("  grpcurl -plaintext {at} cairn.v1.LedgerService/GetCheckpoint");
+    println!("  {cairn} member show {shared}");
     if let Some(flags) = auditors::flags(layout, first) {
         println!("\nas an auditor, who also reads restricted entries:");
         println!(
@@ -218,12 +235,13 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
         .map(|n| n.ports.grpc.to_string())
         .collect();
     let (nodes, chain_id) = (nodes.join(","), &plan.chain_id);
-    println!("\nfor your own programs (docs/clients.md):");
+    let guide = installation::manual("docs/clients.md");
+    println!("\nfor your own programs ({guide}):");
     println!("  export CAIRN_NODE={nodes} CAIRN_CHAIN_ID={chain_id}");
     match variables::write(layout, programs, plan) {
         Ok(file) => println!(
             "\nto use cairn without these flags:\n  . {}",
-            file.display()
+            shell::word(&file)
         ),
         Err(error) => eprintln!("warning: {error:#}"),
     }
@@ -266,7 +284,8 @@ pub async fn stop_node(layout: Layout, raft_id: u64) -> anyhow::Result<()> {
     if cluster.pid(raft_id).is_none() {
         println!("node {raft_id} of \"{name}\" does not run");
     } else if cluster.stop(raft_id).await?.is_some() {
-        println!("node {raft_id} of \"{name}\" stopped; start it again with: testnet/up {name}");
+        let start = layout.start_command();
+        println!("node {raft_id} of \"{name}\" stopped; start it again with: {start}");
     } else {
         bail!("node {raft_id} did not end after SIGTERM and was killed; its log says why");
     }

@@ -26,6 +26,7 @@ use clap::Args;
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::genesis::{Overrides, create_cluster};
+use crate::harness::installation;
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
 use crate::harness::ports::PortBlock;
@@ -62,7 +63,7 @@ People who wait for 2 s give up and come back, twice at most; gates, offices and
 
 /// What the benchmark takes.
 #[derive(Debug, Clone, Args)]
-#[command(after_help = AFTER_HELP)]
+#[command(after_help = installation::commands(AFTER_HELP))]
 pub struct Options {
     /// How long everybody calls, each time
     #[arg(long, default_value_t = 10, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=600))]

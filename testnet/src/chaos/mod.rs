@@ -40,6 +40,7 @@ use clap::{ArgGroup, Args};
 pub(crate) use self::grow::fill;
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::genesis::{Overrides, create_cluster};
+use crate::harness::installation;
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
 use crate::harness::ports::PortBlock;
@@ -94,7 +95,7 @@ const MODES: [&str; 11] = [
 
 /// What chaos takes.
 #[derive(Debug, Clone, Args)]
-#[command(after_help = AFTER_HELP, group = ArgGroup::new("instead").args(MODES))]
+#[command(after_help = installation::commands(AFTER_HELP), group = ArgGroup::new("instead").args(MODES))]
 pub struct Options {
     /// How many processes are killed with SIGKILL
     #[arg(long, default_value_t = 200, value_name = "N")]

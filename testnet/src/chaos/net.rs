@@ -16,6 +16,7 @@ use anyhow::{Context as _, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
 
+use crate::harness::installation;
 use crate::harness::ports::Ports;
 
 /// What every namespace of this command is called by; its process's number follows.
@@ -64,7 +65,8 @@ pub fn available() -> anyhow::Result<()> {
 /// Fails, and says what to do, without root or one of these programs.
 pub fn needs(what: &str, programs: &[(&str, &str)]) -> anyhow::Result<()> {
     if !rustix::process::geteuid().is_root() {
-        bail!("cannot run here: {what} needs root, for example: sudo testnet/chaos {what}");
+        let chaos = installation::commands("testnet/chaos");
+        bail!("cannot run here: {what} needs root, for example: sudo {chaos} {what}");
     }
     let path = std::env::var_os("PATH").unwrap_or_default();
     let found =

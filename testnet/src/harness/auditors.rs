@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use super::layout::Layout;
 use super::plan::{ClusterPlan, NodePlan, append_config};
+use super::shell;
 
 /// A certificate in the folder of keys. Its key has the same name with the ending `key`.
 fn certificate(layout: &Layout, name: &str) -> PathBuf {
@@ -40,9 +41,9 @@ pub fn flags(layout: &Layout, node: &NodePlan) -> Option<String> {
         format!(
             "--node https://{} --ca {} --client-certificate {} --client-key {}",
             node.ports.auditors(),
-            certificate(layout, "node-tls").display(),
-            own.display(),
-            layout.key("auditor").display()
+            shell::word(&certificate(layout, "node-tls")),
+            shell::word(&own),
+            shell::word(&layout.key("auditor"))
         )
     })
 }

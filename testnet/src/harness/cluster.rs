@@ -20,6 +20,7 @@ use rustix::process::Signal;
 use tokio::time::sleep;
 
 use super::admin::{Admin, POLL_INTERVAL, TIMEOUT};
+use super::installation;
 use super::layout::Layout;
 use super::members::Members;
 use super::plan::{ClusterPlan, NodePlan};
@@ -264,6 +265,9 @@ impl Cluster {
         // Each would take half of the machine. Older programs reject the setting, but not its variable.
         if std::env::var_os(MEMORY_VARIABLE).is_none() {
             command.env(MEMORY_VARIABLE, MEMORY_MIB);
+        }
+        if let Some(page) = installation::page() {
+            command.env("CAIRN_WEB", page);
         }
         if let Some(levels) = std::env::var_os("CAIRN_TESTNET_LOG") {
             command.env("CAIRN_LOG", levels);

@@ -16,6 +16,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 
+use super::{installation, shell};
+
 /// What the system takes for a socket, as `unix(7)` has it.
 const MAX_SOCKET_PATH: usize = 107;
 
@@ -44,14 +46,25 @@ impl Layout {
         &self.name
     }
 
-    /// What stops the cluster, from the project's folder.
+    /// What the user types for a command such as `up city`, with the data folder of this cluster.
+    pub(crate) fn command(&self, words: &str) -> String {
+        let command = installation::commands("testnet/") + words;
+        match self.root.parent() {
+            Some(data) if !installation::is_default_data(data) => {
+                format!("{command} --data {}", shell::word(data))
+            }
+            _ => command,
+        }
+    }
+
+    /// What starts the cluster.
+    pub(crate) fn start_command(&self) -> String {
+        self.command(&format!("up {}", self.name))
+    }
+
+    /// What stops the cluster.
     pub(crate) fn stop_command(&self) -> String {
-        let data = self
-            .root
-            .parent()
-            .filter(|data| !data.ends_with("testnet/data"));
-        let data = data.map_or_else(String::new, |data| format!(" --data {}", data.display()));
-        format!("testnet/down {}{data}", self.name)
+        self.command(&format!("down {}", self.name))
     }
 
     pub(crate) fn root(&self) -> &Path {
@@ -205,7 +218,8 @@ fn create_private(folder: &Path) -> anyhow::Result<()> {
 }
 
 fn cannot_create(folder: &Path) -> String {
-    format!("cannot make the folder {}", folder.display())
+    let folder = folder.display();
+    format!("cannot make the folder {folder} (--data DIR chooses another place)")
 }
 
 /// Copies a folder; of a node that was killed its socket may lie there, which is no file.

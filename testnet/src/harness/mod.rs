@@ -7,6 +7,7 @@
 //!   `admin` asks for their status, and `metrics` for their metrics. `members` waits until they agree.
 //!   `replicas` adds read replicas.
 //! - Programs: `programs` finds them, `cairn` runs the command, and `variables` sets it up for a shell.
+//!   `installation` knows how a clone differs from the archive, and `shell` quotes paths.
 //! - The system: `process`, `signals`, `clock` and `shifted_clock`.
 //! - Tests: `fixture`.
 
@@ -18,6 +19,7 @@ pub mod clock;
 pub mod cluster;
 pub mod fixture;
 pub mod genesis;
+pub mod installation;
 pub mod institutions;
 pub mod keys;
 pub mod layout;
@@ -28,6 +30,7 @@ pub mod ports;
 pub mod process;
 pub mod programs;
 mod replicas;
+pub mod shell;
 pub mod shifted_clock;
 pub mod signals;
 pub mod variables;

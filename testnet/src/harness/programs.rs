@@ -4,6 +4,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 
+use super::installation;
+
 /// Paths of the node and of the command.
 #[derive(Debug, Clone)]
 pub struct Programs {
@@ -19,10 +21,7 @@ impl Programs {
         let find = |name: &str| {
             let path = folder.join(name);
             if !path.is_file() {
-                bail!(
-                    "{} is missing; run: cargo build --locked -p cairn-node -p cairn-tools",
-                    path.display()
-                );
+                bail!("{} is missing; {}", path.display(), installation::repair());
             }
             Ok(path)
         };

@@ -8,6 +8,7 @@ use anyhow::Context as _;
 use super::layout::Layout;
 use super::plan::ClusterPlan;
 use super::programs::Programs;
+use super::shell;
 
 /// The settings of `cairn` that contradict a testnet's if they belong to another ledger.
 const OF_A_LEDGER: [&str; 8] = [
@@ -51,7 +52,6 @@ pub fn write(layout: &Layout, programs: &Programs, plan: &ClusterPlan) -> anyhow
 }
 
 /// An absolute path as one word of a shell.
-fn quoted(path: &Path) -> anyhow::Result<String> {
-    let path = absolute(path)?.display().to_string();
-    Ok(format!("'{}'", path.replace('\'', r"'\''")))
+pub fn quoted(path: &Path) -> anyhow::Result<String> {
+    Ok(shell::word(&absolute(path)?))
 }

@@ -4,7 +4,7 @@
 //! The auditor's folder has a script with the settings, and the files that the examples name.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Instant;
 
 use anyhow::Context as _;
@@ -15,8 +15,10 @@ use ed25519_dalek::SigningKey;
 
 use crate::harness::cairn::{Field, args};
 use crate::harness::genesis::REASONS;
+use crate::harness::installation;
 use crate::harness::layout::Layout;
 use crate::harness::programs::Programs;
+use crate::harness::variables::quoted;
 use crate::scene::health_codes::Order;
 use crate::scene::{Scene, code_files};
 
@@ -152,10 +154,7 @@ fn write_script(scene: &Scene, programs: &Programs, code: &str, order: &str) -> 
         ("NODE", public.to_string()),
         ("CODE", code.to_owned()),
         ("ORDER", order.to_owned()),
-        (
-            "SOURCES",
-            quoted(&Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name(""))?,
-        ),
+        ("SOURCES", quoted(&installation::sources())?),
         (
             "PATH",
             format!("{}:$PATH", quoted(&programs.cairn.with_file_name(""))?),
@@ -170,17 +169,11 @@ fn write_script(scene: &Scene, programs: &Programs, code: &str, order: &str) -> 
     Ok(fs::write(script(layout), text)?)
 }
 
-/// An absolute path as one word of a shell.
-fn quoted(path: &Path) -> anyhow::Result<String> {
-    let path = std::path::absolute(path)?.display().to_string();
-    let path = path.trim_end_matches('/').replace('\'', "'\\''");
-    Ok(format!("'{path}'"))
-}
-
 /// Says how to begin with the guide.
 pub fn print_usage(layout: &Layout) -> anyhow::Result<()> {
     println!("\nstop it with: {}", layout.stop_command());
-    println!("\nto practise with docs/auditing.md, as an auditor with a client certificate:");
+    let guide = installation::manual("docs/auditing.md");
+    println!("\nto practise with {guide}, as an auditor with a client certificate:");
     println!("  . {}", quoted(&script(layout))?);
     Ok(())
 }

@@ -34,6 +34,7 @@ use crate::harness::auditors;
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::genesis::{Overrides, create_cluster};
+use crate::harness::installation;
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
 use crate::harness::ports::PortBlock;
@@ -62,7 +63,7 @@ enum Scenario {
     District,
     /// 1,317 codes turned red: without mandate, without the health office, and on a pretext
     Henan,
-    /// A ledger with listeners for auditors, to practise on with --keep and docs/auditing.md
+    /// A ledger with listeners for auditors, to practise on with --keep
     Auditing,
     /// A gate without a network: all nodes are stopped, and passes are verified
     Gate,
@@ -80,13 +81,15 @@ enum Scenario {
     Upgrade,
 }
 
-/// What a scenario takes.
-#[derive(Debug, Clone, Args)]
-#[command(after_help = "\
+const EXAMPLES: &str = "\
 Examples:
   testnet/scenarios/housing
   testnet/scenarios/voided --keep
-  testnet/scenarios/district --nodes 3 --codes 1000000")]
+  testnet/scenarios/district --nodes 3 --codes 1000000";
+
+/// What a scenario takes.
+#[derive(Debug, Clone, Args)]
+#[command(after_help = installation::commands(EXAMPLES))]
 pub struct Options {
     /// Which scenario
     scenario: Scenario,
@@ -153,11 +156,12 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         began.elapsed().as_secs_f64()
     );
     if options.keep && options.scenario == Scenario::Auditing {
-        return auditing::print_usage(&layout);
+        auditing::print_usage(&layout)?;
+        return manage::keep_running(layout).await;
     }
     if options.keep {
         manage::print_usage(cluster.layout(), &programs, &cluster.plan, None);
-        return Ok(());
+        return manage::keep_running(layout).await;
     }
     let exits = cluster.stop_all().await?;
     match exits.iter().find(|(_, code)| *code != Some(0)) {

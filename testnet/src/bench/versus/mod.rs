@@ -21,6 +21,7 @@ use clap::Args;
 use self::entries::Authors;
 use self::system::{Run, limit};
 use crate::harness::cluster;
+use crate::harness::installation;
 use crate::harness::layout::Layout;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
@@ -42,7 +43,7 @@ A ratio is Cairn's value divided by etcd's in the same pair.";
 
 /// What the comparison takes.
 #[derive(Debug, Clone, Args)]
-#[command(after_help = AFTER_HELP)]
+#[command(after_help = installation::commands(AFTER_HELP))]
 pub struct Options {
     /// How often the two take turns
     #[arg(long, default_value_t = 3, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=99))]

@@ -24,6 +24,7 @@ use crate::harness::auditors;
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster, Exit};
 use crate::harness::genesis::{Overrides, create_cluster};
+use crate::harness::installation;
 use crate::harness::institutions;
 use crate::harness::keys::Seed;
 use crate::harness::layout::{Layout, bytes_below};
@@ -55,7 +56,7 @@ Examples:
 
 /// What the demo takes.
 #[derive(Debug, Clone, Args)]
-#[command(after_help = AFTER_HELP)]
+#[command(after_help = installation::commands(AFTER_HELP))]
 pub struct Options {
     /// How many people apply
     #[arg(long, default_value_t = 543_384, value_name = "N",
@@ -228,6 +229,7 @@ async fn end(
         println!("\nThe nodes keep running.\n");
         manage::print_usage(&layout, programs, &cluster.plan, Some(&report.a_code));
         visit::print(&demo.scene, programs, &report).await?;
+        manage::keep_running(layout).await?;
     } else {
         summary::print_next_commands(&report, &layout, programs);
     }

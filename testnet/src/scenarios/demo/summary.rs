@@ -5,6 +5,7 @@ use std::path::Path;
 use super::report::Report;
 use crate::harness::layout::Layout;
 use crate::harness::programs::Programs;
+use crate::harness::shell;
 use crate::harness::variables;
 use crate::manage::SMALL_DEMO;
 use crate::steps::{count, thousands};
@@ -35,7 +36,7 @@ pub fn print_next_commands(report: &Report, layout: &Layout, programs: &Programs
     println!("  # Verify offline the status of a health code");
     println!("  {}", verify(&layout.proof("code-red.proof")));
     println!("  # Run a small demo that leaves the nodes running, with a page for browsers");
-    println!("  {SMALL_DEMO}");
+    println!("  {}", layout.command(SMALL_DEMO));
 }
 
 /// A path to paste into a shell: relative if it is below the current folder, and quoted if needed.
@@ -44,10 +45,5 @@ pub fn shell_path(path: &Path) -> String {
     let relative = path.strip_prefix(current).ok();
     // A shell would look for a program without a folder in PATH.
     let relative = relative.filter(|relative| relative.components().count() > 1);
-    let text = relative.unwrap_or(path).to_string_lossy();
-    let is_plain = |c: char| c.is_alphanumeric() || "/._-".contains(c);
-    match text.chars().all(is_plain) {
-        true => text.into_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
-    }
+    shell::word(relative.unwrap_or(path))
 }

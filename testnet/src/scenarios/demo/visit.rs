@@ -12,6 +12,7 @@ use cairn_ledger::pass::link::HolderLink;
 use super::report::Report;
 use super::summary::shell_path;
 use crate::harness::cairn::args;
+use crate::harness::installation;
 use crate::harness::programs::Programs;
 use crate::scene::Scene;
 
@@ -20,7 +21,7 @@ const DESK_KEYS: [&str; 2] = ["authority", "health"];
 
 pub async fn print(scene: &Scene, programs: &Programs, report: &Report) -> anyhow::Result<()> {
     let node = scene.plan.nodes.first().context("no node")?.ports.grpc;
-    match std::env::var_os("CAIRN_WEB") {
+    match installation::page() {
         Some(_) => print_links(scene, report, &format!("http://{node}")).await?,
         None => println!(
             "\nthe nodes serve no page for browsers; run web/build --install, and the demo again"
