@@ -1,4 +1,4 @@
-# The image with cairn-node, cairn and the page for browsers. The host needs no Rust.
+# The image with cairn-node, cairn, cairn-testnet and the page for browsers. The host needs no Rust.
 #
 #   docker build -t cairn .
 #   podman build --format docker -t cairn .      podman's own format has no HEALTHCHECK
@@ -26,11 +26,13 @@ FROM prepared AS build
 ARG RUSTUP_DIST_SERVER
 ARG NPM_CONFIG_REGISTRY
 # Cargo goes by the times of files, and the cache may be from another clone, whose files were newer.
+# cairn-testnet is built by itself, or the other programs would get its libraries' features, such as tokio's test-util.
 RUN --mount=type=cache,id=cairn,target=/cache,sharing=locked export CARGO_HOME=/cache/cargo && \
     find . -type f -exec touch {} + && tools/setup && \
     cargo build --profile dist --locked -p cairn-node -p cairn-tools && \
+    cargo build --profile dist --locked -p cairn-testnet && \
     web/build && \
-    packaging/containers/collect /cache/target/dist /out
+    packaging/collect /cache/target/dist /out
 
 FROM $BASE
 ARG APT_MIRROR
@@ -43,9 +45,10 @@ RUN groupadd --system --gid 990 cairn-node && \
     useradd --system --uid 990 --gid 990 --home-dir /nonexistent --no-create-home cairn-node && \
     install -d -m 0700 -o 990 -g 990 /data
 COPY --from=build /out /usr
+COPY --chmod=0755 packaging/containers/testnet-node /usr/share/cairn/
 USER 990:990
 VOLUME /data
-ENV CAIRN_CONFIG=/etc/cairn/node.toml CAIRN_DATA=/data
+ENV CAIRN_CONFIG=/etc/cairn/node.toml CAIRN_DATA=/data CAIRN_TESTNET_DATA=/data/testnets
 # Not /readyz: a node that waits for other members must not be ended for that.
 HEALTHCHECK --start-period=60s CMD ["cairn-node", "status", "--alive"]
 STOPSIGNAL SIGTERM
