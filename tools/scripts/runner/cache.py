@@ -25,8 +25,6 @@ BUILDS = {
     "web": ["--profile=web"],
     "wasm32-unknown-unknown/web": ["--profile=web", "--target=wasm32-unknown-unknown"],
 }
-#: These crates include libraries from tools/setup, whose changes cargo would not notice.
-NATIVE = shutil.ignore_patterns("librocksdb-sys-*", "tikv-jemalloc-sys-*")
 #: Cargo never deletes what it no longer uses. A copy of this size has several generations, and is not restored.
 MAX_BYTES = 10 << 30
 
@@ -55,7 +53,7 @@ def copied(source: Path, copy: Path) -> Iterator[Path]:
     try:
         for build in BUILDS:
             if (source / build).exists():
-                shutil.copytree(source / build, copy / build, symlinks=True, ignore=NATIVE)
+                shutil.copytree(source / build, copy / build, symlinks=True)
         yield copy
     finally:
         shutil.rmtree(copy, ignore_errors=True)
