@@ -273,7 +273,7 @@ pub fn replay(seed: u64, what: What) -> String {
         .and_then(ValueEnum::to_possible_value);
     let scenario = scenario.map(|scenario| format!(" --scenario {}", scenario.get_name()));
     let (nodes, scenario) = (nodes.unwrap_or_default(), scenario.unwrap_or_default());
-    format!("cargo run -p cairn-sim --bin sim -- --seed {seed}{nodes}{scenario}")
+    format!("cargo sim --seed {seed}{nodes}{scenario}")
 }
 
 /// Runs seeds, beginning with `from`, on all cores, and shows the progress in one line.

@@ -6,7 +6,6 @@ import hashlib
 import json
 import os
 import random
-import shlex
 import subprocess
 from pathlib import Path
 
@@ -33,16 +32,6 @@ def new_seed() -> int:
 
 def command(line: str, *needs: Need) -> Stage:
     return lambda run: run.test(line, *needs)
-
-
-def program(line: str) -> Stage:
-    """A program of the tests' build. `cargo run` would compile its libraries again, with other features."""
-
-    def stage(run: Run) -> None:
-        run.build("cargo build --workspace --locked --bins")
-        run.test(f"{shlex.quote(os.environ.get('CARGO_TARGET_DIR', 'target'))}/debug/{line}")
-
-    return stage
 
 
 def is_full() -> bool:
@@ -75,10 +64,10 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "surge": command("testnet/scenarios/surge"),
         **{f"upgrade-{release}": command(f"testnet/upgrade {release}") for release in releases},
         # With fewer seeds, a rare situation may not occur, which fails the campaign.
-        "simulations": program(f"sim --seeds {size(1000, 3000)} --from {seed}"),
-        "planted": program("sim --planted"),
+        "simulations": command(f"cargo sim --seeds {size(1000, 3000)} --from {seed}"),
+        "planted": command("cargo sim --planted"),
         "large-model": command("consensus/model/check --large", SPIN),
-        "fuzz": program(f"cairn-fuzz --seed {seed} --seconds {size(5, 30)}"),
+        "fuzz": command(f"cargo run --bin cairn-fuzz -- --seed {seed} --seconds {size(5, 30)}"),
         "tlog": command("testnet/tlog", GO),
         "backup-s3": command("testnet/backup-s3", VENV, CURL),
         "alerts": command("packaging/monitoring/check"),
