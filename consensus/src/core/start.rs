@@ -273,7 +273,7 @@ fn assemble(
     let presence = Presence {
         arrivals: Arc::default(),
         me,
-        chain_id: config.chain.id,
+        chain: config.chain.clone(),
         own_keys: key_proof::sign(&config.chain.id, &config.node_keys(), &config.cosign_key),
         raft: raft.handle.clone(),
         network: config.network.clone(),

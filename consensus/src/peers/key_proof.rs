@@ -4,7 +4,7 @@
 //! would acknowledge entries, but cosign nothing. So each node signs its `raft_id` and its peer id
 //! with its cosigning key, and sends this proof with its answers to cosignatures.
 
-use cairn_ledger::ed25519;
+use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::NodeKeys;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
@@ -37,10 +37,11 @@ pub(crate) fn sign(chain_id: &Hash, node: &NodeKeys, key: &SigningKey) -> v1::Ke
 }
 
 /// Whether `proof`, which came from the network key of `member`, is for its `raft_id` and cosigning key.
-pub(crate) fn proves(chain_id: &Hash, proof: &v1::KeyProof, member: &v1::Member) -> bool {
-    let message = message(chain_id, member.raft_id, &member.peer_id);
-    proof.raft_id == member.raft_id
-        && ed25519::verify(&member.cosign_key, &message, &proof.signature)
+pub(crate) fn proves(chain: &Chain, proof: &v1::KeyProof, member: &v1::Member) -> bool {
+    let message = message(&chain.id, member.raft_id, &member.peer_id);
+    // Every status asks about the same proofs.
+    let verify = chain.verify_once();
+    proof.raft_id == member.raft_id && verify(&member.cosign_key, &message, &proof.signature)
 }
 
 /// Compares `node` with the first of `sets` that lists its network key or its `raft_id`. Returns the
@@ -78,6 +79,7 @@ mod tests {
 
     #[test]
     fn only_the_listed_number_and_keys_prove_a_member_and_a_node_knows_which_differs() {
+        let chain = cairn_sim::fixture::Ledger::new(4, None).chain;
         let (listed, _) = node(5, 1, 2);
         let member = v1::Member {
             raft_id: listed.raft_id,
@@ -95,8 +97,8 @@ mod tests {
             (node(5, 9, 2), Some(WrongSetting::CosignKey)),
             (node(5, 1, 9), Some(WrongSetting::NetworkKey)),
         ] {
-            let proof = sign(&Hash::ZERO, &node, &key);
-            assert_eq!(proves(&Hash::ZERO, &proof, &member), wrong.is_none());
+            let proof = sign(&chain.id, &node, &key);
+            assert_eq!(proves(&chain, &proof, &member), wrong.is_none());
             assert_eq!(wrong_setting(&node, &[&set]), wrong.map(|it| (it, 5)));
         }
         assert_eq!(wrong_setting(&node(6, 8, 9).0, &[&set]), None);

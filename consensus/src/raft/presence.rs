@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use openraft::async_runtime::Instant as _;
@@ -27,7 +28,7 @@ const CAUGHT_UP_WITHIN: u64 = 64;
 #[derive(Clone)]
 pub(crate) struct Presence {
     pub(crate) me: u64,
-    pub(crate) chain_id: Hash,
+    pub(crate) chain: Arc<Chain>,
     pub(crate) own_keys: v1::KeyProof,
     pub(crate) raft: RaftHandle,
     pub(crate) network: Arc<dyn Network>,
@@ -86,7 +87,7 @@ impl Presence {
             true => self.own_keys.clone(),
             false => self.links.keys(member.raft_id)?,
         };
-        Some(key_proof::proves(&self.chain_id, &proof, member))
+        Some(key_proof::proves(&self.chain, &proof, member))
     }
 
     /// Whether a node is a voter in Raft's newest configuration.

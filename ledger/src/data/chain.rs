@@ -46,7 +46,8 @@ impl Chain {
     }
 
     /// Verifies signatures, and each valid one only once.
-    pub(crate) fn verify_once(&self) -> impl Fn(&[u8], &[u8], &[u8]) -> bool {
+    #[doc(hidden)]
+    pub fn verify_once(&self) -> impl Fn(&[u8], &[u8], &[u8]) -> bool {
         |key, message, signature| self.keys.verify_once(key, message, signature)
     }
 }
