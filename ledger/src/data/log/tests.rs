@@ -57,6 +57,22 @@ fn path(index: usize, leaves: &[Hash]) -> Vec<Hash> {
     inner
 }
 
+/// The [`path`] of each leaf, without hashing the whole tree again for each.
+fn paths(leaves: &[Hash]) -> Vec<Vec<Hash>> {
+    if leaves.len() == 1 {
+        return vec![Vec::new()];
+    }
+    let (left, right) = leaves.split_at(split(leaves.len()));
+    let mut all = Vec::new();
+    for (half, sibling) in [(left, mth(right)), (right, mth(left))] {
+        for mut inner in paths(half) {
+            inner.push(sibling);
+            all.push(inner);
+        }
+    }
+    all
+}
+
 /// SUBPROOF of RFC 9162 2.1.4.1.
 fn subproof(old: usize, leaves: &[Hash], whole: bool) -> Vec<Hash> {
     if old == leaves.len() {
@@ -438,6 +454,7 @@ proptest! {
             prop_assert_eq!(root, Ok(mth(&all[..size])));
             state.commit(overlay.into_writes());
         }
+        let expected = paths(&all);
         let mut first = 0;
         for batch in &batches {
             let kept = first..first + batch;
@@ -448,7 +465,7 @@ proptest! {
                 };
                 let (at, of) = (index as u64, size as u64);
                 let proof = inclusion_proof_from(&state, &TREE, at, of, of_batch);
-                prop_assert_eq!(proof, Ok(path(index, &all)));
+                prop_assert_eq!(proof, Ok(expected[index].clone()));
                 // What is left out is missed, and never taken for something else.
                 let tile = index / 16 * 16..index / 16 * 16 + 16;
                 let left_out = kept.start <= tile.start && tile.end <= kept.end;

@@ -35,12 +35,8 @@ fn naive_root(pairs: &[(Hash, Bytes)], depth: usize) -> Hash {
         [] => Hash::ZERO,
         [(key, value)] => leaf_hash(key, &value_hash(value)),
         _ => {
-            let (right, left): (Vec<_>, Vec<_>) =
-                pairs.iter().cloned().partition(|(key, _)| bit(key, depth));
-            node_hash(
-                &naive_root(&left, depth + 1),
-                &naive_root(&right, depth + 1),
-            )
+            let (left, right) = pairs.split_at(pairs.partition_point(|(key, _)| !bit(key, depth)));
+            node_hash(&naive_root(left, depth + 1), &naive_root(right, depth + 1))
         }
     }
 }
