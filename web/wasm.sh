@@ -29,10 +29,10 @@ prepare() {
 compile() {
   # No path of this machine is in the program, because it would change the page's hash. Cargo names
   # the clone's files by relative paths. A flag with the clone's path would keep other clones from reusing the libraries.
-  local crates flags
-  # The name of this folder depends on the registry or mirror.
-  crates=$(dirname "$(../tools/scripts/crate-folder blst)")
-  flags="--remap-path-prefix=$crates=/crates"$'\x1f'"--remap-path-prefix=$(rustc --print sysroot)=/rust"
+  local blst flags
+  # The name of the folder with all crates depends on the registry or mirror.
+  blst=$(../tools/scripts/crate-folder blst)
+  flags="--remap-path-prefix=${blst%/*}=/crates"$'\x1f'"--remap-path-prefix=$(rustc --print sysroot)=/rust"
   program="${CARGO_TARGET_DIR:-../target}/$wasm/web/${1//-/_}.wasm"
   CARGO_ENCODED_RUSTFLAGS=$flags cargo build --quiet --locked --profile web --target "$wasm" -p "$1"
 }

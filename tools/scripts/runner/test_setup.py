@@ -8,6 +8,10 @@ import unittest
 from pathlib import Path
 
 GIB = 1 << 30
+#: Writes empty objects, because RocksDB would take minutes. A part of it ends with the exit code STATUS.
+QUICK_COMPILER = """#!/bin/bash
+case "$*" in *" -c "*) cc -x c -c /dev/null -o "${@: -1}"; exit "$STATUS" ;; *-fsyntax-only*) cat >/dev/null ;; esac
+"""
 
 
 class SetupTest(unittest.TestCase):
@@ -32,15 +36,36 @@ class SetupTest(unittest.TestCase):
             done = self.native("--compiler")
             self.assertEqual((done.stdout, done.stderr), (chosen, ""))
 
-    def test_cxx_is_obeyed_and_gets_a_library_of_its_own(self):
-        self.assertEqual(self.native("--compiler", CXX="env c++").stdout, "env c++\n")
-        self.assertNotEqual(self.native("--key", CXX="env c++").stdout, self.native("--key").stdout)
+    def set_up_clone(self, **variables):
+        """Runs the scripts in a clone of their own, with the dependencies of this one."""
+        clone = self.folder / "clone"
+        if not clone.exists():
+            for name in ("Cargo.lock", ".cargo/config.toml", "tools/setup", "tools/scripts/native", "tools/scripts/jobs"):
+                self.write(f"clone/{name}", Path(name).read_text())
+            self.write("clone/tools/scripts/crate-folder", f'#!/bin/sh\nexec "{Path.cwd()}/tools/scripts/crate-folder" "$@"\n')
+        environment = {**self.environment, "CAIRN_CACHE": str(self.folder / "a cache"), **variables}
+        return subprocess.run(clone / "tools/setup", env=environment, capture_output=True, text=True, check=False)
+
+    def test_cxx_is_obeyed_and_remembered_and_its_failure_leaves_no_library(self):
+        self.write("quick", QUICK_COMPILER)
+        failed = self.set_up_clone(CXX="env STATUS=1 quick")
+        self.assertIn("RocksDB did not compile with env STATUS=1 quick", failed.stderr)
+        self.assertEqual((failed.returncode, list(self.folder.rglob("librocksdb.a"))), (1, []))
+        first = self.set_up_clone(CXX="env STATUS=0 quick")
+        self.assertEqual(first.returncode, 0, first.stderr)
+        library = (self.folder / "clone/.native").resolve()
+        self.assertIn(f"'{library}'", (self.folder / "clone/.cargo/native.toml").read_text())
+        for name in ("clang++", "c++"):
+            self.write(name, "#!/bin/sh\nfalse\n")
+        second = self.set_up_clone()
+        self.assertEqual((second.returncode, second.stderr), (0, ""))
+        self.assertEqual((self.folder / "clone/.native").resolve(), library)
 
     def test_a_broken_cxx_is_an_error_and_is_not_replaced(self):
         for command in ("c++ -nostdinc++", "no-such-compiler"):
             done = self.native(str(self.folder / "out"), CXX=command)
             self.assertEqual((done.returncode, (self.folder / "out").exists()), (1, False))
-            self.assertIn(f"{command} cannot compile C++20", done.stderr)
+            self.assertIn(f"{command} is missing, or cannot compile C++20", done.stderr)
 
     def test_no_more_compilers_start_than_the_memory_holds(self):
         cases = (
