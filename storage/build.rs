@@ -19,7 +19,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     };
     let mut script = Command::new("../tools/scripts/native");
     if !script.arg("--optimised").arg(&folder).status()?.success() {
-        return Err("tools/scripts/native could not compile RocksDB; its messages are above".into());
+        return Err(
+            "tools/scripts/native could not compile RocksDB; its messages are above".into(),
+        );
     }
     println!("cargo::rustc-link-search=native={}", folder.display());
     // The linker reads this crate before librocksdb-sys, whose library then has no symbol that is still missing.

@@ -18,7 +18,7 @@
 //! | `runtime` | what a rule runs in | `rule`, `ctx`, `rejection`, [`signers`], [`allowance`], [`idempotency`], `roster_tags` |
 //! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
 //! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`kv`]; [`spelling`] |
-//! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`], [`inbox_access`] |
+//! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`], [`inbox_access`], `own_values` |
 //! | `verifier` | checks what others present | [`verify`], [`blocks`], `public_rules`, [`facts`], [`pinned`], [`equivocation`], `rollback`, [`foreign`]; health codes: [`pass`], [`trust`] |
 //!
 //! Unit tests are beside their modules. `testing` is their ledger in memory, and `tests` checks the
@@ -56,9 +56,9 @@ pub use data::{
 #[doc(hidden)]
 pub use data::{disclosure, edition};
 pub use encoding::{base45, canonical, duration, file, visible};
-#[doc(hidden)]
-pub use engine::index;
 pub use engine::{apply, genesis, inbox_access, kinds};
+#[doc(hidden)]
+pub use engine::{index, own_values};
 pub use governance::{authors, epochs, members, upgrade};
 pub use runtime::{allowance, idempotency, signers};
 pub use verifier::health_codes::{pass, trust};

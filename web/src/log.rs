@@ -130,7 +130,7 @@ impl Entry {
         let approvals = approvals.filter(|(_, purpose)| *purpose == SignaturePurpose::Approval);
         let signers = std::iter::once(&envelope.author).chain(approvals.map(|(key, _)| key));
         let has_body = body.len() as u64 == envelope.body_len;
-        let limits = not_shown::of_entry(has_body).into_iter();
+        let limits = not_shown::of_receipt(envelope.kind(), has_body).into_iter();
         Entry {
             leaf: entry.leaf_index as f64,
             id: entry.id.to_string(),

@@ -25,7 +25,10 @@ export class CairnError extends Error {
 }
 
 /** The ledger's rules or a node refused something, for the reason in `reason`. */
-export class Refused extends CairnError {}
+export class Refused extends CairnError {
+  /** If values were not put: their names. */
+  names: string[] = [];
+}
 
 /** What was asked for does not exist, or is not recorded yet. */
 export class NotFound extends CairnError {

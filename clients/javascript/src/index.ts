@@ -7,6 +7,8 @@ export { type Fields, Key, SignedEntry } from "./entry.js";
 export { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 export type { Bytes } from "./given.js";
 export type { Item, Putting, Written } from "./kv.js";
+export type { Listing, ListOptions } from "./listing.js";
+export type { Reading } from "./own.js";
 export { connect, type Ledger, type Options, type Recorded, type Recording, type Status } from "./ledger.js";
 export { Gate, makePass, type Pass, type Policy, type Verdict } from "./passes.js";
 export type { Certificate, CodeStatus, Entry, Facts, NamedValue, Opening, Proof, Version } from "./proof.js";

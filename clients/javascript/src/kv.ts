@@ -3,10 +3,12 @@
 import { type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { type Bytes, bytes, id, index } from "./given.js";
-import { type Judge, type Question, WRONG_ANSWER } from "./nodes.js";
-import { checkName, type Known, WantedValue, withPages } from "./program.js";
+import { type Listing, type ListOptions, list } from "./listing.js";
+import type { Checkpoint } from "./log.js";
+import { type Judge, type Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
+import { ownBodies, type Reading } from "./own.js";
+import { checkName, type Known, putFailure, WantedValue, withPages } from "./program.js";
 import { NamedValue, type Proof, verify } from "./proof.js";
-import { isRecent, tooOld } from "./recent.js";
 
 /** How often a node is asked for a version that another one has certified already. */
 const POLL_MS = 50;
@@ -29,18 +31,37 @@ export type Putting = {
 /** One value of a list. */
 export type Item = { name: string; value: string | Bytes; ifVersion?: number };
 
-/** A certified version. `is_new` is false if another call had put the same value. */
-export type Written = { version: number; entry_id: string; leaf_index: number; is_new: boolean };
+/** A certified version. */
+export type Written = {
+  version: number;
+  entry_id: string;
+  leaf_index: number;
+  /** False if another call had put the same value. */
+  is_new: boolean;
+  /** Whether a later version had replaced it before this call. */
+  is_replaced: boolean;
+  /** Whether it is erased, so that nothing was put. Only `ifVersion` puts the value again. */
+  is_erased: boolean;
+};
+
+/** What a read asks for. It waits for the version `least`, and for a certificate from `sinceMs` on. */
+type Asked = Reading & { isHistory?: boolean; least?: number; sinceMs?: number };
+
+/** What the ledger's library has decided about a value, and the version that has it. */
+type Decision = { outcome: string; isWritten: boolean; refusal: string | null; version: number; isFinal: boolean; remark: string | null; written?: Written };
+
+/** One value of a call. */
+type Job = { author: string; name: string; wanted: WantedValue; ifVersion: number | undefined; beganMs: number };
 
 /** What this needs of a connection. Each call has a deadline of its own. @internal */
 export type Connection = {
   chainId: string;
   known: Known;
-  deadline(): number;
+  nodes: Nodes;
   /** A recent answer that the judge accepts. */
   newest(question: Question, judge: Judge<NamedValue>, until: number): Promise<NamedValue>;
   /** Also learns the edition of the rules. */
-  size(): Promise<number>;
+  checkpoint(): Promise<Checkpoint>;
   value(namespace: string, key: string): Promise<Proof>;
   submit(entry: SignedEntry, until: number): Promise<{ entry_id: string; leaf_index: number }>;
 };
@@ -56,28 +77,47 @@ export class Register {
   }
 
   /** Under an id that is nobody's, every name would be proven absent. */
-  async read(author: string, name: string, isHistory: boolean): Promise<NamedValue> {
+  async read(author: string, name: string, asked: Asked): Promise<NamedValue> {
     const given = id("the author's id", author);
     checked(Usage, () => checkName(wellFormed("the name", name)));
-    const proof = await this.#read(given, name, isHistory, this.#to.deadline());
-    if (proof.facts["author_name"] !== null) return proof;
-    const { value } = await this.#to.value("author key", given);
-    if (!value) throw new NotFound(`${given} is neither the id nor a key of an author`);
-    return this.#read(value.author, name, isHistory, this.#to.deadline());
+    const proof = await this.#read(given, name, asked);
+    return proof.facts["author_name"] === null ? this.#read(await this.#idOf(given), name, asked) : proof;
   }
 
-  /** Waits for an answer that has this connection's writes, and at least the version `least`. */
-  async #read(author: string, name: string, isHistory: boolean, until: number, least = 0): Promise<NamedValue> {
+  async list(author: string, options: ListOptions): Promise<Listing> {
+    const { prefix = "", ownKey, ...others } = options;
+    const [unknown] = Object.keys(others);
+    if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix and ownKey`);
+    const own = await this.#idOf(id("the author's id", author));
+    const until = this.#to.nodes.deadline();
+    let checkpoint = await this.#to.checkpoint();
+    // So that a writer lists what it has written.
+    for (; checkpoint.size < this.#written; checkpoint = await this.#to.checkpoint()) {
+      if (Date.now() >= until) throw await behind();
+      await behind();
+    }
+    return list({ ...this.#to, checkpoint }, own, { prefix: wellFormed("the prefix", prefix), ownKey });
+  }
+
+  /** The id of the author that has or had this key. An id is its author's first key. */
+  async #idOf(key: string): Promise<string> {
+    const { value } = await this.#to.value("author key", key);
+    if (!value) throw new NotFound(`${key} is neither the id nor a key of an author`);
+    return value.author;
+  }
+
+  /** Waits for an answer that has this connection's writes. */
+  async #read(author: string, name: string, asked: Asked, until = this.#to.nodes.deadline()): Promise<NamedValue> {
+    const { isHistory, ownKey, least = 0, sinceMs = 0 } = asked;
     const path = `/api/v1/kv/${author}${isHistory ? "/versions" : ""}?name=${encodeURIComponent(name)}`;
     const written = this.#written;
     const judge: Judge<NamedValue> = async (answer, more) => {
       const proof = isHistory ? await this.#history(path, answer, more) : this.#verified(JSON.parse(answer).proof);
       if (proof.facts["author"] !== author || proof.facts["name"] !== name) throw new InvalidProof("the node proved another name");
-      if (proof.version < least || proof.facts.certificate.tree_size < written) {
-        await new Promise((resume) => setTimeout(resume, POLL_MS));
-        throw new Unknown("the node does not have the newest version yet", "", "OLD_ANSWER");
-      }
-      return proof;
+      if (proof.version < least || proof.facts.certificate.tree_size < written || proof.latestAsOfMs < sinceMs) throw await behind();
+      if (!ownKey) return proof;
+      const leaves = proof.versions.filter(({ state }) => state === "withheld").map(({ leaf_index }) => leaf_index);
+      return this.#completed(proof, [], await ownBodies(this.#to.known, ownKey, leaves, more));
     };
     try {
       return await this.#to.newest({ path }, judge, until);
@@ -96,9 +136,13 @@ export class Register {
       pages.push(page);
       next = Math.min(next - 1, JSON.parse(page).next_from_version);
     }
-    const all = pages.length > 0 ? this.#verified(checked(InvalidProof, () => withPages(first.file, this.#to.chainId, pages))) : first;
+    const all = pages.length > 0 ? this.#completed(first, pages, "{}") : first;
     if (!all.facts["has_all_versions"]) throw new InvalidProof("the node left out the first versions");
     return all;
+  }
+
+  #completed({ file }: NamedValue, pages: string[], bodies: string): NamedValue {
+    return this.#verified(checked(InvalidProof, () => withPages(file, this.#to.chainId, pages, bodies)));
   }
 
   #verified(file: unknown): NamedValue {
@@ -113,68 +157,103 @@ export class Register {
     const { public: _, ...others } = options;
     none(others, "the options are public, and for a single value ifVersion");
     if (!Array.isArray(items)) throw new Usage("the values must be an array, each with name and value");
-    const jobs = items.map(({ name, value, ifVersion, ...others }) => {
+    const values = items.map(({ name, value, ifVersion: given, ...others }) => {
       none(others, "a value has name, value and ifVersion");
       const content = typeof value === "string" ? new TextEncoder().encode(wellFormed("the value", value)) : bytes("the value", value);
-      const wanted = checked(Usage, () => new WantedValue(wellFormed("the name", name), content, options.public, key.secret));
-      return { name, wanted, ifVersion: ifVersion === undefined ? undefined : index("ifVersion", ifVersion) };
+      const ifVersion = given === undefined ? undefined : index("ifVersion", given);
+      const wanted = checked(Usage, () => new WantedValue(wellFormed("the name", name), content, options.public, ifVersion, key.secret));
+      return { name, wanted, ifVersion };
     });
-    if (new Set(jobs.map(({ name }) => name)).size < jobs.length) throw new Usage("a name is in the list twice, so nothing was put");
-    await this.#to.size();
+    if (new Set(values.map(({ name }) => name)).size < values.length) throw new Usage("a name is in the list twice, so nothing was put");
+    // This machine's clock may be behind.
+    const beganMs = Math.max(Date.now(), (await this.#to.checkpoint()).latestAsOfMs + 1);
     const { value: signer } = await this.#to.value("author key", key.publicKey);
     if (!signer || signer.ended) throw new Refused(`the key ${key.publicKey} belongs to no author, or was replaced or revoked`, "SIGNER_UNKNOWN");
 
-    const outcomes: (Written | string)[] = [];
-    const waiting = [...jobs.entries()].reverse();
-    const work = async () => {
-      for (let next = waiting.pop(); next; next = waiting.pop()) {
-        const [at, { name, wanted, ifVersion }] = next;
-        outcomes[at] = await this.#put(signer.author, name, wanted, ifVersion).catch((error) => {
-          waiting.length = 0;
-          throw error;
-        });
-      }
-    };
-    await Promise.all(Array.from({ length: IN_FLIGHT }, work));
-    const conflicts = outcomes.filter((outcome) => typeof outcome === "string");
-    if (conflicts.length === 0) return outcomes as Written[];
-    const which = jobs.length === 1 ? "the value was not put" : `${conflicts.length} of ${jobs.length} values were not put, and the others are recorded`;
-    throw new Refused(`${which}: ${conflicts.slice(0, 10).join("; ")} (${CONFLICT}); read the latest value, and decide again`, CONFLICT);
+    const jobs = values.map((value): Job => ({ ...value, author: signer.author, beganMs }));
+    // A value that would disclose a restricted one stops all others, because the list probably has the wrong readers.
+    const planned = await each(jobs, async (job) => this.#decide(job, await this.#latest(job), false));
+    check(jobs, planned, "VALUE_RESTRICTED");
+    const decisions = await each(jobs, (job, at) => this.#finish(job, planned[at] as Decision));
+    for (const { isWritten, remark } of decisions) if (isWritten && remark) console.warn(`cairn: ${remark}`);
+    check(jobs, decisions, CONFLICT);
+    return decisions.map(({ written }) => written as Written);
   }
 
-  /** The version, or what came before it. */
-  async #put(author: string, name: string, wanted: WantedValue, ifVersion: number | undefined): Promise<Written | string> {
-    const [{ known }, until] = [this.#to, this.#to.deadline()];
-    const has = ({ version, commitment }: Proof["value"]) => version > 0 && commitment === wanted.commitment(known, author, version);
-    let latest = await this.#read(author, name, false, until);
-    if (ifVersion !== undefined && ifVersion > latest.version) {
-      // A node that lacks the version which the writer has read may be behind.
-      latest = await this.#read(author, name, false, Math.min(until, Date.now() + CATCH_UP_MS), ifVersion).catch((error) => {
-        if (error instanceof Unknown) return latest;
+  async #latest({ author, name, ifVersion = 0 }: Job): Promise<NamedValue> {
+    const latest = await this.#read(author, name, {});
+    if (ifVersion <= latest.version) return latest;
+    // A node that lacks the version which the writer has read may be behind.
+    return this.#read(author, name, { least: ifVersion }, Date.now() + CATCH_UP_MS).catch((error) => {
+      if (error instanceof Unknown) return latest;
+      throw error;
+    });
+  }
+
+  async #decide({ author, wanted, beganMs }: Job, latest: NamedValue, hasLost: boolean): Promise<Decision> {
+    const key = wanted.earlierKey(author, latest.version);
+    const earlier = key === undefined ? undefined : (await this.#to.value("kv", key)).value;
+    if (earlier === null) throw await behind();
+    const isNew = latest.latestAsOfMs >= beganMs;
+    const decision: Decision = JSON.parse(checked(Usage, () => wanted.decide(this.#to.known, JSON.stringify(latest.facts), earlier?.commitment ?? "", isNew, hasLost)));
+    const { version, outcome } = decision;
+    const { entry_id, leaf_index } = version === latest.version ? latest.facts : (earlier ?? {});
+    return { ...decision, written: { version, entry_id, leaf_index, is_new: false, is_replaced: outcome === "superseded", is_erased: outcome === "erased" } };
+  }
+
+  /** Submits the value if that is the decision, and decides again until the outcome is final. */
+  async #finish(job: Job, planned: Decision): Promise<Decision> {
+    const [{ author, name, wanted }, { known, nodes }] = [job, this.#to];
+    const until = nodes.deadline();
+    let [decision, lost] = [planned, 0];
+    for (;;) {
+      const { version } = decision;
+      if (decision.isWritten) {
+        const random = crypto.getRandomValues(new Uint8Array(16));
+        const entry = new SignedEntry(checked(Usage, () => wanted.sign(known, author, version, random, Date.now())));
+        try {
+          const { entry_id, leaf_index } = await this.#to.submit(entry, until);
+          this.#written = Math.max(this.#written, leaf_index + 1);
+          return { ...decision, written: { version, entry_id, leaf_index, is_new: true, is_replaced: false, is_erased: false } };
+        } catch (error) {
+          if (!(error instanceof Refused && error.reason === CONFLICT)) throw error;
+        }
+        lost = version;
+      } else if (decision.isFinal) return { ...decision, refusal: decision.refusal && CONFLICT };
+      decision = await this.#decide(job, await this.#read(author, name, { least: lost, sinceMs: job.beganMs }, until), lost > 0);
+    }
+  }
+}
+
+/** The error for an answer that will soon be newer, after a pause. */
+async function behind(): Promise<Unknown> {
+  await new Promise((resume) => setTimeout(resume, POLL_MS));
+  return new Unknown("the latest version is unknown, because the node has no newer certificate yet; call again", "", "OLD_ANSWER");
+}
+
+/** The results of `work` for all items, of which some are under way at once. The first error ends it. */
+async function each<T, R>(items: T[], work: (item: T, at: number) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  const waiting = [...items.entries()].reverse();
+  const worker = async () => {
+    for (let next = waiting.pop(); next; next = waiting.pop()) {
+      results[next[0]] = await work(next[1], next[0]).catch((error) => {
+        waiting.length = 0;
         throw error;
       });
     }
-    const isPut = has(latest.facts) && latest.state !== "erased";
-    // `maxAgeMs` is for readers: here, an old answer would drop a write.
-    if (isPut && ifVersion === undefined && !isRecent(latest)) throw tooOld(latest, "the latest version is unknown");
-    const version = ifVersion === undefined ? latest.version + Number(!isPut) : ifVersion + 1;
-    if (version === latest.version + 1) {
-      const random = crypto.getRandomValues(new Uint8Array(16));
-      const entry = new SignedEntry(checked(Usage, () => wanted.sign(known, author, version, random, Date.now())));
-      try {
-        const { entry_id, leaf_index } = await this.#to.submit(entry, until);
-        this.#written = Math.max(this.#written, leaf_index + 1);
-        return { version, entry_id, leaf_index, is_new: true };
-      } catch (error) {
-        if (!(error instanceof Refused && error.reason === CONFLICT)) throw error;
-      }
-      latest = await this.#read(author, name, false, until, version);
-    }
-    const found = version < latest.version ? (await this.#to.value("kv", wanted.earlierKey(author, version))).value : latest.facts;
-    if (!found) throw new Unknown(`no node has version ${version} yet; call again`, "", "OLD_ANSWER");
-    if (found.version !== version || !has(found)) return wanted.conflict(version, latest.version);
-    return { version, entry_id: found.entry_id, leaf_index: found.leaf_index, is_new: false };
-  }
+  };
+  await Promise.all(Array.from({ length: IN_FLIGHT }, worker));
+  return results;
+}
+
+/** Throws if values were refused for this reason. */
+function check(jobs: Job[], decisions: Decision[], reason: string): void {
+  const remarks = decisions.filter(({ refusal }) => refusal === reason).map(({ remark }) => remark ?? "");
+  if (remarks.length === 0) return;
+  const error = new Refused(`${putFailure(reason, remarks, jobs.length)} (${reason})`, reason);
+  error.names = jobs.filter((_, at) => decisions[at]?.refusal === reason).map(({ name }) => name);
+  throw error;
 }
 
 /** If a mistyped key were ignored, an old value could replace a newer one, or a restricted one could become public. */

@@ -4,8 +4,10 @@ import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { type Bytes, id, index, text } from "./given.js";
 import { type Item, type Putting, Register, type Written } from "./kv.js";
+import type { Listing, ListOptions } from "./listing.js";
 import { type Checkpoint, certified, page } from "./log.js";
 import { type Judge, Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
+import type { Reading } from "./own.js";
 import { Known, loading, NextTrust, type Wanted } from "./program.js";
 import { type Entry, type Facts, type NamedValue, type Proof, verify } from "./proof.js";
 import { age, CHECKPOINT, type Dated, Recent, tooOld } from "./recent.js";
@@ -138,9 +140,9 @@ export class Ledger {
     this.#register = new Register({
       chainId,
       known,
-      deadline: () => nodes.deadline(),
+      nodes,
       newest: async (question, judge, until) => this.#notTooOld(await this.#recent.newest(question, judge, until)),
-      size: () => this.size(),
+      checkpoint: async () => this.#notTooOld(await this.#recent.checkpoint(nodes.deadline())),
       value: (namespace, key) => this.value(namespace, key),
       submit: (entry, until) => this.#submit(entry, until),
     });
@@ -345,7 +347,8 @@ export class Ledger {
 
   /**
    * Puts a value under one of the author's own names, and waits until it is certified. If the latest version has this value,
-   * nothing is recorded. Throws `Refused` with the reason "VERSION_CONFLICT" if another value came first.
+   * nothing is recorded; without `ifVersion`, it takes up to 3 s to be sure of that. Throws `Refused` with the reason
+   * "VERSION_CONFLICT" if another value came first, and "VALUE_RESTRICTED" if it would publish the restricted latest value.
    */
   async put(name: string, value: string | Bytes, key: Key, options: Putting): Promise<Written> {
     const { ifVersion, ...others } = { ...options };
@@ -353,19 +356,24 @@ export class Ledger {
     return written as Written;
   }
 
-  /** Like `put` for many names. Each is decided by itself: after a conflict, the others are recorded. */
+  /** Like `put` for many names. After a conflict, the others are recorded, and the error has the `names` that were not. */
   putMany(values: Item[], key: Key, options: Pick<Putting, "public">): Promise<Written[]> {
     return this.#register.put(values, key, options);
   }
 
   /** Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys. */
-  get(author: string, name: string): Promise<NamedValue> {
-    return this.#register.read(author, name, false);
+  get(author: string, name: string, options: Reading = {}): Promise<NamedValue> {
+    return this.#register.read(author, name, { ...options, isHistory: false });
   }
 
   /** Like `get`, with all earlier `versions` and the proof that none is missing. */
-  history(author: string, name: string): Promise<NamedValue> {
-    return this.#register.read(author, name, true);
+  history(author: string, name: string, options: Reading = {}): Promise<NamedValue> {
+    return this.#register.read(author, name, { ...options, isHistory: true });
+  }
+
+  /** Lists the latest values of an author. `rests_on` says why no name is missing. */
+  listValues(author: string, options: ListOptions = {}): Promise<Listing> {
+    return this.#register.list(author, options);
   }
 
   /** Proves a health code's `effectiveStatus`. `value` is the stored record, or null if the code was never issued. */

@@ -15,7 +15,7 @@ export function certified(known: Known): Judge<Checkpoint> {
 }
 
 /** Runs `prove`. If it fails, the members may have changed: it is run again with those that the node proves. */
-async function proven(known: Known, more: (question: Question) => Promise<string>, prove: () => string): Promise<string> {
+export async function proven<T>(known: Known, more: (question: Question) => Promise<string>, prove: () => T): Promise<T> {
   try {
     return prove();
   } catch {
@@ -39,14 +39,13 @@ export async function page<Entry>(
   length = PAGE,
 ): Promise<{ entries: Entry[]; nextLength: number }> {
   const judge: Judge<Entry[]> = async (listing, more) => {
-    const listed: { leaf_index: number }[] = JSON.parse(listing).entries;
+    const listed: unknown[] = JSON.parse(listing).entries;
     if (listed.length === 0) {
       if (isRecorded) throw new Unknown(`it does not send leaf ${start}, which is recorded`, "", "NODE_BEHIND");
       return [];
     }
-    const body = JSON.stringify({ leaf_indexes: listed.map((entry) => entry.leaf_index) });
-    const proofs = await more({ path: "/api/v1/inclusions", body });
-    return JSON.parse(await proven(known, more, () => known.entries(start, listing, proofs)));
+    const leaves = listed.map((_, at) => start + at);
+    return included(known, more, leaves, listing);
   };
   const until = nodes.deadline();
   for (let asked = length; ; asked = Math.ceil(asked / 2)) {
@@ -58,4 +57,22 @@ export async function page<Entry>(
       if (!(error instanceof TooLarge) || asked === 1) throw error;
     }
   }
+}
+
+/** The verified entries at these leaves, without their bodies. */
+export async function* entriesAt<Entry>(nodes: Nodes, known: Known, leaves: number[]): AsyncGenerator<Entry> {
+  for (let done = 0; done < leaves.length; ) {
+    const asked = leaves.slice(done, done + PAGE);
+    const judge: Judge<Entry[]> = (listing, more) => included(known, more, asked.slice(0, JSON.parse(listing).entries.length || 1), listing);
+    const body = JSON.stringify({ leaf_indexes: asked, without_bodies: true });
+    const entries = await nodes.ask({ path: "/api/v1/leaves/entries", body }, judge, nodes.deadline());
+    yield* entries;
+    done += entries.length;
+  }
+}
+
+/** Verifies that a node's `listing` has the entries at these leaves. */
+async function included<Entry>(known: Known, more: (question: Question) => Promise<string>, leaves: number[], listing: string): Promise<Entry[]> {
+  const proofs = await more({ path: "/api/v1/inclusions", body: JSON.stringify({ leaf_indexes: leaves }) });
+  return JSON.parse(await proven(known, more, () => known.entries(Float64Array.from(leaves), listing, proofs)));
 }

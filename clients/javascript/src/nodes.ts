@@ -12,6 +12,8 @@ const ASIDE_MS = 3_000;
 const SILENT_MS = 10_000;
 /** The cause of an answer that lacks its proof. */
 export const WRONG_ANSWER = "WRONG_ANSWER";
+/** Addresses whose connections nobody on the network can read. */
+const PRIVATE = /^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$))/;
 const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
 /** The longest time of a timer. */
@@ -26,6 +28,8 @@ export type Question = {
   waitsMs?: number;
   /** Whether an honest node may answer "not found". The caller then asks the others. */
   mayBeAbsent?: boolean;
+  /** Whether it is asked only over TLS, or on this machine. */
+  isPrivate?: boolean;
 };
 
 /** A harmless question that only members answer. */
@@ -204,7 +208,10 @@ export class Nodes {
     this.#members.add(node);
   }
 
-  async #once(node: string, { path, body, waitsMs = 0 }: Question, until: number): Promise<string> {
+  async #once(node: string, { path, body, waitsMs = 0, isPrivate }: Question, until: number): Promise<string> {
+    if (isPrivate && !PRIVATE.test(node)) {
+      throw new Usage(`restricted values are read only over TLS, or on the node's own machine, and ${node} is neither; name a node with https://`);
+    }
     if (body !== undefined) await this.#requireMember(node, until);
     // Each node gets its share of the time, so that the last one is asked, too.
     const share = this.#timeoutMs / this.#nodes.length;

@@ -1,7 +1,7 @@
 // Proofs, which anybody can verify offline with the ledger's chain id.
 
 import type { Fields } from "./entry.js";
-import { checked, InvalidProof, Refused, Usage } from "./errors.js";
+import { checked, InvalidProof, NotFound, Refused, Usage } from "./errors.js";
 import { type Bytes, bytes, id, text, time } from "./given.js";
 import * as program from "./program.js";
 
@@ -35,6 +35,8 @@ export type Entry = {
   signers: { public_key: string; purpose: "author" | "approval" }[];
   /** Null if it is restricted or was erased. */
   body: Fields | null;
+  /** Only for a value under a name. An entry does not show whether its value still holds: ask `get`. */
+  named_value?: { standing: "may-be-replaced"; remark: string; name: string | null; version: number | null; text: string | null };
   certificate: Certificate;
 };
 
@@ -105,14 +107,20 @@ export class NamedValue extends Proof {
   }
 
   /** Whether the proof shows the latest value. */
-  get state(): Version["state"] | "absent" {
+  get state(): Version["state"] | "absent" | "no-author" {
     return this.facts["state"];
+  }
+
+  /** Whether the author's key is revoked. If it was stolen, the thief may have put the value. */
+  get authorRevoked(): boolean {
+    return this.facts["author_revoked"];
   }
 
   /** The latest value. Null: it is proven that there is none. Throws `Refused` if it is withheld or erased. */
   override get value(): Uint8Array | null {
     const { state, version } = this;
     if (state === "present" || state === "absent") return unhex(this.facts["value"]);
+    if (state === "no-author") throw new NotFound(`${this.facts["author"]} is no author's id`);
     throw new Refused(`version ${version} exists, but its value is ${state}: read state first`, `VALUE_${state.toUpperCase()}`);
   }
 
@@ -124,8 +132,13 @@ export class NamedValue extends Proof {
 
   /** The versions in the proof, oldest first. */
   get versions(): Version[] {
-    return this.facts["versions"].map((one: Fields) => ({ ...one, value: unhex(one["value"]) }));
+    return this.facts["versions"].map(withBytes);
   }
+}
+
+/** The facts of a version, with its value as bytes. @internal */
+export function withBytes(facts: Fields): Fields {
+  return { ...facts, value: unhex(facts["value"]) };
 }
 
 function unhex(digits: string | null): Uint8Array | null {

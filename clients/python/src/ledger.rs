@@ -7,7 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, entries, keyed, kv, nodes, proofs, session, single, trust};
+use cairn_client::{drafts, entries, keyed, nodes, proofs, session, single, trust};
 use cairn_json::{pass, proof, write};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::{canonical, verify};
@@ -17,6 +17,7 @@ use prost::Message as _;
 use pyo3::prelude::*;
 
 use crate::key::Key;
+use crate::kv;
 use crate::offline::{decoded, dictionary, id};
 use crate::runtime::{log_warning, pass_error, raised, usage, wait};
 
@@ -211,40 +212,15 @@ impl Session {
         self.wait(py, work).map(proof_pair)
     }
 
-    /// Puts values, each with its name and the version that it expects. Returns version, entry id, leaf and whether it is new.
+    /// Puts values, each with its name and the version that it expects.
     fn put(
         &self,
         py: Python<'_>,
         values: Vec<(String, Vec<u8>, Option<u64>)>,
         is_public: bool,
         author: &Key,
-    ) -> PyResult<Vec<(u64, String, u64, bool)>> {
-        let put = |(name, value, if_version): (String, Vec<u8>, Option<u64>)| kv::Put {
-            name,
-            value: value.into(),
-            is_public,
-            if_version,
-        };
-        let puts = Vec::from_iter(values.into_iter().map(put));
-        // A long list has the timeout once for each thousand values.
-        let timeout = self
-            .session
-            .timeout()
-            .saturating_mul(1 + (puts.len() / 1_000) as u32);
-        let written = wait(
-            py,
-            timeout,
-            kv::put_all(&self.session, &puts, &author.0, &()),
-        )?;
-        let tuple = |it: kv::Written| {
-            (
-                it.version,
-                it.entry_id.to_string(),
-                it.leaf_index,
-                it.is_new,
-            )
-        };
-        Ok(written.into_iter().map(tuple).collect())
+    ) -> PyResult<Vec<kv::Written>> {
+        kv::put(py, &self.session, values, is_public, author)
     }
 
     /// The verified proof of the latest version under a name, or of all.
@@ -254,14 +230,20 @@ impl Session {
         author: &str,
         name: &str,
         is_history: bool,
+        own_key: Option<&Key>,
     ) -> PyResult<(Vec<u8>, String)> {
-        let (session, author) = (&*self.session, id(py, "the author's id", author)?);
-        let proven = match is_history {
-            true => self.wait(py, kv::history(session, &author, name))?,
-            false => self.wait(py, kv::get(session, &author, name))?,
-        };
-        let facts = proven.facts(session).to_string();
-        Ok((verify::write_file(&proven.file).to_vec(), facts))
+        kv::prove(py, &self.session, author, name, is_history, own_key)
+    }
+
+    /// An author's present values, as JSON.
+    fn list_values(
+        &self,
+        py: Python<'_>,
+        author: &str,
+        prefix: &str,
+        own_key: Option<&Key>,
+    ) -> PyResult<String> {
+        kv::list(py, &self.session, author, prefix, own_key)
     }
 
     /// The number of entries under the newest certificate, and until when nothing newer was certified.

@@ -9,6 +9,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod key;
+mod kv;
 mod ledger;
 mod offline;
 mod passes;

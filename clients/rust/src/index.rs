@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::index::{self, PAGE};
+use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1;
 use cairn_proto::v1::index_service_client::IndexServiceClient;
 use futures::StreamExt as _;
@@ -136,11 +137,7 @@ impl<'a> IndexSearch<'a> {
             if leaves.is_empty() {
                 return Some(found);
             }
-            let fetch = || async {
-                let entries = fetch(session, &leaves, with_bodies).await?;
-                Ok((inclusion::verify(session, &entries).await?, entries))
-            };
-            let (verified, entries) = session.with_each_node(fetch).await.ok()?;
+            let (verified, entries) = proven(session, &leaves, with_bodies).await.ok()?;
             let v1::ListLeavesRequest { kinds, subject, .. } = &self.request;
             for (proven, entry) in verified.into_iter().zip(entries) {
                 first = entry.leaf_index + 1;
@@ -203,6 +200,19 @@ impl<'a> IndexSearch<'a> {
             sleep(Duration::from_millis(pauses.next()?)).await;
         }
     }
+}
+
+/// Like [`fetch`], with what their proofs show.
+pub(crate) async fn proven(
+    session: &Session,
+    leaves: &[u64],
+    with_bodies: bool,
+) -> Result<(Vec<VerifiedEntry>, Vec<v1::Entry>), Failure> {
+    let fetch = || async {
+        let entries = fetch(session, leaves, with_bodies).await?;
+        Ok((inclusion::verify(session, &entries).await?, entries))
+    };
+    session.with_each_node(fetch).await
 }
 
 /// The entries at the first of these leaves: at least one.

@@ -108,7 +108,7 @@
 // |---|---|---|
 // | writing | `single` | one entry, which is not recorded twice if the program is run again |
 // | | `keyed` | one entry with an idempotency key, which is never recorded twice |
-// | | `kv` | values under names: putting them, and their proofs |
+// | | `kv` | values under names: putting, proving and listing them |
 // | | `in_order` | many entries that the ledger accepts only in one order |
 // | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 // | | `inbox` | drafts and other messages that travel through the nodes |

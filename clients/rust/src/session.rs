@@ -434,10 +434,19 @@ impl Session {
         let mut client = ledger_client(self.choice.nodes.channel(link));
         let answer = client.get_checkpoint(v1::GetCheckpointRequest { old_size: 0 });
         let checkpoint = answer.await?.into_inner().checkpoint.unwrap_or_default();
-        self.fetch_epochs_of(link, &checkpoint.header, &[]).await?;
-        let value = self.certify_from(self.choice.nodes.url(link), &checkpoint)?;
+        let value = self.certify_at(link, &checkpoint).await?;
         let as_of_ms = value.latest_as_of_ms();
         Ok(Dated { value, as_of_ms })
+    }
+
+    /// Like [`Session::certify`], for the checkpoint of this link.
+    pub(crate) async fn certify_at(
+        &self,
+        link: Link,
+        checkpoint: &v1::Checkpoint,
+    ) -> Result<CertifiedCheckpoint, CallError> {
+        self.fetch_epochs_of(link, &checkpoint.header, &[]).await?;
+        Ok(self.certify_from(self.choice.nodes.url(link), checkpoint)?)
     }
 
     /// Verifies a checkpoint from a node. If it belongs to an epoch that this session does not

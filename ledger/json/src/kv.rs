@@ -1,6 +1,10 @@
-//! The verified versions under a name.
+//! Registers: the verified versions under a name, an author's present values, and the value in an entry.
 
+use bytes::Bytes;
+use cairn_ledger::canonical;
+use cairn_ledger::facts::{Listing, ValueStanding};
 use cairn_ledger::verify::{Content, VerifiedName, Version};
+use cairn_proto::v1;
 use serde_json::{Value, json};
 
 use crate::joined;
@@ -12,11 +16,17 @@ pub(crate) fn facts(name: &VerifiedName) -> Value {
         "kind": "kv",
         "author": hex::encode(&name.author),
         "author_name": name.author_name,
+        "author_revoked": name.author_revoked,
         "name": name.name,
         "versions": versions,
         "has_all_versions": name.has_all_versions(),
     });
-    joined(named, version(name.latest()))
+    let mut facts = joined(named, version(name.latest()));
+    if name.author_name.is_none() && name.latest().is_none() {
+        // Under an id that is nobody's, every name would be absent.
+        facts["state"] = "no-author".into();
+    }
+    facts
 }
 
 fn version(version: Option<&Version>) -> Value {
@@ -37,5 +47,41 @@ fn version(version: Option<&Version>) -> Value {
             Some(Content::Erased(leaf_index)) => Some(leaf_index),
             _ => None,
         },
+    })
+}
+
+/// An author's present values.
+pub fn listing(listing: &Listing) -> Value {
+    let value = |(name, latest)| joined(json!({ "name": name }), version(Some(latest)));
+    json!({
+        "author": hex::encode(&listing.author),
+        "author_name": listing.author_name,
+        "author_revoked": listing.author_revoked,
+        "prefix": listing.prefix,
+        "values": listing.values.iter().map(value).collect::<Value>(),
+        "withheld": listing.withheld,
+        "erased": listing.erased,
+        "rests_on": listing.rests_on.key(),
+        "indexes": listing.indexes,
+        "completeness": listing.completeness(),
+        "latest_as_of_ms": listing.latest_as_of_ms,
+    })
+}
+
+/// What an entry with a value under a name means. `body` is empty if it is not known.
+pub fn of_entry(standing: ValueStanding, body: &Bytes) -> Value {
+    let put = canonical::decode::<v1::NamedValue>(body).ok();
+    let put = put.filter(|_| !body.is_empty());
+    let put = put.as_ref();
+    json!({
+        "standing": standing.key(),
+        "remark": standing.to_string(),
+        "latest_version": match standing {
+            ValueStanding::Replaced(version) => Some(version),
+            _ => None,
+        },
+        "name": put.map(|put| &put.name),
+        "version": put.map(|put| put.version),
+        "text": put.and_then(|put| str::from_utf8(&put.value).ok()),
     })
 }

@@ -22,7 +22,8 @@
 pub mod code;
 pub mod duration;
 pub mod gate_policy;
-mod kv;
+#[doc(hidden)]
+pub mod kv;
 pub mod lottery;
 pub mod lottery_rules;
 mod map;

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, not_shown};
+use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, ValueStanding, not_shown};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::{Checked, Opening};
 use cairn_ledger::lottery::facts::ApplicantFacts;
@@ -146,7 +146,8 @@ fn chain_of(genesis: &Bytes) -> Result<Arc<Chain>, Unproven> {
 /// A verified entry. `body` is empty if it is not known.
 pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
     let has_body = body.len() as u64 == entry.envelope.body_len;
-    joined(content(entry, body), limits(&not_shown::of_entry(has_body)))
+    let not_shown = not_shown::of_receipt(entry.envelope.kind(), has_body);
+    joined(content(entry, body), limits(&not_shown))
 }
 
 /// What an entry says, and who signed it.
@@ -161,7 +162,7 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
     let signers: Vec<Value> = entry.signers.iter().map(signer).collect();
     let kind = cairn_ledger::kinds::of(entry.envelope.kind());
     let kind = kind.filter(|_| body.len() as u64 == entry.envelope.body_len);
-    json!({
+    let mut shown = json!({
         "kind": "entry",
         "entry_id": entry.id.to_string(),
         "leaf_index": entry.leaf_index,
@@ -170,7 +171,11 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
         "signers": signers,
         "body": kind.and_then(|kind| write::message((kind.body)(), body)),
         "certificate": certificate(&entry.checkpoint),
-    })
+    });
+    if let Some(standing) = ValueStanding::of(entry.envelope.kind(), entry.leaf_index, None) {
+        shown["named_value"] = kv::of_entry(standing, body);
+    }
+    shown
 }
 
 /// A verified entry of a listing, with what the node says about its block.

@@ -12,3 +12,4 @@ pub mod inbox_access;
 #[doc(hidden)]
 pub mod index;
 pub mod kinds;
+pub mod own_values;

@@ -33,6 +33,16 @@ impl AuditLog {
         AuditLog(data.join(FILE))
     }
 
+    /// Like [`AuditLog::append`], with the error for a caller.
+    pub fn record(&self, who: &str, what: impl fmt::Display) -> Result<(), Status> {
+        self.append(who, what).map_err(|error| {
+            tracing::error!(%error, "cannot write the audit log of restricted reads");
+            let message =
+                "this read cannot be written to the audit log, so nothing is shown; the node's log says why";
+            Failure::new(Code::Unavailable, reason::READ_NOT_RECORDED, message).into()
+        })
+    }
+
     /// Adds a line: when, who, and what is read.
     pub fn append(&self, who: &str, what: impl fmt::Display) -> io::Result<()> {
         let mut line = String::new();
@@ -74,13 +84,7 @@ impl RestrictedAccess {
         let RestrictedAccess::Shown(audit_log) = self else {
             return Ok(());
         };
-        let appended = audit_log.append(Connection::of(request)?.caller(), what);
-        appended.map_err(|error| {
-            tracing::error!(%error, "cannot write the audit log of restricted reads");
-            let message =
-                "this read cannot be written to the audit log, so nothing is shown; the node's log says why";
-            Failure::new(Code::Unavailable, reason::READ_NOT_RECORDED, message).into()
-        })
+        audit_log.record(Connection::of(request)?.caller(), what)
     }
 }
 

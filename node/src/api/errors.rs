@@ -25,6 +25,8 @@ pub mod reason {
     pub const FIELD_INVALID: &str = "FIELD_INVALID";
     /// This listener does not permit the method. The message says who may call it.
     pub const METHOD_RESTRICTED: &str = "METHOD_RESTRICTED";
+    /// Restricted values are not sent over the network without TLS.
+    pub const TLS_REQUIRED: &str = "TLS_REQUIRED";
     /// A read of restricted data could not be logged, so nothing was shown.
     pub const READ_NOT_RECORDED: &str = "READ_NOT_RECORDED";
     /// The map's value still contains restricted data, until a later block rewrites it.

@@ -145,6 +145,8 @@ pub async fn serve(acceptor: impl Acceptor, listener: Arc<Listener>, stop: Cance
             Ok((stream, from)) => {
                 // A connection that gets no slot is dropped, which closes it.
                 if let Some(slot) = listener.slots.enter(from.address).await {
+                    let is_local = from.address.to_canonical().is_loopback();
+                    (slot.connection).set_private(is_local || listener.tls.is_some());
                     if let Some(name) = from.name {
                         slot.connection.set_caller(name);
                     }

@@ -87,6 +87,9 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.KvService/GetValue",                    ALL,      Read,   Members, Messages::One,  Responses::One),
     row("/cairn.v1.KvService/ListVersions",                ALL,      Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.KvService/BatchGetVersions",            ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/BatchGetValues",              ALL,      Export, Members, Messages::One,  Responses::One),
+    // The request is signed by an author, which the method checks.
+    row("/cairn.v1.KvService/BatchGetOwnBodies",           ALL,      Export, Members, Messages::One,  Responses::One),
 
     // Each request is signed by an author, which the method checks. Reading is `Write` work, too, so that a
     // crowd of readers cannot block offices' access to their drafts.

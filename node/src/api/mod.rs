@@ -218,6 +218,9 @@ impl ApiServer {
             let kv = KvServiceServer::new(services::kv::KvApi {
                 backend: backend.clone(),
                 restricted: restricted.clone(),
+                audit_log: self.audit_log.clone(),
+                chain_id: chain.id,
+                member: self.config.member()?.raft_id,
             });
             routes = routes.add_service(kv.max_decoding_message_size(MAX_REQUEST));
             let (backend, index) = (backend.clone(), member.index.clone());

@@ -62,7 +62,10 @@ pub fn body_example(request: &str) -> Option<Value> {
     Some(match request {
         "SubmitEntryRequest" | "CheckEntryRequest" => json!({ "entry": entry }),
         "BatchGetStatusRequest" => json!({ "codes": [ID] }),
-        "BatchGetVersionsRequest" => json!({ "name_hashes": [ID] }),
+        "BatchGetVersionsRequest" | "BatchGetValuesRequest" => json!({ "name_hashes": [ID] }),
+        "BatchGetOwnBodiesRequest" => json!({
+            "leaf_indexes": [17], "member": 1, "at_ms": 1_800_000_000_000_u64, "public_key": ID, "signature": ID.repeat(2),
+        }),
         "ListLeavesRequest" => json!({ "kinds": ["lottery-open"] }),
         "BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => {
             json!({ "leaf_indexes": [0, 17] })

@@ -9053,6 +9053,52 @@ pub struct BatchGetVersionsResponse {
     #[prost(message, optional, tag = "2")]
     pub checkpoint: ::core::option::Option<Checkpoint>,
 }
+/// The request of BatchGetValues.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchGetValuesRequest {
+    /// At most 1,000, 32 bytes each: as name_hash in NamedValue.
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    pub name_hashes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
+/// The answer of BatchGetValues.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BatchGetValuesResponse {
+    /// The latest KvState of each name, or its absence, in the order of the request. If they are long, only the first ones.
+    #[prost(message, repeated, tag = "1")]
+    pub proofs: ::prost::alloc::vec::Vec<MapProof>,
+    /// The version of each of these states, in that order, and the checkpoint of all proofs. It has no epoch_changes.
+    #[prost(message, optional, tag = "2")]
+    pub page: ::core::option::Option<KvPage>,
+}
+/// The request of BatchGetOwnBodies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchGetOwnBodiesRequest {
+    /// At most 1,000: the leaves of versions that this author has put.
+    #[prost(uint64, repeated, tag = "1")]
+    pub leaf_indexes: ::prost::alloc::vec::Vec<u64>,
+    /// The number of the member whose node is asked.
+    #[prost(uint64, tag = "2")]
+    pub member: u64,
+    /// Milliseconds since 1970. At most five minutes from the node's clock.
+    #[prost(uint64, tag = "3")]
+    pub at_ms: u64,
+    /// 32 bytes, Ed25519: the author's present key.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub public_key: ::prost::bytes::Bytes,
+    /// 64 bytes, Ed25519: its signature of the other fields, as docs/formats.md defines it.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub signature: ::prost::bytes::Bytes,
+}
+/// The answer of BatchGetOwnBodies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchGetOwnBodiesResponse {
+    /// The number of this node's member. If the request has another one, there are no bodies: sign it again for this one.
+    #[prost(uint64, tag = "1")]
+    pub member: u64,
+    /// In the order of the request. If they are long, only the first ones. An erased one is empty.
+    #[prost(bytes = "bytes", repeated, tag = "2")]
+    pub bodies: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
 /// Generated client implementations.
 #[cfg(feature = "grpc")]
 pub mod kv_service_client {
@@ -9225,6 +9271,58 @@ pub mod kv_service_client {
                 .insert(GrpcMethod::new("cairn.v1.KvService", "BatchGetVersions"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the latest versions of many names with their values, and their proofs under one checkpoint.
+        /// HTTP: POST /api/v1/values
+        pub async fn batch_get_values(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BatchGetValuesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetValuesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.KvService/BatchGetValues",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.KvService", "BatchGetValues"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the bodies of an author's own versions, also restricted ones. Only over TLS, or on the node's machine.
+        /// HTTP: POST /api/v1/values/own
+        pub async fn batch_get_own_bodies(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BatchGetOwnBodiesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetOwnBodiesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.KvService/BatchGetOwnBodies",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.KvService", "BatchGetOwnBodies"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -9271,6 +9369,28 @@ pub mod kv_service_server {
             request: tonic::Request<super::BatchGetVersionsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::BatchGetVersionsResponse>,
+            tonic::Status,
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
+        /// Returns the latest versions of many names with their values, and their proofs under one checkpoint.
+        /// HTTP: POST /api/v1/values
+        async fn batch_get_values(
+            &self,
+            request: tonic::Request<super::BatchGetValuesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetValuesResponse>,
+            tonic::Status,
+        > {
+            Err(tonic::Status::unimplemented("this server does not have this method"))
+        }
+        /// Returns the bodies of an author's own versions, also restricted ones. Only over TLS, or on the node's machine.
+        /// HTTP: POST /api/v1/values/own
+        async fn batch_get_own_bodies(
+            &self,
+            request: tonic::Request<super::BatchGetOwnBodiesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BatchGetOwnBodiesResponse>,
             tonic::Status,
         > {
             Err(tonic::Status::unimplemented("this server does not have this method"))
@@ -9473,6 +9593,97 @@ pub mod kv_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BatchGetVersionsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.KvService/BatchGetValues" => {
+                    #[allow(non_camel_case_types)]
+                    struct BatchGetValuesSvc<T: KvService>(pub Arc<T>);
+                    impl<
+                        T: KvService,
+                    > tonic::server::UnaryService<super::BatchGetValuesRequest>
+                    for BatchGetValuesSvc<T> {
+                        type Response = super::BatchGetValuesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BatchGetValuesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as KvService>::batch_get_values(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BatchGetValuesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.KvService/BatchGetOwnBodies" => {
+                    #[allow(non_camel_case_types)]
+                    struct BatchGetOwnBodiesSvc<T: KvService>(pub Arc<T>);
+                    impl<
+                        T: KvService,
+                    > tonic::server::UnaryService<super::BatchGetOwnBodiesRequest>
+                    for BatchGetOwnBodiesSvc<T> {
+                        type Response = super::BatchGetOwnBodiesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BatchGetOwnBodiesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as KvService>::batch_get_own_bodies(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BatchGetOwnBodiesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

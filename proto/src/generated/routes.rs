@@ -1,5 +1,5 @@
 /// All methods that are served over HTTP.
-pub static ROUTES: [Route; 27] = [
+pub static ROUTES: [Route; 29] = [
     Route { verb: "GET", path: "/api/v1/codes/{code}", method: "/cairn.v1.CodeStatusService/GetStatus", request: &schema::GET_STATUS_REQUEST, answer: &schema::GET_STATUS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/codes", method: "/cairn.v1.CodeStatusService/BatchGetStatus", request: &schema::BATCH_GET_STATUS_REQUEST, answer: &schema::BATCH_GET_STATUS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/authorities/{authority}/orders", method: "/cairn.v1.CodeStatusService/ListOrders", request: &schema::LIST_ORDERS_REQUEST, answer: &schema::LIST_ORDERS_RESPONSE },
@@ -23,6 +23,8 @@ pub static ROUTES: [Route; 27] = [
     Route { verb: "GET", path: "/api/v1/kv/{author}", method: "/cairn.v1.KvService/GetValue", request: &schema::GET_VALUE_REQUEST, answer: &schema::GET_VALUE_RESPONSE },
     Route { verb: "GET", path: "/api/v1/kv/{author}/versions", method: "/cairn.v1.KvService/ListVersions", request: &schema::LIST_VERSIONS_REQUEST, answer: &schema::LIST_VERSIONS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/kv", method: "/cairn.v1.KvService/BatchGetVersions", request: &schema::BATCH_GET_VERSIONS_REQUEST, answer: &schema::BATCH_GET_VERSIONS_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/values", method: "/cairn.v1.KvService/BatchGetValues", request: &schema::BATCH_GET_VALUES_REQUEST, answer: &schema::BATCH_GET_VALUES_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/values/own", method: "/cairn.v1.KvService/BatchGetOwnBodies", request: &schema::BATCH_GET_OWN_BODIES_REQUEST, answer: &schema::BATCH_GET_OWN_BODIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}", method: "/cairn.v1.LotteryService/GetLottery", request: &schema::GET_LOTTERY_REQUEST, answer: &schema::GET_LOTTERY_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries", method: "/cairn.v1.LotteryService/ListLotteries", request: &schema::LIST_LOTTERIES_REQUEST, answer: &schema::LIST_LOTTERIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}/applicants/{serial}", method: "/cairn.v1.LotteryService/GetApplicantProof", request: &schema::GET_APPLICANT_PROOF_REQUEST, answer: &schema::GET_APPLICANT_PROOF_RESPONSE },

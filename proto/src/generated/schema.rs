@@ -1324,6 +1324,28 @@ pub(crate) static BATCH_GET_VERSIONS_RESPONSE: Schema = Schema { name: "BatchGet
     Field { tag: 2, name: "checkpoint", doc: doc!("The checkpoint of all proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetVersionsResponse { fn schema() -> &'static Schema { &BATCH_GET_VERSIONS_RESPONSE } }
+pub(crate) static BATCH_GET_VALUES_REQUEST: Schema = Schema { name: "BatchGetValuesRequest", doc: doc!("The request of BatchGetValues."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "name_hashes", doc: doc!("At most 1,000, 32 bytes each: as name_hash in NamedValue."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetValuesRequest { fn schema() -> &'static Schema { &BATCH_GET_VALUES_REQUEST } }
+pub(crate) static BATCH_GET_VALUES_RESPONSE: Schema = Schema { name: "BatchGetValuesResponse", doc: doc!("The answer of BatchGetValues."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "proofs", doc: doc!("The latest KvState of each name, or its absence, in the order of the request. If they are long, only the first ones."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "page", doc: doc!("The version of each of these states, in that order, and the checkpoint of all proofs. It has no epoch_changes."), label: NO_LABEL, kind: Kind::Message(&KV_PAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetValuesResponse { fn schema() -> &'static Schema { &BATCH_GET_VALUES_RESPONSE } }
+pub(crate) static BATCH_GET_OWN_BODIES_REQUEST: Schema = Schema { name: "BatchGetOwnBodiesRequest", doc: doc!("The request of BatchGetOwnBodies."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "leaf_indexes", doc: doc!("At most 1,000: the leaves of versions that this author has put."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "member", doc: doc!("The number of the member whose node is asked."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "at_ms", doc: doc!("Milliseconds since 1970. At most five minutes from the node's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "public_key", doc: doc!("32 bytes, Ed25519: the author's present key."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "signature", doc: doc!("64 bytes, Ed25519: its signature of the other fields, as docs/formats.md defines it."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetOwnBodiesRequest { fn schema() -> &'static Schema { &BATCH_GET_OWN_BODIES_REQUEST } }
+pub(crate) static BATCH_GET_OWN_BODIES_RESPONSE: Schema = Schema { name: "BatchGetOwnBodiesResponse", doc: doc!("The answer of BatchGetOwnBodies."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "member", doc: doc!("The number of this node's member. If the request has another one, there are no bodies: sign it again for this one."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "bodies", doc: doc!("In the order of the request. If they are long, only the first ones. An erased one is empty."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::BatchGetOwnBodiesResponse { fn schema() -> &'static Schema { &BATCH_GET_OWN_BODIES_RESPONSE } }
 /// `SeedProfile`
 pub static SEED_PROFILE: Enum = Enum { values: &[
     Value { number: 0, name: "BEACON", doc: doc!("The contributions that came in time, and then a beacon's round that nobody could know before."), label: label!("With a public random number", "使用公共随机数", "参与截止后，用之后公布的公共随机数生成种子。逾期没有参与的单位列为缺席，摇号继续进行。"), since: 1 },

@@ -113,7 +113,7 @@ pub enum Format {
     Json,
 }
 
-fn seconds(text: &str) -> Result<Duration, String> {
+pub fn seconds(text: &str) -> Result<Duration, String> {
     match text.parse::<u64>() {
         Ok(seconds) if seconds > 0 => Ok(Duration::from_secs(seconds)),
         _ => Err("must be a whole number of seconds, at least 1".to_owned()),

@@ -40,6 +40,7 @@ mod period;
 mod profile;
 mod progress;
 mod restart;
+mod result_file;
 mod review;
 mod versions;
 

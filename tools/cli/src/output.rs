@@ -113,6 +113,15 @@ pub fn text(text: &str) {
     emit(text);
 }
 
+/// Prints bytes as they are, unless a terminal would obey them.
+pub fn bytes(bytes: &[u8]) {
+    if stdout_is_terminal() {
+        return emit(&visible::escape_lines(&String::from_utf8_lossy(bytes)));
+    }
+    let mut out = stdout().lock();
+    finish(out.write_all(bytes).and_then(|()| out.flush()));
+}
+
 /// Shows a QR code above its result, unless the output is JSON. With `alone`, clears the terminal
 /// first.
 pub fn qr(global: &Global, qr: &Qr, alone: bool) {

@@ -1,12 +1,13 @@
 //! Shows the versions under a name, for `cairn kv` and `cairn proof verify`.
 
 use cairn_client::kv::{Content, VerifiedName, Version};
+use cairn_ledger::facts::AUTHOR_REVOKED;
 use cairn_ledger::visible;
 
 use crate::output::{count, ledger_time, line, many};
 
 /// Tables show so many characters of a value.
-const MAX_SHOWN: usize = 400;
+const MAX_SHOWN: usize = 2_000;
 
 /// A version, as one line of a table.
 pub fn row(version: &Version) -> (String, String) {
@@ -23,7 +24,7 @@ pub fn value(content: &Content) -> String {
     let bytes = match content {
         Content::Present(bytes) => bytes,
         Content::Withheld => {
-            return "withheld: it is restricted to auditors and operators".to_owned();
+            return "withheld: it is restricted to its author, auditors and operators".to_owned();
         }
         Content::Erased(leaf) => return format!("erased, by leaf {leaf}"),
     };
@@ -50,10 +51,15 @@ pub fn author(name: &VerifiedName) -> String {
     }
 }
 
+/// The line that stands above the values of a revoked author.
+pub fn revocation(name: &VerifiedName) -> Option<(String, String)> {
+    name.author_revoked.then(|| line("warning", AUTHOR_REVOKED))
+}
+
 /// Says that the name has no value.
 pub fn absence(name: &VerifiedName) -> String {
     format!(
-        "{} has no value under \"{}\"",
+        "{} has no value under \"{}\", in this exact spelling",
         author(name),
         visible::escape(&name.name)
     )

@@ -1,19 +1,27 @@
-//! Values under names: the entry for one version, and the pages of a history.
+//! Values under names: the decision and the entry for one version, and the parts of a proof.
 
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use cairn_json::write;
 use cairn_ledger::entry::{self, Draft, again};
+use cairn_ledger::kv::decide::{Latest, Outcome, Seen, Write, Writer};
 use cairn_ledger::kv::{self, Put};
-use cairn_ledger::{hash, verify};
+use cairn_ledger::{own_values, verify};
+use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
+use prost::Message as _;
+use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
 use crate::ledger::{Known, refused};
 use crate::offline::draft;
-use crate::{Answer, id, key};
+use crate::{Answer, id, key, object};
 
 /// A value that an author wants to put.
 #[wasm_bindgen]
 pub struct WantedValue {
-    put: Put,
+    write: Write,
     key: ed25519_dalek::SigningKey,
 }
 
@@ -25,22 +33,74 @@ impl WantedValue {
         name: String,
         value: Vec<u8>,
         is_public: bool,
+        if_version: Option<f64>,
         secret: &[u8],
     ) -> Result<WantedValue, JsError> {
         let put = Put {
             name,
             value: value.into(),
             is_public,
-            if_version: None,
+            if_version: if_version.map(|version| version as u64),
         };
         put.check().map_err(|why| JsError::new(&why))?;
-        let key = key(secret)?;
-        Ok(WantedValue { put, key })
+        let (write, key) = (put.into(), key(secret)?);
+        Ok(WantedValue { write, key })
     }
 
-    /// The commitment of this value as the given version. `author` is the author's id.
-    pub fn commitment(&self, known: &Known, author: &str, version: f64) -> Result<String, JsError> {
-        Ok(hash::plain(&self.draft(known, author, version)?.body).to_string())
+    /// The key in the map, in hex, of the earlier version that the decision needs after the `latest` one.
+    #[wasm_bindgen(js_name = earlierKey)]
+    pub fn earlier_key(&self, author: &str, latest: f64) -> Result<Option<String>, JsError> {
+        let name = kv::name_hash(&id("the author's id", author)?.0, &self.write.put.name);
+        let version = self.write.earlier_version(latest as u64);
+        Ok(version.map(|version| hex::encode(kv::earlier_key(&name, version))))
+    }
+
+    /// Decides what becomes of the value, from the `facts` of the name's proof and the `earlier` commitment.
+    pub fn decide(
+        &self,
+        known: &Known,
+        facts: &str,
+        earlier: &str,
+        is_from_after_start: bool,
+        has_lost: bool,
+    ) -> Result<String, JsError> {
+        let facts = Value::Object(object("the facts", facts)?);
+        let bytes = |name: &str| {
+            facts[name]
+                .as_str()
+                .and_then(|digits| hex::decode(digits).ok())
+        };
+        let [author, commitment, signed_by] =
+            ["author", "commitment", "signed_by"].map(|name| bytes(name).unwrap_or_default());
+        let (version, value) = (facts["version"].as_u64().unwrap_or(0), bytes("value"));
+        let seen = Seen {
+            latest: (version > 0).then(|| Latest {
+                version,
+                commitment: &commitment,
+                signed_by: &signed_by,
+                is_public: facts["is_public"] == true,
+                is_erased: facts["state"] == "erased",
+                value: value.as_deref(),
+            }),
+            earlier: &hex::decode(earlier)?,
+            is_from_after_start,
+            has_lost,
+        };
+        let writer = Writer {
+            chain_id: &known.pinned.chain().id,
+            author: &author,
+            key: &self.key,
+        };
+        let decision = self.write.decide(writer, seen)?;
+        let decision = json!({
+            "outcome": decision.outcome.key(),
+            "isWritten": decision.outcome.is_written(),
+            "refusal": decision.outcome.refusal(),
+            "version": decision.version,
+            "isFinal": decision.is_final,
+            "remark": decision.remark,
+        });
+        Ok(decision.to_string())
     }
 
     /// Signs it as the given version, with 16 random bytes. Returns a draft file.
@@ -53,33 +113,26 @@ impl WantedValue {
         now_ms: f64,
     ) -> Result<String, JsError> {
         Put::check_edition(known.edition()?).map_err(refused)?;
-        let chain = known.pinned.chain();
+        let (chain, author) = (known.pinned.chain(), id("the author's id", author)?);
         let unsigned = Draft {
             nonce: random.try_into()?,
             not_after_ms: now_ms as u64 + again::lifetime_ms(chain),
-            ..self.draft(known, author, version)?
+            ..(self.write.put).draft(&chain.id, &author.0, &self.key, version as u64)?
         };
         Ok(draft(&entry::compose(&chain.id, unsigned, &self.key, &[])))
     }
+}
 
-    /// The key in the map of a version that is not the latest one, in hex.
-    #[wasm_bindgen(js_name = earlierKey)]
-    pub fn earlier_key(&self, author: &str, version: f64) -> Result<String, JsError> {
-        let name = kv::name_hash(&id("the author's id", author)?.0, &self.put.name);
-        Ok(hex::encode(kv::earlier_key(&name, version as u64)))
-    }
-
-    /// Says that this could not become `version`.
-    pub fn conflict(&self, version: f64, latest: f64) -> String {
-        self.put.conflict(version as u64, latest as u64)
-    }
-
-    fn draft(&self, known: &Known, author: &str, version: f64) -> Result<Draft, JsError> {
-        let (chain_id, author) = (known.pinned.chain().id, id("the author's id", author)?);
-        Ok(self
-            .put
-            .draft(&chain_id, &author.0, &self.key, version as u64)?)
-    }
+/// The message of a call with `total` values, of which those with these remarks were refused for this reason.
+#[wasm_bindgen(js_name = putFailure)]
+pub fn put_failure(reason: &str, remarks: Vec<String>, total: usize) -> String {
+    let is_restricted = Outcome::Restricted.refusal() == Some(reason);
+    let outcome = if is_restricted {
+        Outcome::Restricted
+    } else {
+        Outcome::Conflicting
+    };
+    outcome.failure(&remarks, total)
 }
 
 /// Checks that a text can be a name.
@@ -88,17 +141,49 @@ pub fn check_name(name: &str) -> Result<(), JsError> {
     kv::check_name(name).map_err(|why| JsError::new(&why))
 }
 
-/// The proof file with the pages in these answers of `ListVersions`. Nothing is verified here.
+/// The proof file with the pages in these answers of `ListVersions`, and with `bodies`. Nothing is verified here.
 #[wasm_bindgen(js_name = withPages)]
-pub fn with_pages(file: &str, chain_id: &str, answers: Vec<String>) -> Result<String, JsError> {
+pub fn with_pages(
+    file: &str,
+    chain_id: &str,
+    answers: Vec<String>,
+    bodies: &str,
+) -> Result<String, JsError> {
     let mut file = verify::open_file(&id("the chain id", chain_id)?, file.as_bytes())?;
     let pages = &mut file.kv.get_or_insert_default().pages;
     for answer in answers {
-        pages.extend(
-            Answer::<v1::ListVersionsResponse>::read(&answer)?
-                .message
-                .page,
-        );
+        let answer = Answer::<v1::ListVersionsResponse>::read(&answer)?;
+        pages.extend(answer.message.page);
     }
+    let bodies = read_bodies(bodies)?;
+    pages
+        .iter_mut()
+        .for_each(|page| own_values::add(page, &bodies));
     Ok(String::from_utf8_lossy(&verify::write_file(&file)).into_owned())
+}
+
+/// Reads an object with bodies in hex, by their leaves.
+pub(crate) fn read_bodies(json: &str) -> Result<BTreeMap<u64, Bytes>, JsError> {
+    let body = |(leaf, body): (String, Value)| {
+        let body = hex::decode(body.as_str().unwrap_or_default())?;
+        Ok((leaf.parse()?, body.into()))
+    };
+    object("the bodies", json)?.into_iter().map(body).collect()
+}
+
+/// The request of `BatchGetOwnBodies`, as JSON.
+#[wasm_bindgen(js_name = ownRequest)]
+pub fn own_request(
+    known: &Known,
+    secret: &[u8],
+    member: f64,
+    now_ms: f64,
+    leaves: &[f64],
+) -> Result<String, JsError> {
+    let (chain_id, key) = (&known.pinned.chain().id, key(secret)?);
+    let leaves = Vec::from_iter(leaves.iter().map(|leaf| *leaf as u64));
+    let request = own_values::request(chain_id, &key, member as u64, now_ms as u64, &leaves)?;
+    let schema = v1::BatchGetOwnBodiesRequest::schema();
+    let request = write::message(schema, &request.encode_to_vec());
+    Ok(request.unwrap_or_default().to_string())
 }

@@ -86,18 +86,18 @@ impl Known {
         Ok(json!({"size": header.tree_size, "latestAsOfMs": as_of_ms}).to_string())
     }
 
-    /// Verifies the entries of a listing that begins at `start`, with the inclusion proofs of the same leaves.
+    /// Verifies the entries of a listing that must have these `leaves`, with their inclusion proofs.
     /// Returns a list as JSON.
-    pub fn entries(&self, start: f64, listing: &str, proofs: &str) -> Result<String, JsError> {
+    pub fn entries(&self, leaves: &[f64], listing: &str, proofs: &str) -> Result<String, JsError> {
         let answer = Answer::<v1::ListEntriesResponse>::read(listing)?;
         let proven = Answer::<v1::BatchGetInclusionProofsResponse>::read(proofs)?;
         let (listing, proofs) = (&answer.message, &proven.message);
-        for (leaf, entry) in (start as u64..).zip(&listing.entries) {
-            if entry.leaf_index != leaf {
-                return Err(JsError::new(&format!(
-                    "the node sent another entry than leaf {leaf}"
-                )));
-            }
+        let sent = listing.entries.iter().map(|entry| entry.leaf_index as f64);
+        if !sent.eq(leaves.iter().copied()) {
+            let first = leaves.first().unwrap_or(&0.0);
+            return Err(JsError::new(&format!(
+                "the node sent other entries than those from leaf {first} on"
+            )));
         }
         let checkpoint = self
             .pinned

@@ -5,7 +5,7 @@
 //! all calls to nodes, are in `clients/javascript/src`.
 //!
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
-//! - `kv`: values under names.
+//! - `kv`: values under names. `listing`: all of one author.
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: makes passes, and verifies them as a gate does.
 //! - `trust`: the next trust file of a gate.
@@ -14,6 +14,7 @@
 
 mod kv;
 mod ledger;
+mod listing;
 mod offline;
 mod passes;
 mod trust;

@@ -10,7 +10,7 @@ from ._cairn import Key
 from .errors import CairnError, InvalidProof, NotFound, Refused, Unknown, Usage
 from .ledger import Entry, Ledger, Status, Written, connect
 from .passes import Gate, Pass, Verdict, make_pass
-from .proof import NamedValue, Proof, Version, hash_document, verify
+from .proof import Listing, NamedValue, Proof, Version, hash_document, verify
 
 # Code that protoc generates from the .proto files is the package cairn.v1, in another folder.
 __path__ = extend_path(__path__, __name__)
@@ -22,6 +22,7 @@ __all__ = [
     "InvalidProof",
     "Key",
     "Ledger",
+    "Listing",
     "NamedValue",
     "NotFound",
     "Pass",

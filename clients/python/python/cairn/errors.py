@@ -20,6 +20,9 @@ class CairnError(Exception):
 class Refused(CairnError):
     """The ledger's rules or a node refused something, for the reason in `reason`."""
 
+    #: If values were not put: their names.
+    names: tuple[str, ...] = ()
+
 
 class NotFound(CairnError):
     """What was asked for does not exist, or is not recorded yet."""

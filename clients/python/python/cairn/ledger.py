@@ -14,7 +14,7 @@ from . import _cairn
 from ._cairn import Key, Session
 from ._given import File, content_of, json_of, not_negative, value_of
 from .errors import Unknown, Usage
-from .proof import NamedValue, Proof
+from .proof import Listing, NamedValue, Proof, listing_of
 
 #: How many entries are read at once.
 PAGE = 500
@@ -48,6 +48,10 @@ class Written:
     leaf_index: int
     #: Whether this call recorded it. False: another call had put the same value.
     is_new: bool
+    #: Whether a later version had replaced it before this call.
+    is_replaced: bool = False
+    #: Whether it is erased, so that nothing was put. Only `if_version` puts the value again.
+    is_erased: bool = False
 
 
 def _status(text: str) -> Status:
@@ -206,9 +210,9 @@ class Ledger:
         With `public=True`, everybody can read name and value for ever. Otherwise only auditors and the nodes' operators can
         read the value, and it can be erased. Names can be guessed, so keep personal data out of them.
 
-        If the latest version has this value, nothing is recorded. With `if_version`, the value becomes the version after that
-        one, unless it is that already; 0 is for a new name. Raises `Refused` with the reason "VERSION_CONFLICT" if another value
-        came first.
+        If the latest version has this value, nothing is recorded; it takes up to 3 s to be sure of that. With `if_version`, the
+        value becomes the version after that one, unless it is that already; 0 is for a new name. Raises `Refused` with the reason
+        "VERSION_CONFLICT" if another value came first, and "VALUE_RESTRICTED" if it would publish the restricted latest value.
         """
         if_versions = {} if if_version is None else {name: if_version}
         return self.put_many({name: value}, key, public=public, if_versions=if_versions)[name]
@@ -216,7 +220,7 @@ class Ledger:
     def put_many(
         self, values: Mapping[str, str | bytes], key: Key, *, public: bool, if_versions: Mapping[str, int] | None = None
     ) -> dict[str, Written]:
-        """Like `put` for many names. Each is decided by itself: after a conflict, the others are recorded."""
+        """Like `put` for many names. After a conflict, the others are recorded, and the error has the `names` that were not."""
         if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
             raise Usage("the values must be a dictionary, and each name a text")
         if not isinstance(public, bool):
@@ -227,16 +231,25 @@ class Ledger:
         puts = [(name, value_of(name, value), expected.get(name)) for name, value in values.items()]
         return {name: Written(*written) for name, written in zip(values, self._session.put(puts, public, key))}
 
-    def get(self, author: str, name: str) -> NamedValue:
-        """Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys."""
-        return self._named(author, name, False)
+    def get(self, author: str, name: str, *, own_key: Key | None = None) -> NamedValue:
+        """Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys.
 
-    def history(self, author: str, name: str) -> NamedValue:
+        With its present key as `own_key`, an author reads its restricted values. The node needs TLS, or is on this machine.
+        """
+        return self._named(author, name, False, own_key)
+
+    def history(self, author: str, name: str, *, own_key: Key | None = None) -> NamedValue:
         """Like `get`, with all earlier versions and the proof that none is missing."""
-        return self._named(author, name, True)
+        return self._named(author, name, True, own_key)
 
-    def _named(self, author: str, name: str, is_history: bool) -> NamedValue:
-        proof = self._recent(self._session.prove_name(author, name, is_history))
+    def list_values(self, author: str, prefix: str = "", *, own_key: Key | None = None) -> Listing:
+        """Lists the latest values of an author whose names begin with `prefix`. `rests_on` says why no name is missing."""
+        # The age is checked first, because a long register takes longer than `max_age`.
+        self.size()
+        return listing_of(json.loads(self._session.list_values(author, prefix, own_key)))
+
+    def _named(self, author: str, name: str, is_history: bool, own_key: Key | None) -> NamedValue:
+        proof = self._recent(self._session.prove_name(author, name, is_history, own_key))
         return NamedValue(proof.file, proof.facts)
 
     def code(self, code: str) -> Proof:

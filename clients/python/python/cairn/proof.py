@@ -10,7 +10,7 @@ from typing import Any, Literal
 
 from . import _cairn
 from ._given import File, content_of, time_ms
-from .errors import Refused, Usage
+from .errors import NotFound, Refused, Usage
 
 
 class Proof:
@@ -87,14 +87,22 @@ class NamedValue(Proof):
         return version
 
     @property
-    def state(self) -> Literal["present", "withheld", "erased", "absent"]:
+    def state(self) -> Literal["present", "withheld", "erased", "absent", "no-author"]:
         """Whether the proof shows the latest value."""
-        state: Literal["present", "withheld", "erased", "absent"] = self.facts["state"]
+        state: Literal["present", "withheld", "erased", "absent", "no-author"] = self.facts["state"]
         return state
+
+    @property
+    def author_revoked(self) -> bool:
+        """Whether the author's key is revoked. If it was stolen, the thief may have put the value."""
+        revoked: bool = self.facts["author_revoked"]
+        return revoked
 
     @property
     def value(self) -> bytes | None:
         """The latest value. None: it is proven that there is none. Raises `Refused` if it is withheld or erased."""
+        if self.state == "no-author":
+            raise NotFound(f"{self.facts['author']} is no author's id")
         if self.state in ("withheld", "erased"):
             message = f"version {self.version} exists, but its value is {self.state}: read `state` first"
             raise Refused(message, f"VALUE_{self.state.upper()}")
@@ -109,9 +117,43 @@ class NamedValue(Proof):
         return text
 
     def __iter__(self) -> Iterator[Version]:
-        for facts in self.facts["versions"]:
-            known = {field.name: facts[field.name] for field in fields(Version)}
-            yield Version(**{**known, "value": facts["value"] and bytes.fromhex(facts["value"])})
+        return map(_version, self.facts["versions"])
+
+
+def _version(facts: dict[str, Any]) -> Version:
+    known = {field.name: facts[field.name] for field in fields(Version)}
+    return Version(**{**known, "value": facts["value"] and bytes.fromhex(facts["value"])})
+
+
+@dataclass(frozen=True)
+class Listing:
+    """The present values of an author. Each is proven to be the latest one of its name."""
+
+    #: The author's id.
+    author: str
+    author_name: str
+    #: Whether the author's key is revoked.
+    author_revoked: bool
+    prefix: str
+    #: The latest versions, by name.
+    values: dict[str, Version]
+    #: The number of further names, with any prefix, whose latest versions are restricted and were not shown.
+    withheld: int
+    #: The same for erased ones.
+    erased: int
+    #: Why no name is missing: two institutions' indexes were united, only one answered, or the whole log was read.
+    rests_on: Literal["two-indexes", "one-index", "log"]
+    #: These institutions.
+    indexes: list[str]
+    #: The same in a sentence.
+    completeness: str
+    #: Until when all of this was the latest state, in milliseconds since 1970.
+    latest_as_of_ms: int
+
+
+def listing_of(facts: dict[str, Any]) -> Listing:
+    """The listing with these facts."""
+    return Listing(**{**facts, "values": {one["name"]: _version(one) for one in facts["values"]}})
 
 
 def verify(

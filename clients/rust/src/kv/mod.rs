@@ -1,10 +1,16 @@
 //! An author's own register: values under names, with proofs of the latest one and of all versions.
 //!
-//! [`get`] and [`history`] trust no node. The rule is in `cairn_ledger::kv`, and writing is in `put`.
+//! [`get`] and [`history`] trust no node, and [`list`] says what it relies on. The rule is in `cairn_ledger::kv`.
 
+mod latest;
+mod link;
+mod list;
+mod own;
 mod put;
 
 use cairn_json::proof;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kv::check_name;
 use cairn_ledger::kv::prove::next_version;
@@ -15,8 +21,18 @@ use cairn_proto::v1::kv_service_client::KvServiceClient;
 use serde_json::Value;
 use tonic::{Code, Status};
 
+pub use cairn_ledger::facts::{Listing, RestsOn};
 pub use cairn_ledger::kv::Put;
+#[doc(hidden)]
+pub use cairn_ledger::kv::decide::{Basis, Decision, Outcome, Write};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
+#[doc(hidden)]
+pub use latest::latest;
+#[doc(hidden)]
+pub use link::link;
+pub use list::{ListOptions, list};
+#[doc(hidden)]
+pub use put::{Call, Row, check_rows, warnings};
 pub use put::{Written, put, put_all};
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
@@ -24,6 +40,9 @@ use crate::choice::Dated;
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link};
 use crate::session::{Patience, Session, false_proof};
+
+/// The cause if a node is of a release that lacks a method.
+const METHOD_UNKNOWN: &str = "METHOD_UNKNOWN";
 
 /// The proof of the values under a name.
 #[derive(Debug)]
@@ -42,73 +61,121 @@ impl Proven {
     }
 }
 
+/// What [`read`] asks for.
+#[derive(Clone, Copy, Default)]
+#[non_exhaustive]
+pub struct ReadOptions<'a> {
+    /// Whether all earlier versions are proven, too.
+    pub with_history: bool,
+    /// The author's present key, which reads its restricted values. The node needs TLS, or is on this machine.
+    pub own_key: Option<&'a dyn Signer>,
+    /// If an answer is from before this time, the other nodes are asked for a newer one.
+    #[doc(hidden)]
+    pub since_ms: u64,
+}
+
 /// Proves the latest version under a name, or that there is none. `author` is an author's id, or any key that it has
 /// signed with.
 pub async fn get(session: &Session, author: &Hash, name: &str) -> Result<Proven, Failure> {
-    of_author(session, author, name, false).await
+    read(session, author, name, ReadOptions::default()).await
 }
 
 /// Like [`get`], with all earlier versions.
 pub async fn history(session: &Session, author: &Hash, name: &str) -> Result<Proven, Failure> {
-    of_author(session, author, name, true).await
+    let options = ReadOptions {
+        with_history: true,
+        ..ReadOptions::default()
+    };
+    read(session, author, name, options).await
 }
 
-/// Under an id that is nobody's, every name would be proven absent.
-async fn of_author(
+/// Like [`get`] or [`history`], with options.
+pub async fn read(
     session: &Session,
     author: &Hash,
     name: &str,
-    is_history: bool,
+    options: ReadOptions<'_>,
 ) -> Result<Proven, Failure> {
     check_name(name).map_err(Failure::Usage)?;
-    let proven = newest(session, author, name, is_history).await?;
+    let of_author = |id: Hash| {
+        let ask = move |link| Box::pin(of_node(session, link, id, name, options));
+        let is_recent =
+            move |proven: &Proven| proven.checkpoint().latest_as_of_ms() >= options.since_ms;
+        newest(session, ask, is_recent)
+    };
+    let proven = of_author(*author).await?;
+    // Under an id that is nobody's, every name would be proven absent.
     if proven.name.author_name.is_some() {
         return Ok(proven);
     }
-    let key: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, &author.0).await?;
-    match key.and_then(|key| Hash::from_slice(&key.author)) {
-        Some(id) => newest(session, &id, name, is_history).await,
-        None => Err(session.with_age(Failure::NotFound(format!(
-            "{author} is neither the id nor a key of an author; see them with: cairn author list"
-        )))),
+    of_author(id_of(session, author).await?).await
+}
+
+/// The id of the author that has or had this key. An id is its author's first key.
+async fn id_of(session: &Session, key: &Hash) -> Result<Hash, Failure> {
+    let owner: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, &key.0).await?;
+    let id = owner.and_then(|owner| Hash::from_slice(&owner.author));
+    id.ok_or_else(|| {
+        session.with_age(Failure::NotFound(format!(
+            "{key} is neither the id nor a key of an author; see them with: cairn author list"
+        )))
+    })
+}
+
+/// An answer that was verified under one certificate.
+trait Certified {
+    fn checkpoint(&self) -> &CertifiedCheckpoint;
+}
+
+impl Certified for Proven {
+    fn checkpoint(&self) -> &CertifiedCheckpoint {
+        &self.name.checkpoint
     }
 }
 
-/// A node may get a certificate a moment after another one. So that a writer reads what it has written, the answer
-/// has to cover all that this session knows.
-async fn newest(
+/// An answer that covers all that this session knows, so that a writer reads what it has written: a node may get a
+/// certificate a moment after another one. Each node is asked once for an answer that `is_preferred`.
+async fn newest<T, F>(
     session: &Session,
-    author: &Hash,
-    name: &str,
-    is_history: bool,
-) -> Result<Proven, Failure> {
+    of_node: impl Fn(Link) -> F + Copy,
+    is_preferred: impl Fn(&T) -> bool,
+) -> Result<T, Failure>
+where
+    T: Certified,
+    F: Future<Output = Result<T, CallError>>,
+{
     let known = session.known_tree_size();
-    let ask = move || {
-        let of_node = move |link| Box::pin(of_node(session, link, author, name, is_history));
-        Box::pin(session.choice().ask_newest("asking for the value", of_node))
+    let dated = move |link| async move {
+        let value = of_node(link).await?;
+        session.record_checkpoint(value.checkpoint());
+        let as_of_ms = value.checkpoint().latest_as_of_ms();
+        Ok(Dated { value, as_of_ms })
     };
-    let is_enough = move |it: &Proven| it.name.checkpoint.header().tree_size >= known;
+    let ask = move || Box::pin(session.choice().ask_newest("asking for the value", dated));
+    let covers = move |answer: &T| answer.checkpoint().header().tree_size >= known;
     let mut patience = Patience::new(session.timeout());
-    loop {
-        let proven = session.first_where(ask, is_enough).await?;
-        if is_enough(&proven) {
-            return Ok(proven);
-        }
+    let mut answer = session
+        .first_where(ask, |answer| covers(answer) && is_preferred(answer))
+        .await?;
+    while !covers(&answer) {
         if !patience.pause().await {
             let message = "the latest version is unknown, because the nodes that answer are behind one that has \
                            answered before; ask again later";
             return Err(Failure::Unknown(message.to_owned()).with_key(OLD_ANSWER));
         }
+        answer = session.first_where(ask, covers).await?;
     }
+    Ok(answer)
 }
 
 async fn of_node(
     session: &Session,
     link: Link,
-    author: &Hash,
+    author: Hash,
     name: &str,
-    is_history: bool,
-) -> Result<Dated<Proven>, CallError> {
+    options: ReadOptions<'_>,
+) -> Result<Proven, CallError> {
+    let is_history = options.with_history;
     let nodes = &session.choice().nodes;
     let node = nodes.url(link);
     // A replica has no values, and need not learn the name.
@@ -151,13 +218,15 @@ async fn of_node(
         let message = format!("{node} left out the first versions");
         return Err(Failure::InvalidProof(message).into());
     }
-    session.record_checkpoint(&verified.checkpoint);
-    Ok(Dated {
-        as_of_ms: verified.checkpoint.latest_as_of_ms(),
-        value: Proven {
-            file: verify::kv_file(&session.chain, proof),
-            name: verified,
-        },
+    if let Some(key) = options.own_key {
+        for page in &mut proof.pages {
+            own::add_bodies(session, link, key, page).await?;
+        }
+        verified = self::verified(session, link, &mut proof).await?;
+    }
+    Ok(Proven {
+        file: verify::kv_file(&session.chain, proof),
+        name: verified,
     })
 }
 
@@ -187,8 +256,9 @@ fn without_proof(node: &str, status: Status) -> CallError {
         ))
         .with_key(WRONG_ANSWER),
         Code::Unimplemented => Failure::Failed(format!(
-            "{node} has an older version, which knows no values under names; ask another node"
-        )),
+            "{node} has an older version, which cannot answer this; ask another node"
+        ))
+        .with_key(METHOD_UNKNOWN),
         _ => return status.into(),
     };
     failure.into()

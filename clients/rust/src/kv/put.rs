@@ -1,4 +1,4 @@
-//! Puts values under names.
+//! Puts values under names. `Write::decide` in `cairn-ledger` says what becomes of each.
 //!
 //! The ledger accepts each version once, and the map shows whether a version has this writer's value. So a call that
 //! is repeated after an unknown outcome finds its own version, and a writer that has lost a race learns that.
@@ -6,30 +6,30 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::again::lifetime_ms;
 use cairn_ledger::entry::{self, Draft, Signer};
-use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::kv::{NAMESPACE, Put, earlier_key, latest_key, name_hash};
-use cairn_ledger::verify::Content;
-use cairn_ledger::{canonical, map, visible};
-use cairn_proto::v1::kv_service_client::KvServiceClient;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::kv::decide::{Decision, Outcome, Seen, Write, Writer};
+use cairn_ledger::kv::{NAMESPACE, Put, earlier_key, name_hash};
+use cairn_ledger::verify::Version;
+use cairn_ledger::visible;
 use cairn_proto::v1::{self, EntryState, RejectReason};
+use futures::future::BoxFuture;
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 
+use super::latest::{self, BATCH, Batch};
+use super::{METHOD_UNKNOWN, ReadOptions};
+use crate::age::is_old;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::progress::Progress;
 use crate::session::{Patience, Session};
 use crate::submit::{accepted, reject_reason};
-use crate::text::count;
 use crate::{authors, clock, system};
 
-/// The most names that a node proves at once.
-const BATCH: usize = 1_000;
 /// Batches under way: while one waits for its certificate, the others fill the blocks.
 const IN_FLIGHT: usize = 4;
-/// The most conflicts that an error names.
-const NAMED_CONFLICTS: usize = 10;
 
 /// A certified version.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,77 +45,77 @@ pub struct Written {
     pub is_new: bool,
     /// Whether a later version had replaced it before this call.
     pub is_replaced: bool,
+    /// Whether it is erased, so that nothing was put. Only `if_version` puts the value again.
+    pub is_erased: bool,
 }
 
-/// A version, or what came before it.
-type Outcome = Result<Written, String>;
+/// What has become of one value of a call, or would.
+#[derive(Debug, Clone)]
+pub struct Row {
+    /// The outcome.
+    pub decision: Decision,
+    /// The latest version that the decision rests on.
+    pub latest: Option<Version>,
+    /// The version that has the value, if it is recorded and known.
+    pub written: Option<Written>,
+    /// The version that this call has submitted in vain, or 0.
+    lost_version: u64,
+}
 
 /// Puts a value under a name of the author that signs with `key`, and waits until it is certified.
 ///
-/// If the latest version has this value, nothing is recorded. With `if_version`, the version after that one is compared
-/// instead, whatever was put since. Fails with `VERSION_CONFLICT` if another value has taken the version.
+/// If the latest version has this value, nothing is recorded. To be sure of that, the call waits for a certificate from
+/// after its start, which takes up to 3 s on an idle ledger. With `if_version`, the version after that one is compared
+/// instead, whatever was put since. Fails with `VERSION_CONFLICT` if another value has taken the version, and with
+/// `VALUE_RESTRICTED` if it would publish the restricted value of the latest version without `if_version`.
 pub async fn put(session: &Session, put: &Put, key: &dyn Signer) -> Result<Written, Failure> {
     let mut all = put_all(session, std::slice::from_ref(put), key, &()).await?;
     Ok(all.swap_remove(0))
 }
 
-/// Like [`put`] for many different names. Each is decided by itself: after a conflict, the others are recorded.
+/// Like [`put`] for many different names. After a conflict, the others are recorded. `progress` gets a warning for
+/// each restricted name that gets a public value.
 pub async fn put_all(
     session: &Session,
     puts: &[Put],
     key: &dyn Signer,
     progress: &dyn Progress,
 ) -> Result<Vec<Written>, Failure> {
-    check(puts)?;
-    let checkpoint = session.checkpoint().await?;
-    Put::check_edition(checkpoint.header().rules_version).map_err(refused)?;
-    let author = authors::signer(session, key).await?.ok_or_else(|| {
-        let key = hex::encode(key.public_key());
-        let message = format!("the key {key} belongs to no author, or was replaced or revoked");
-        refused((RejectReason::SignerUnknown, message))
-    })?;
-    clock::check_now(session).await?;
-    let writer = Writer {
-        session,
-        author: &author.id,
-        key,
-    };
-    let done = AtomicU64::new(0);
-    let batches = puts.chunks(BATCH).map(|batch| {
-        let (writer, done, size) = (&writer, &done, batch.len() as u64);
-        let work = async move {
-            let outcomes = writer.batch(batch).await?;
-            progress.at(
-                done.fetch_add(size, Ordering::Relaxed) + size,
-                puts.len() as u64,
-            );
-            Ok::<_, Failure>(outcomes)
-        };
-        work.boxed()
-    });
-    let batches = stream::iter(Vec::from_iter(batches)).buffered(IN_FLIGHT);
-    let outcomes: Vec<Outcome> = batches.try_concat().await?;
-    let conflicts = Vec::from_iter(outcomes.iter().filter_map(|it| it.as_ref().err().cloned()));
-    if conflicts.is_empty() {
-        return Ok(outcomes.into_iter().flatten().collect());
+    let writes = Vec::from_iter(puts.iter().cloned().map(Write::from));
+    let call = Call::begin(session, &writes, key, progress).await?;
+    let rows = call.run().await?;
+    warnings(&rows).for_each(|remark| progress.note(&format!("warning: {remark}")));
+    check_rows(&rows)?;
+    Ok(rows.into_iter().filter_map(|row| row.written).collect())
+}
+
+/// The warnings about values that a call has recorded.
+pub fn warnings(rows: &[Row]) -> impl Iterator<Item = &str> {
+    let is_recorded = |row: &&Row| row.written.as_ref().is_some_and(|written| written.is_new);
+    (rows.iter().filter(is_recorded)).filter_map(|row| row.decision.remark.as_deref())
+}
+
+/// Fails if a row was refused.
+pub fn check_rows(rows: &[Row]) -> Result<(), Failure> {
+    check_outcome(rows, Outcome::Restricted)?;
+    check_outcome(rows, Outcome::Conflicting)
+}
+
+fn check_outcome(rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
+    let found = rows.iter().filter(|row| row.decision.outcome == outcome);
+    let remarks = Vec::from_iter(found.filter_map(|row| row.decision.remark.clone()));
+    match outcome.refusal() {
+        Some(key) if !remarks.is_empty() => {
+            Err(refused(key, outcome.failure(&remarks, rows.len())))
+        }
+        _ => Ok(()),
     }
-    let named = conflicts[..conflicts.len().min(NAMED_CONFLICTS)].join("; ");
-    let which = match (conflicts.len() as u64, puts.len() as u64) {
-        (_, 1) => "the value was not put".to_owned(),
-        (lost, all) => format!(
-            "{} of {} values were not put, and the others are recorded",
-            count(lost),
-            count(all)
-        ),
-    };
-    let message = format!("{which}: {named}; read the latest value, and decide again");
-    Err(refused((RejectReason::VersionConflict, message)))
 }
 
 /// Of two values under one name, a repeated call could not tell which was put.
-fn check(puts: &[Put]) -> Result<(), Failure> {
+fn check(writes: &[Write]) -> Result<(), Failure> {
     let mut names = BTreeSet::new();
-    for put in puts {
+    for Write { put, .. } in writes {
         let name = visible::escape(&put.name);
         put.check()
             .map_err(|why| Failure::Usage(format!("\"{name}\" was not put; {why}")))?;
@@ -128,198 +128,295 @@ fn check(puts: &[Put]) -> Result<(), Failure> {
     Ok(())
 }
 
-fn refused((reason, message): (RejectReason, String)) -> Failure {
-    let key = reject_reason(reason);
+fn refused(key: &str, message: String) -> Failure {
     let reason = key.to_owned();
     Failure::Refused { reason, message }.with_key(key)
 }
 
-struct Writer<'a> {
+/// One call that puts values.
+pub struct Call<'a> {
     session: &'a Session,
-    /// The id of the author.
-    author: &'a [u8],
+    writes: &'a [Write],
     key: &'a dyn Signer,
+    progress: &'a dyn Progress,
+    /// The id of the author.
+    pub author: Hash,
+    /// Whether the author reads its restricted values to compare them.
+    pub reads_own: bool,
+    began_ms: u64,
 }
 
-impl Writer<'_> {
-    async fn batch(&self, puts: &[Put]) -> Result<Vec<Outcome>, Failure> {
-        let (session, mut latest) = (self.session, self.latest(puts).await?);
-        let (mut versions, mut submitted, mut entries) = (Vec::new(), Vec::new(), Vec::new());
-        let not_after_ms = system::now_ms().saturating_add(lifetime_ms(&session.chain));
-        for (at, (put, state)) in puts.iter().zip(&latest).enumerate() {
-            let version = match put.if_version {
-                Some(before) => before.saturating_add(1),
-                None if self.has(put, state)? && !self.is_erased(put).await? => state.version,
-                None => state.version + 1,
+/// A row with its place in the call.
+type Placed = (usize, Row);
+
+impl<'a> Call<'a> {
+    /// Checks the values, the ledger's edition and the key.
+    pub async fn begin(
+        session: &'a Session,
+        writes: &'a [Write],
+        key: &'a dyn Signer,
+        progress: &'a dyn Progress,
+    ) -> Result<Call<'a>, Failure> {
+        check(writes)?;
+        let now_ms = system::now_ms();
+        let checkpoint = session.checkpoint().await?;
+        Put::check_edition(checkpoint.header().rules_version)
+            .map_err(|(reason, message)| refused(reject_reason(reason), message))?;
+        let author = authors::signer(session, key).await?.ok_or_else(|| {
+            let key = hex::encode(key.public_key());
+            let message = format!("the key {key} belongs to no author, or was replaced or revoked");
+            refused(reject_reason(RejectReason::SignerUnknown), message)
+        })?;
+        clock::check_now(session).await?;
+        Ok(Call {
+            session,
+            writes,
+            key,
+            progress,
+            author: Hash::from_slice(&author.id).unwrap_or_default(),
+            reads_own: false,
+            // This machine's clock may be behind.
+            began_ms: now_ms.max(checkpoint.latest_as_of_ms() + 1),
+        })
+    }
+
+    /// What would become of each value now. Nothing is submitted.
+    pub async fn plan(&self) -> Result<Vec<Row>, Failure> {
+        let all = (0..self.writes.len()).map(|at| (at, 0)).collect();
+        let rows = self.decide(all, 0).await?;
+        Ok(rows.into_iter().map(|(_, row)| row).collect())
+    }
+
+    /// Puts the values; [`check_rows`] says whether the call has failed. If one would disclose a restricted value, the
+    /// list probably has the wrong readers, so nothing is submitted, and the rows are those of the plan.
+    pub async fn run(&self) -> Result<Vec<Row>, Failure> {
+        let mut rows = self.plan().await?;
+        if rows
+            .iter()
+            .any(|row| row.decision.outcome == Outcome::Restricted)
+        {
+            return Ok(rows);
+        }
+        let mut patience = None;
+        loop {
+            let is_due = |(_, row): &(usize, &Row)| {
+                row.decision.outcome.is_written() && row.written.is_none() && row.lost_version == 0
             };
-            versions.push(version);
-            if version == state.version + 1 {
-                let draft = Draft {
-                    nonce: system::random(),
-                    not_after_ms,
-                    ..self.draft(put, version)?
-                };
-                entries.push(entry::compose_by(&session.chain.id, draft, self.key, &[])?);
-                submitted.push(at);
+            let due = rows.iter().enumerate().filter(is_due);
+            let due = due.map(|(at, row)| (at, row.clone())).collect();
+            self.progress.begin("values");
+            for (at, row) in self.in_batches(due, |due| self.submit(due).boxed()).await? {
+                rows[at] = row;
+            }
+
+            let open = rows.iter().enumerate();
+            let open = open.filter(|(_, row)| !row.decision.is_final);
+            let open = Vec::from_iter(open.map(|(at, row)| (at, row.lost_version)));
+            if open.is_empty() {
+                return Ok(rows);
+            }
+            let patience = patience.get_or_insert_with(|| Patience::new(self.session.timeout()));
+            self.wait_for_certificate(patience).await?;
+            for (at, mut row) in self.decide(open, self.began_ms).await? {
+                if row.decision.outcome == Outcome::Restricted {
+                    // Its error would say that nothing was put.
+                    row.decision.outcome = Outcome::Conflicting;
+                }
+                rows[at] = row;
             }
         }
+    }
 
-        let mut new = vec![None; puts.len()];
-        for (at, status) in submitted
-            .into_iter()
-            .zip(session.decide_all(entries).await?)
-        {
+    /// Waits until a node has a certificate from after the call began.
+    async fn wait_for_certificate(&self, patience: &mut Patience) -> Result<(), Failure> {
+        let (session, began_ms) = (self.session, self.began_ms);
+        let is_new = move |newest: &CertifiedCheckpoint| newest.latest_as_of_ms() >= began_ms;
+        while patience.pause().await {
+            let ask = move || session.checkpoint().boxed();
+            if is_new(&session.first_where(ask, is_new).await?) {
+                return Ok(());
+            }
+        }
+        Err(behind(session))
+    }
+
+    async fn in_batches<'b, T>(
+        &self,
+        items: Vec<T>,
+        work: impl Fn(Vec<T>) -> BoxFuture<'b, Result<Vec<Placed>, Failure>>,
+    ) -> Result<Vec<Placed>, Failure> {
+        let (done, total) = (AtomicU64::new(0), items.len() as u64);
+        let (mut items, mut batches) = (items.into_iter(), Vec::new());
+        while items.len() > 0 {
+            batches.push(work(items.by_ref().take(BATCH).collect()));
+        }
+        let finished = stream::iter(batches).buffered(IN_FLIGHT);
+        let counted = finished.inspect_ok(|rows| {
+            let size = rows.len() as u64;
+            (self.progress).at(done.fetch_add(size, Ordering::Relaxed) + size, total);
+        });
+        counted.try_concat().await
+    }
+
+    /// Decides the values at these places, each given with the version that it has lost.
+    async fn decide(&self, open: Vec<(usize, u64)>, since_ms: u64) -> Result<Vec<Placed>, Failure> {
+        self.progress.begin("values, compared");
+        let work = |open| self.decide_batch(open, since_ms).boxed();
+        self.in_batches(open, work).await
+    }
+
+    async fn decide_batch(
+        &self,
+        open: Vec<(usize, u64)>,
+        since_ms: u64,
+    ) -> Result<Vec<Placed>, Failure> {
+        let mut rows = Vec::new();
+        let mut patience = Patience::new(self.session.timeout());
+        while rows.len() < open.len() {
+            let open = &open[rows.len()..];
+            let batch = self.latest(open, since_ms).await?;
+            let as_of_ms = batch.checkpoint.latest_as_of_ms();
+            // An old version would cause a conflict, and one before a lost race would be submitted again.
+            let has_winners = (open.iter().zip(&batch.versions))
+                .all(|((_, lost), latest)| *lost <= number(latest.as_ref()));
+            if is_old(as_of_ms, system::now_ms()) || !has_winners {
+                if !patience.pause().await {
+                    return Err(behind(self.session));
+                }
+                continue;
+            }
+            for ((at, lost), latest) in open.iter().zip(batch.versions) {
+                let row = self.row(&self.writes[*at], latest, as_of_ms, *lost);
+                rows.push((*at, row.await?));
+            }
+        }
+        Ok(rows)
+    }
+
+    /// The latest versions of the first of these values' names.
+    async fn latest(&self, open: &[(usize, u64)], since_ms: u64) -> Result<Batch, Failure> {
+        let (session, author) = (self.session, &self.author);
+        let put = |(at, _): &(usize, u64)| &self.writes[*at].put;
+        let names = Vec::from_iter(open.iter().map(|one| name_hash(&author.0, &put(one).name)));
+        let own_key = self.reads_own.then_some(self.key);
+        // A node that lacks the version which the writer knows of may be behind.
+        let is_preferred = |batch: &Batch| {
+            let mut pairs = open.iter().zip(&batch.versions);
+            batch.checkpoint.latest_as_of_ms() >= since_ms
+                && pairs.all(|(one, latest)| {
+                    let expected = self.writes[one.0].expected_version();
+                    expected.unwrap_or(0).max(one.1) <= number(latest.as_ref())
+                })
+        };
+        match latest::batch(session, &names, own_key, is_preferred).await {
+            // A node of 0.1.3 proves values only one by one.
+            Err(failure) if failure.cause_key() == METHOD_UNKNOWN => {
+                let options = ReadOptions {
+                    with_history: false,
+                    own_key,
+                    since_ms,
+                };
+                let read = super::read(session, author, &put(&open[0]).name, options);
+                let mut name = read.boxed().await?.name;
+                Ok(Batch {
+                    versions: vec![name.versions.pop()],
+                    checkpoint: name.checkpoint,
+                })
+            }
+            batch => batch,
+        }
+    }
+
+    async fn row(
+        &self,
+        write: &Write,
+        latest: Option<Version>,
+        as_of_ms: u64,
+        lost_version: u64,
+    ) -> Result<Row, Failure> {
+        let session = self.session;
+        let mut earlier = v1::KvState::default();
+        if let Some(version) = write.earlier_version(number(latest.as_ref())) {
+            let key = earlier_key(&name_hash(&self.author.0, &write.put.name), version);
+            let state = session.map_message(NAMESPACE, &key).boxed().await?;
+            earlier = state.ok_or_else(|| behind(session))?;
+        }
+        let seen = Seen {
+            latest: latest.as_ref().map(Version::as_latest),
+            earlier: &earlier.commitment,
+            is_from_after_start: as_of_ms >= self.began_ms,
+            has_lost: lost_version > 0,
+        };
+        let writer = Writer {
+            chain_id: &session.chain.id,
+            author: &self.author.0,
+            key: self.key,
+        };
+        let decision = write.decide(writer, seen)?;
+        let states = [latest.as_ref().map(|latest| &latest.state), Some(&earlier)];
+        let has_value =
+            |state: &&v1::KvState| state.version == decision.version && state.version > 0;
+        let state = states.into_iter().flatten().find(has_value);
+        let written = state.map(|state| Written {
+            version: state.version,
+            entry_id: Hash::from_slice(&state.entry_id).unwrap_or_default(),
+            leaf_index: state.leaf_index,
+            is_new: false,
+            is_replaced: decision.outcome == Outcome::Superseded,
+            is_erased: decision.outcome == Outcome::Erased,
+        });
+        Ok(Row {
+            decision,
+            latest,
+            written,
+            lost_version,
+        })
+    }
+
+    async fn submit(&self, mut rows: Vec<Placed>) -> Result<Vec<Placed>, Failure> {
+        let (chain, mut entries) = (&self.session.chain, Vec::new());
+        let not_after_ms = system::now_ms().saturating_add(lifetime_ms(chain));
+        for (at, row) in &rows {
+            let put = &self.writes[*at].put;
+            let draft = Draft {
+                nonce: system::random(),
+                not_after_ms,
+                ..put.draft(&chain.id, &self.author.0, self.key, row.decision.version)?
+            };
+            entries.push(entry::compose_by(&chain.id, draft, self.key, &[])?);
+        }
+        let statuses = self.session.decide_all(entries).await?;
+        for ((_, row), status) in rows.iter_mut().zip(statuses) {
             if status.state() == EntryState::Rejected
                 && status.reason() == RejectReason::VersionConflict
             {
-                latest[at] = self.winner(&puts[at], versions[at]).await?;
+                (row.lost_version, row.decision.is_final) = (row.decision.version, false);
                 continue;
             }
             accepted(&status)?;
-            new[at] = Some(Written {
-                version: versions[at],
+            row.written = Some(Written {
+                version: row.decision.version,
                 entry_id: Hash::from_slice(&status.entry_id).unwrap_or_default(),
                 leaf_index: status.leaf_index,
                 is_new: true,
                 is_replaced: false,
+                is_erased: false,
             });
         }
-
-        let mut outcomes = Vec::new();
-        for (at, new) in new.into_iter().enumerate() {
-            outcomes.push(match new {
-                Some(written) => Ok(written),
-                None => self.found(&puts[at], versions[at], &latest[at]).await?,
-            });
-        }
-        Ok(outcomes)
-    }
-
-    fn draft(&self, put: &Put, version: u64) -> Result<Draft, Failure> {
-        Ok(put.draft(&self.session.chain.id, self.author, self.key, version)?)
-    }
-
-    /// Whether the version with this state has the value.
-    fn has(&self, put: &Put, state: &v1::KvState) -> Result<bool, Failure> {
-        Ok(state.version > 0
-            && state.commitment == hash::plain(&self.draft(put, state.version)?.body).0[..])
-    }
-
-    /// An erased value has to be put again, although the latest version commits to it.
-    async fn is_erased(&self, put: &Put) -> Result<bool, Failure> {
-        if put.is_public {
-            return Ok(false);
-        }
-        let author = Hash::from_slice(self.author).unwrap_or_default();
-        let proven = super::get(self.session, &author, &put.name).await?.name;
-        Ok(proven
-            .latest()
-            .is_some_and(|it| matches!(it.content, Content::Erased(_))))
-    }
-
-    /// The outcome for a `version` that this call has not recorded.
-    async fn found(
-        &self,
-        put: &Put,
-        version: u64,
-        latest: &v1::KvState,
-    ) -> Result<Outcome, Failure> {
-        let state = if version < latest.version {
-            let key = earlier_key(&name_hash(self.author, &put.name), version);
-            let state = self.session.map_message(NAMESPACE, &key).await?;
-            state.ok_or_else(|| behind(self.session))?
-        } else {
-            latest.clone()
-        };
-        if state.version != version || !self.has(put, &state)? {
-            return Ok(Err(put.conflict(version, latest.version)));
-        }
-        Ok(Ok(Written {
-            version,
-            entry_id: Hash::from_slice(&state.entry_id).unwrap_or_default(),
-            leaf_index: state.leaf_index,
-            is_new: false,
-            is_replaced: version < latest.version,
-        }))
-    }
-
-    /// The latest state, once the entry that has taken `version` is certified.
-    async fn winner(&self, put: &Put, version: u64) -> Result<v1::KvState, Failure> {
-        let mut patience = Patience::new(self.session.timeout());
-        loop {
-            let state = self.latest(std::slice::from_ref(put)).await?.swap_remove(0);
-            if state.version >= version {
-                return Ok(state);
-            }
-            if !patience.pause().await {
-                return Err(behind(self.session));
-            }
-        }
-    }
-
-    /// The latest state of each name; that of a new name has version 0. Old ones would not do: a value that was the
-    /// latest then would count as put.
-    async fn latest(&self, puts: &[Put]) -> Result<Vec<v1::KvState>, Failure> {
-        let session = self.session;
-        let names = Vec::from_iter(puts.iter().map(|put| name_hash(self.author, &put.name)));
-        let (known, mut patience) = (session.known_tree_size(), Patience::new(session.timeout()));
-        loop {
-            let ask = || session.with_each_node(|| states(session, &names)).boxed();
-            // A node that lacks the version which the writer has read may be behind.
-            let is_enough = |(size, states): &(u64, Vec<v1::KvState>)| {
-                let mut pairs = puts.iter().zip(states);
-                *size >= known && pairs.all(|(put, state)| put.if_version <= Some(state.version))
-            };
-            let (size, states) = session.first_where(ask, is_enough).await?;
-            if size >= known && session.old_since_ms().is_none() {
-                return Ok(states);
-            }
-            if !patience.pause().await {
-                return Err(behind(session));
-            }
-        }
+        Ok(rows)
     }
 }
 
-/// The proven latest states of these names, with the size of the log under their certificate.
-async fn states(session: &Session, names: &[Hash]) -> Result<(u64, Vec<v1::KvState>), Failure> {
-    let request = &v1::BatchGetVersionsRequest {
-        name_hashes: names.iter().map(|name| name.to_bytes()).collect(),
-    };
-    let answer = session.retry_at_member("asking for the latest versions", |channel| async move {
-        KvServiceClient::new(channel)
-            .batch_get_versions(request.clone())
-            .await
-    });
-    let answer = answer.await?.into_inner();
-    let checkpoint = session
-        .certify(&answer.checkpoint.unwrap_or_default())
-        .await?;
-    session.check_not_outdated(&checkpoint)?;
-    let state = |(at, name): (usize, &Hash)| {
-        let value = map::verify(
-            checkpoint.map_root(),
-            &latest_key(name),
-            answer.proofs.get(at)?,
-        )
-        .ok()?;
-        canonical::decode(&value.unwrap_or_default()).ok()
-    };
-    let states: Option<Vec<v1::KvState>> = names.iter().enumerate().map(state).collect();
-    let unproven = || {
-        Failure::InvalidProof(format!(
-            "{} did not prove the latest versions",
-            session.node()
-        ))
-    };
-    Ok((checkpoint.header().tree_size, states.ok_or_else(unproven)?))
+/// The number of a version, or 0 for none.
+fn number(version: Option<&Version>) -> u64 {
+    version.map_or(0, |version| version.state.version)
 }
 
 fn behind(session: &Session) -> Failure {
     let node = session.node();
     let message = format!(
-        "the latest version is unknown, because {node} and the other nodes have no recent certificate; put the value \
-         again later: it is recorded once"
+        "the latest version is unknown, because {node} and the other nodes have no certificate from after this call \
+         began, by this machine's clock; put the value again later: it is recorded once"
     );
     Failure::Unknown(message).with_key(OLD_ANSWER)
 }

@@ -7,8 +7,11 @@
 //! An index could not be proven, and a tree for each name would be a third kind of proof. The cost is a key for each
 //! version, and that a history is read from the latest version back.
 //!
-//! `put` makes the bodies, `prove` makes the proofs, and [`crate::verify::kv`] verifies them.
+//! `decide` says what a write does, `put` makes the bodies, `prove` makes the proofs, and [`crate::verify::kv`]
+//! verifies them.
 
+#[doc(hidden)]
+pub mod decide;
 #[doc(hidden)]
 pub mod prove;
 mod put;

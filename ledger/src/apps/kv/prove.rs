@@ -58,27 +58,59 @@ impl Source<'_> {
         self.page_from(name_hash, first, PAGE_VERSIONS)
     }
 
+    /// The answer of `BatchGetValues`, for the first of these proofs of latest states.
+    pub fn values(
+        self,
+        proofs: Vec<v1::MapProof>,
+    ) -> Result<v1::BatchGetValuesResponse, StateError> {
+        let (mut kept, mut versions, mut bytes) = (Vec::new(), Vec::new(), 0);
+        for proof in proofs {
+            if bytes >= PAGE_BYTES {
+                break;
+            }
+            // Proofs are most of the answer for new names, and all of them should fit.
+            bytes += proof.encoded_len() / 2;
+            if !proof.value.is_empty() {
+                let version = self.version(map::decode(proof.value.clone(), NAMESPACE, &[])?)?;
+                bytes += version.encoded_len();
+                versions.push(version);
+            }
+            kept.push(proof);
+        }
+        let page = v1::KvPage {
+            epoch_changes: Vec::new(),
+            ..self.page_of(versions)?
+        };
+        Ok(v1::BatchGetValuesResponse {
+            proofs: kept,
+            page: Some(page),
+        })
+    }
+
+    fn version(&self, state: v1::KvState) -> Result<v1::KvVersion, StateError> {
+        let entry = records::signed_entry(self.state, state.leaf_index, self.bodies)?;
+        let entry = entry.ok_or_else(|| StateError::Corrupt {
+            place: format!("the version at leaf {}", state.leaf_index),
+            detail: "its entry is missing".to_owned(),
+        })?;
+        let erased = || (self.prove)(&map_key(ERASED_NAMESPACE, &state.entry_id));
+        Ok(v1::KvVersion {
+            erased: entry.body.is_empty().then(erased).transpose()?,
+            entry: Some(entry),
+            state: Some(state),
+        })
+    }
+
     fn page_from(
         self,
         key: &Hash,
         mut next: Option<v1::KvState>,
         most: usize,
     ) -> Result<v1::KvPage, StateError> {
-        let missing = |what: &str| StateError::Corrupt {
-            place: format!("the versions under {key}"),
-            detail: format!("{what} is missing"),
-        };
         let (mut versions, mut bytes) = (Vec::new(), 0);
         while let Some(state) = next.take() {
-            let entry = records::signed_entry(self.state, state.leaf_index, self.bodies)?;
-            let entry = entry.ok_or_else(|| missing("an entry"))?;
-            let erased = || (self.prove)(&map_key(ERASED_NAMESPACE, &state.entry_id));
             let before = state.version - 1;
-            let version = v1::KvVersion {
-                erased: entry.body.is_empty().then(erased).transpose()?,
-                entry: Some(entry),
-                state: Some(state),
-            };
+            let version = self.version(state)?;
             bytes += version.encoded_len();
             versions.push(version);
             if before > 0 && versions.len() < most && bytes < PAGE_BYTES {
@@ -86,11 +118,18 @@ impl Source<'_> {
                 let earlier = earlier_key(key, before);
                 let value = (self.prove)(&map_key(NAMESPACE, &earlier))?.value;
                 if value.is_empty() {
-                    return Err(missing("a state"));
+                    return Err(StateError::Corrupt {
+                        place: format!("the versions under {key}"),
+                        detail: "a state is missing".to_owned(),
+                    });
                 }
                 next = Some(map::decode(value, NAMESPACE, &earlier)?);
             }
         }
+        self.page_of(versions)
+    }
+
+    fn page_of(self, versions: Vec<v1::KvVersion>) -> Result<v1::KvPage, StateError> {
         let lacks_body = versions.iter().any(|version| version.erased.is_some());
         let kinds = || (self.prove)(&map_key(ERASED_KINDS_NAMESPACE, &[]));
         Ok(v1::KvPage {

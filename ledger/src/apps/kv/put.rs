@@ -14,7 +14,7 @@ use super::{check, name_hash};
 use crate::crypto::hash::{self, Hash};
 use crate::data::edition::NAMED_VALUES;
 use crate::data::entry::{Draft, NotSigned, Signer};
-use crate::encoding::{canonical, visible};
+use crate::encoding::canonical;
 
 /// The prefix of the bytes that the author signs to derive a salt.
 const SIGNATURE_TAG: &[u8] = b"cairn v1 kv salt";
@@ -56,13 +56,6 @@ impl Put {
             NAMED_VALUES.first_edition()
         );
         Err((RejectReason::EditionTooEarly, message))
-    }
-
-    /// Says that this could not become `version`, because `latest` is the latest one.
-    #[doc(hidden)]
-    pub fn conflict(&self, version: u64, latest: u64) -> String {
-        let (name, expected) = (visible::escape(&self.name), version.saturating_sub(1));
-        format!("\"{name}\" is at version {latest}, not at {expected}")
     }
 
     /// The entry that makes this the given `version`, without nonce and expiry. `author` is the id of `key`.

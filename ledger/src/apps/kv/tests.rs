@@ -11,6 +11,7 @@ use super::*;
 use crate::data::chain::Chain;
 use crate::data::entry::Draft;
 use crate::data::records::Bodies;
+use crate::engine::own_values;
 use crate::testing::*;
 use crate::verifier::verify::{self, VerifiedName};
 use RejectReason::{FieldOutOfRange, SubjectMismatch, VersionConflict};
@@ -91,72 +92,191 @@ fn shown(name: &VerifiedName) -> Vec<String> {
     name.versions.iter().map(show).collect()
 }
 
-fn erase(ledger: &mut Ledger, erasure: v1::BodyErasure) {
-    let erasure = v1::BodyErasure {
-        legal_basis: "article 47".to_owned(),
-        ..erasure
-    };
-    let draft = ledger.draft(EntryKind::BodyErasure, &[], &erasure);
-    ledger
-        .submit(ledger.compose(draft, NOTARY, &[GOVERNMENT]))
-        .unwrap();
+/// A ledger, and each of its blocks as the vectors have it.
+struct Recorded {
+    ledger: Ledger,
+    steps: Vec<Value>,
+}
+
+impl Recorded {
+    /// Adds a block with this entry. `None`: the block leaves it out.
+    fn step(&mut self, entry: v1::SignedEntry) -> Option<Result<Hash, RejectReason>> {
+        let applied = self.ledger.block(vec![entry.clone()]);
+        let rejected = applied.outcomes.first().map(v1::Outcome::rejected);
+        let outcome = rejected.map(|reason| match reason {
+            RejectReason::Unspecified => Ok(id(&entry)),
+            reason => Err(reason),
+        });
+        self.steps.push(json!({
+            "entry": hex::encode(canonical::encode(&entry)),
+            "rejected": outcome.and_then(Result::err).map(|reason| reason.short_name()),
+            "is_left_out": outcome.is_none(),
+            "height": applied.header.height,
+            "timestamp_ms": applied.header.timestamp_ms,
+            "header_hash": applied.header_hash.to_string(),
+        }));
+        outcome
+    }
+
+    fn put(
+        &mut self,
+        text: &str,
+        is_public: bool,
+        version: u64,
+        by: u8,
+    ) -> Result<Hash, RejectReason> {
+        let entry = entry(&self.ledger, &value(text, is_public), version, by);
+        self.step(entry).unwrap()
+    }
+
+    fn erase(&mut self, erasure: v1::BodyErasure) {
+        let erasure = v1::BodyErasure {
+            legal_basis: "article 47".to_owned(),
+            ..erasure
+        };
+        let draft = self.ledger.draft(EntryKind::BodyErasure, &[], &erasure);
+        let entry = self.ledger.compose(draft, NOTARY, &[GOVERNMENT]);
+        self.step(entry).unwrap().unwrap();
+    }
 }
 
 /// Five versions: public, erased with its kind, erased by its id, restricted, and public under a new key.
 fn register() -> (Ledger, Vec<Value>) {
-    let (mut ledger, mut steps) = (in_edition(8), Vec::new());
-    let mut record = |ledger: &mut Ledger, text, is_public, version, by| {
-        let entry = entry(ledger, &value(text, is_public), version, by);
-        let outcome = ledger.submit(entry.clone());
-        steps.push(json!({
-            "entry": hex::encode(canonical::encode(&entry)),
-            "rejected": outcome.err().map(|reason| reason.short_name()),
-            "height": ledger.tip().header.height,
-            "header_hash": ledger.tip().header_hash.to_string(),
-        }));
-        outcome.map(|_| id(&entry))
+    let mut made = Recorded {
+        ledger: in_edition(8),
+        steps: Vec::new(),
     };
-    assert_eq!(
-        record(&mut ledger, "valid", true, 2, HEALTH),
-        Err(VersionConflict)
-    );
-    record(&mut ledger, "valid", true, 1, HEALTH).unwrap();
-    assert_eq!(
-        record(&mut ledger, "forged", true, 2, NOTARY),
-        Err(SubjectMismatch)
-    );
-    assert_eq!(
-        record(&mut ledger, "late", true, 1, HEALTH),
-        Err(VersionConflict)
-    );
-    record(&mut ledger, "suspended", false, 2, HEALTH).unwrap();
-    let of_kind = v1::BodyErasure {
+    assert_eq!(made.put("valid", true, 2, HEALTH), Err(VersionConflict));
+    made.put("valid", true, 1, HEALTH).unwrap();
+    assert_eq!(made.put("forged", true, 2, NOTARY), Err(SubjectMismatch));
+    assert_eq!(made.put("late", true, 1, HEALTH), Err(VersionConflict));
+    made.put("suspended", false, 2, HEALTH).unwrap();
+    made.erase(v1::BodyErasure {
         kind: EntryKind::NamedValue.into(),
-        through_height: ledger.tip().header.height,
-        before_ms: ledger.now + 1,
+        through_height: made.ledger.tip().header.height,
+        before_ms: made.ledger.now + 1,
         ..Default::default()
-    };
-    erase(&mut ledger, of_kind);
-    let named = v1::BodyErasure {
-        entry_ids: record(&mut ledger, "valid", false, 3, HEALTH)
-            .unwrap()
-            .to_bytes(),
+    });
+    let entry_ids = made.put("valid", false, 3, HEALTH).unwrap().to_bytes();
+    made.erase(v1::BodyErasure {
+        entry_ids,
         ..Default::default()
-    };
-    erase(&mut ledger, named);
-    record(&mut ledger, "suspended", false, 4, HEALTH).unwrap();
+    });
+    made.put("suspended", false, 4, HEALTH).unwrap();
     let rekey = v1::AuthorRekey {
         author: public(HEALTH),
         public_key: public(NEW_KEY),
     };
-    let draft = ledger.draft(EntryKind::AuthorRekey, &public(HEALTH), &rekey);
+    let draft = made
+        .ledger
+        .draft(EntryKind::AuthorRekey, &public(HEALTH), &rekey);
+    let rekey = made.ledger.compose(draft, OFFICES[0], &OFFICES[1..3]);
+    made.step(rekey).unwrap().unwrap();
+    let of_old_key = entry(&made.ledger, &value("stolen", true), 5, HEALTH);
+    assert_eq!(made.step(of_old_key), None);
+    made.put("revoked", true, 5, NEW_KEY).unwrap();
+    (made.ledger, made.steps)
+}
+
+#[test]
+fn only_the_present_key_reads_its_authors_bodies_and_only_at_one_member_and_time() {
+    let (mut ledger, _) = register();
+    let mut proof = proof(&mut ledger, LICENCE, Bodies::Public, PAGE_VERSIONS);
+    let leaves = own_values::lacking(&proof.pages[0]);
+    let (chain_id, now) = (ledger.chain.id, ledger.now);
+    let signed =
+        |by, leaves: &[u64]| own_values::request(&chain_id, &key(by), 2, now, leaves).unwrap();
+    let answer = |ledger: &Ledger, request: &v1::BatchGetOwnBodiesRequest, member, now| {
+        let answer = own_values::answer(&chain_id, &ledger.state, request, member, now);
+        answer
+            .map(|(_, answer)| answer.bodies)
+            .map_err(|denied| denied.reason())
+    };
+    let good = signed(NEW_KEY, &leaves);
+    let bodies = answer(&ledger, &good, 2, now).unwrap();
+    own_values::add(
+        &mut proof.pages[0],
+        &leaves.iter().copied().zip(bodies).collect(),
+    );
+    let name = verify::kv(&ledger.chain, &proof).unwrap();
+    assert_eq!(
+        shown(&name).join(" "),
+        "valid erased erased suspended revoked"
+    );
+
+    assert_eq!(answer(&ledger, &good, 3, now), Ok(Vec::new()));
+    assert_eq!(
+        answer(&ledger, &good, 2, now + 300_001),
+        Err("MESSAGE_TIME_WRONG")
+    );
+    let changes: [fn(&mut v1::BatchGetOwnBodiesRequest); 4] = [
+        |request| request.member = 3,
+        |request| request.at_ms += 1,
+        |request| request.leaf_indexes.truncate(1),
+        |request| request.public_key = public(NOTARY),
+    ];
+    for change in changes {
+        let mut request = good.clone();
+        change(&mut request);
+        assert_eq!(
+            answer(&ledger, &request, request.member, now),
+            Err("MESSAGE_INVALID")
+        );
+    }
+    let other_kind = ledger.compose(ledger.evidence_draft(1), NEW_KEY, &[]);
+    let other_kind = ledger.submit(other_kind).unwrap();
+    for (request, reason) in [
+        (signed(HEALTH, &leaves), "SIGNER_UNKNOWN"),
+        (signed(STRANGER, &leaves), "SIGNER_UNKNOWN"),
+        (signed(NOTARY, &leaves), "SENDER_NOT_INVOLVED"),
+        (signed(NEW_KEY, &[other_kind]), "SENDER_NOT_INVOLVED"),
+    ] {
+        assert_eq!(answer(&ledger, &request, 2, now), Err(reason));
+    }
+    let revoke = v1::AuthorRevoke {
+        author: public(HEALTH),
+    };
+    let draft = ledger.draft(EntryKind::AuthorRevoke, &revoke.author, &revoke);
     ledger
         .submit(ledger.compose(draft, OFFICES[0], &OFFICES[1..3]))
         .unwrap();
-    let of_old_key = entry(&ledger, &value("stolen", true), 5, HEALTH);
-    assert!(ledger.block(vec![of_old_key]).outcomes.is_empty());
-    record(&mut ledger, "revoked", true, 5, NEW_KEY).unwrap();
-    (ledger, steps)
+    assert_eq!(answer(&ledger, &good, 2, now), Err("SIGNER_UNKNOWN"));
+}
+
+#[test]
+fn a_batch_proves_only_the_latest_versions_of_the_names_that_were_asked_for() {
+    let (mut ledger, _) = register();
+    let older =
+        proof(&mut ledger, LICENCE, Bodies::Public, PAGE_VERSIONS).pages[0].versions[4].clone();
+    let checkpoint = ledger.checkpoint(&[0, 1, 2]);
+    let names = ["licence/18", LICENCE].map(|name| name_hash(&public(HEALTH), name));
+    let good = source(&ledger, &checkpoint, Bodies::Public, |source| {
+        let proofs = names
+            .iter()
+            .map(|name| (source.prove)(&latest_key(name)).unwrap());
+        let proofs = proofs.collect();
+        source.values(proofs).unwrap()
+    });
+    let certified = verify::kv(
+        &ledger.chain,
+        &source(&ledger, &checkpoint, Bodies::Public, |source| {
+            source.proof(public(HEALTH), LICENCE.to_owned(), 1).unwrap()
+        }),
+    )
+    .unwrap();
+    let verified = |answer: &v1::BatchGetValuesResponse| {
+        verify::latest_values(&ledger.chain, &certified.checkpoint, &names, answer)
+    };
+    assert_eq!(
+        verified(&good).unwrap(),
+        [None, certified.latest().cloned()]
+    );
+    let mut lies = [(); 4].map(|()| good.clone());
+    lies[0].proofs.clear();
+    lies[1].proofs[1] = good.proofs[0].clone();
+    lies[2].page.as_mut().unwrap().versions = vec![older];
+    lies[3].page.as_mut().unwrap().versions.clear();
+    assert_eq!(lies.map(|lie| verified(&lie).is_err()), [true; 4]);
 }
 
 #[test]

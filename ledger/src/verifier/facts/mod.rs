@@ -5,14 +5,19 @@
 //!
 //! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
 //! - A lottery: [`lottery()`]. An applicant: [`crate::lottery::facts`], and [`PrizeFacts`] for the prize.
+//! - A register: whether an entry's value still holds (`ValueStanding`), and an author's [`Listing`].
 //! - What a proof does not show: [`not_shown`].
 
 mod code;
 mod lottery;
 pub mod not_shown;
+mod register;
 mod release;
 
 pub use code::{CodeFacts, EffectiveStatus, SetBy};
 pub use lottery::{PrizeFacts, lottery};
 pub use not_shown::NotShown;
+#[doc(hidden)]
+pub use register::{AUTHOR_REVOKED, ValueStanding};
+pub use register::{Listing, RestsOn};
 pub use release::ReleaseFacts;

@@ -2,6 +2,9 @@
 
 use std::fmt;
 
+use cairn_proto::v1::EntryKind;
+
+use super::ValueStanding;
 use crate::apps::health_codes::code;
 use crate::apps::lottery::caveat::Caveat;
 use crate::apps::lottery::facts::{ApplicantFacts, LotteryFacts};
@@ -30,6 +33,9 @@ pub enum NotShown {
     Value,
     /// The versions under a name before those in the proof.
     EarlierVersions,
+    /// That the value in an entry is still the latest one of its name.
+    #[doc(hidden)]
+    LaterVersions,
     /// When a health code was renewed, and whether it had expired before.
     Renewals,
     /// Something about a lottery.
@@ -49,6 +55,7 @@ impl NotShown {
             NotShown::RowOwner => "row-owner",
             NotShown::Value => "value",
             NotShown::EarlierVersions => "earlier-versions",
+            NotShown::LaterVersions => "later-versions",
             NotShown::Renewals => "renewals",
             NotShown::Lottery(caveat) => caveat.key(),
         }
@@ -74,6 +81,9 @@ impl fmt::Display for NotShown {
             NotShown::RowOwner => "whose row it is",
             NotShown::Value => "the values that are withheld or erased",
             NotShown::EarlierVersions => "the values of earlier versions",
+            NotShown::LaterVersions => {
+                "that this value still holds: a later version, such as a revocation, may have replaced it"
+            }
             NotShown::Renewals => {
                 "that the code was valid throughout a state: it may have expired, and have been renewed later"
             }
@@ -93,8 +103,16 @@ pub fn of_checkpoint() -> Vec<NotShown> {
 }
 
 /// What the receipt of an entry does not show.
+#[deprecated(note = "use `of_receipt`: a value under a name may have been replaced")]
 pub fn of_entry(has_body: bool) -> Vec<NotShown> {
-    and((!has_body).then_some(NotShown::Body))
+    of_receipt(EntryKind::Unspecified, has_body)
+}
+
+/// What the receipt of an entry of this kind does not show.
+pub fn of_receipt(kind: EntryKind, has_body: bool) -> Vec<NotShown> {
+    let later = ValueStanding::of(kind, 0, None).map(|_| NotShown::LaterVersions);
+    let others = and((!has_body).then_some(NotShown::Body));
+    later.into_iter().chain(others).collect()
 }
 
 /// What the proof of a value does not show. For a lottery's state, use [`of_lottery`].

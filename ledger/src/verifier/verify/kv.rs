@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, Visibility};
 use prost::Message;
 
 use super::{VerifyError, certified, check_body};
+use crate::apps::kv::decide::Latest;
 use crate::apps::kv::{check_name, latest_key, link, name_hash};
 use crate::crypto::hash::{self, Hash};
 use crate::data::admission;
@@ -27,6 +28,8 @@ pub struct VerifiedName {
     pub author: Bytes,
     /// The author's name. `None`: no author has this id.
     pub author_name: Option<String>,
+    /// Whether the author's key is revoked.
+    pub author_revoked: bool,
     /// The name.
     pub name: String,
     /// Consecutive versions; the last one is the latest. Empty: the name has none.
@@ -60,6 +63,24 @@ pub struct Version {
     pub is_public: bool,
     /// Its value, or why the proof lacks it.
     pub content: Content,
+    /// The name in its body. Empty unless the value is present.
+    #[doc(hidden)]
+    pub name: String,
+}
+
+impl Version {
+    /// What decides a write after it.
+    #[doc(hidden)]
+    pub fn as_latest(&self) -> Latest<'_> {
+        Latest {
+            version: self.state.version,
+            commitment: &self.state.commitment,
+            signed_by: &self.signed_by,
+            is_public: self.is_public,
+            is_erased: matches!(self.content, Content::Erased(_)),
+            value: self.content.value().map(|value| &value[..]),
+        }
+    }
 }
 
 /// What a proof shows of a version's value.
@@ -141,11 +162,34 @@ pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyErro
     versions.reverse();
     Ok(VerifiedName {
         author: proof.author.clone(),
+        author_revoked: (author.as_ref()).is_some_and(|author| author.public_key.is_empty()),
         author_name: author.map(|author| author.name),
         name: proof.name.clone(),
         versions,
         checkpoint,
     })
+}
+
+/// Verifies an answer of `BatchGetValues` under the certified checkpoint of its page. Returns the latest version of
+/// each of the first names, and of one at least.
+pub fn latest_values(
+    chain: &Chain,
+    checkpoint: &CertifiedCheckpoint,
+    name_hashes: &[Hash],
+    answer: &v1::BatchGetValuesResponse,
+) -> Result<Vec<Option<Version>>, VerifyError> {
+    let page = answer.page.as_ref().ok_or(VerifyError::Missing("page"))?;
+    let has_proofs = (1..=name_hashes.len()).contains(&answer.proofs.len());
+    require(has_proofs, "proof for the first names")?;
+    let mut versions = page.versions.iter();
+    let latest = |(subject, proof)| {
+        let Some(state) = proven(checkpoint, &latest_key(subject), Some(proof))? else {
+            return Ok(None);
+        };
+        let given = versions.next().ok_or(VerifyError::Missing("version"))?;
+        version(chain, checkpoint, subject, page, given, state).map(Some)
+    };
+    name_hashes.iter().zip(&answer.proofs).map(latest).collect()
 }
 
 fn version(
@@ -174,6 +218,7 @@ fn version(
     require(entry.signatures.len() == 1, "use for an approval")?;
     admission::verify_signatures(&chain.id, &entry.envelope, &entry.signatures)?;
     let is_public = envelope.visibility() == Visibility::Public;
+    let mut name = String::new();
     let content = if entry.body.is_empty() {
         require(!is_public, "value of a public version")?;
         let named = map_key(ERASED_NAMESPACE, &id.0);
@@ -192,9 +237,11 @@ fn version(
     } else {
         require(given.erased.is_none(), "use for an erasure")?;
         check_body(&envelope, &entry.body)?;
-        let body = v1::NamedValue::decode(entry.body).map_err(|_| VerifyError::Body)?;
+        let body = canonical::decode::<v1::NamedValue>(&entry.body);
+        let body = body.map_err(|_| VerifyError::Body)?;
         // So the signature shows the order of the values, whatever the members have certified.
         require(body.version == state.version, "body of this version")?;
+        name = body.name;
         Content::Present(body.value)
     };
     Ok(Version {
@@ -202,6 +249,7 @@ fn version(
         signed_by: envelope.author,
         is_public,
         content,
+        name,
     })
 }
 

@@ -9,6 +9,8 @@
 mod kv;
 mod steps;
 
+#[doc(hidden)]
+pub use kv::latest_values;
 pub use kv::{Content, VerifiedName, Version, kv};
 pub use steps::{Step, steps};
 

@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -85,6 +85,8 @@ struct State {
     end: CancellationToken,
     /// The authenticated caller, if known.
     caller: OnceLock<String>,
+    /// Whether it uses TLS, or comes from this machine.
+    is_private: AtomicBool,
 }
 
 impl Connection {
@@ -115,6 +117,7 @@ impl Connection {
             used: AtomicU64::new(0),
             end: CancellationToken::new(),
             caller: OnceLock::new(),
+            is_private: AtomicBool::new(false),
         };
         Self(Arc::new(state), None, None)
     }
@@ -149,6 +152,16 @@ impl Connection {
     /// The name of the caller, from the certificate or the operating system.
     pub fn caller(&self) -> &str {
         self.0.caller.get().map_or("somebody", String::as_str)
+    }
+
+    /// Says whether it uses TLS, or comes from this machine.
+    pub fn set_private(&self, is_private: bool) {
+        self.0.is_private.store(is_private, Ordering::Relaxed);
+    }
+
+    /// Whether nobody on the network can read it.
+    pub fn is_private(&self) -> bool {
+        self.0.is_private.load(Ordering::Relaxed)
     }
 
     /// The limits shared by all calls from the client's address.

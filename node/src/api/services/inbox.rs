@@ -50,7 +50,7 @@ fn required<T>(field: &str, value: Option<T>) -> Result<T, Status> {
     value.ok_or_else(|| invalid(field, "is missing"))
 }
 
-fn status(failure: InboxFailure) -> Status {
+pub(super) fn status(failure: InboxFailure) -> Status {
     let (code, reason) = match &failure {
         InboxFailure::NotReady => (Code::Unavailable, reason::NO_CERTIFIED_VIEW),
         InboxFailure::Denied(Denied::State(error)) => return errors::unreadable(error),

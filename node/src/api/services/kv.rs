@@ -1,18 +1,29 @@
-//! `KvService`: the values under names, with proofs. Restricted ones are shown as the bodies of entries are.
+//! `KvService`: the values under names, with proofs. Restricted ones are shown as the bodies of entries are, and to
+//! their own author.
 
+use std::fmt;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use cairn_ledger::apply::Bodies;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kv::prove::{PAGE_VERSIONS, Source, next_version};
 use cairn_ledger::kv::{check_name, latest_key, name_hash};
+use cairn_ledger::own_values;
 use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_server::KvService;
 use tonic::{Code, Request, Response, Status};
 
 use super::disk_reads::answer;
+use super::inbox;
+use super::ledger::check_size_reached;
 use super::reader::{Reader, hash};
-use crate::api::audit_log::RestrictedAccess;
+use crate::api::audit_log::{AuditLog, RestrictedAccess};
 use crate::api::errors::{self, Failure, invalid, reason};
+use crate::api::limits::connections::Connection;
 use crate::backend::Backend;
+use crate::inbox::InboxFailure;
 
 /// Names in one batch: a thousand proofs are about 1 MB.
 pub(super) const MAX_NAMES: usize = 1_000;
@@ -21,6 +32,40 @@ pub(super) const MAX_NAMES: usize = 1_000;
 pub struct KvApi {
     pub backend: Backend,
     pub restricted: RestrictedAccess,
+    /// For authors who read their own values, on any listener.
+    pub audit_log: Arc<AuditLog>,
+    pub chain_id: Hash,
+    /// The number of this node's member.
+    pub member: u64,
+}
+
+fn check_length<T>(field: &str, items: &[T]) -> Result<(), Status> {
+    let too_many = || invalid(field, format!("must have at most {MAX_NAMES} items"));
+    (items.len() <= MAX_NAMES)
+        .then_some(())
+        .ok_or_else(too_many)
+}
+
+/// Where the map has the latest versions of these names.
+fn latest_keys(name_hashes: &[Bytes]) -> Result<Vec<Hash>, Status> {
+    check_length("name_hashes", name_hashes)?;
+    let key = |name: &Bytes| Ok(latest_key(&hash("name_hashes", name)?));
+    name_hashes.iter().map(key).collect()
+}
+
+fn with_source<T>(
+    reader: &Reader,
+    bodies: Bodies,
+    read: impl FnOnce(Source<'_>) -> Result<T, StateError>,
+) -> Result<T, Status> {
+    let source = Source {
+        state: &*reader.view,
+        prove: &|key| reader.view.prove(key),
+        checkpoint: reader.checkpoint(),
+        epoch_changes: reader.epoch_changes()?,
+        bodies,
+    };
+    read(source).map_err(errors::state)
 }
 
 impl KvApi {
@@ -38,17 +83,7 @@ impl KvApi {
         self.restricted
             .read(request, format_args!("the values under {key}"))?;
         let (reader, bodies) = (Reader::newest(&self.backend)?, self.restricted.bodies());
-        answer(move || {
-            let source = Source {
-                state: &*reader.view,
-                prove: &|key| reader.view.prove(key),
-                checkpoint: reader.checkpoint(),
-                epoch_changes: reader.epoch_changes()?,
-                bodies,
-            };
-            read(source, &key).map_err(errors::state)
-        })
-        .await
+        answer(move || with_source(&reader, bodies, |source| read(source, &key))).await
     }
 }
 
@@ -113,15 +148,7 @@ impl KvService for KvApi {
         &self,
         request: Request<v1::BatchGetVersionsRequest>,
     ) -> Result<Response<v1::BatchGetVersionsResponse>, Status> {
-        let names = request.into_inner().name_hashes;
-        if names.len() > MAX_NAMES {
-            let detail = format!("must have at most {MAX_NAMES} items");
-            return Err(invalid("name_hashes", detail));
-        }
-        let keys = names
-            .iter()
-            .map(|it| Ok(latest_key(&hash("name_hashes", it)?)));
-        let keys = keys.collect::<Result<Vec<Hash>, Status>>()?;
+        let keys = latest_keys(&request.get_ref().name_hashes)?;
         let reader = Reader::newest(&self.backend)?;
         answer(move || {
             Ok(v1::BatchGetVersionsResponse {
@@ -130,5 +157,53 @@ impl KvService for KvApi {
             })
         })
         .await
+    }
+
+    async fn batch_get_values(
+        &self,
+        request: Request<v1::BatchGetValuesRequest>,
+    ) -> Result<Response<v1::BatchGetValuesResponse>, Status> {
+        let names = &request.get_ref().name_hashes;
+        let keys = latest_keys(names)?;
+        let named = fmt::from_fn(|f| {
+            (names.iter()).try_for_each(|name| write!(f, " {}", hex::encode(name)))
+        });
+        self.restricted
+            .read(&request, format!("the latest values under{named}"))?;
+        let (reader, bodies) = (Reader::newest(&self.backend)?, self.restricted.bodies());
+        answer(move || {
+            let proofs = reader.map_proofs(&keys)?;
+            with_source(&reader, bodies, |source| source.values(proofs))
+        })
+        .await
+    }
+
+    async fn batch_get_own_bodies(
+        &self,
+        request: Request<v1::BatchGetOwnBodiesRequest>,
+    ) -> Result<Response<v1::BatchGetOwnBodiesResponse>, Status> {
+        if !Connection::of(&request)?.is_private() {
+            let message = "restricted values are sent only over TLS, or on the node's own machine; ask a node \
+                           whose address begins with https://";
+            return Err(Failure::new(Code::PermissionDenied, reason::TLS_REQUIRED, message).into());
+        }
+        let request = request.into_inner();
+        let leaves = request.leaf_indexes.clone();
+        check_length("leaf_indexes", &leaves)?;
+        let reader = Reader::newest(&self.backend)?;
+        let last = leaves.iter().max();
+        check_size_reached(&reader, last.map_or(0, |last| last.saturating_add(1)))?;
+        let (chain_id, member, now_ms) = (self.chain_id, self.member, self.backend.now_ms());
+        let read = answer(move || {
+            own_values::answer(&chain_id, &*reader.view, &request, member, now_ms)
+                .map_err(|denied| inbox::status(InboxFailure::Denied(denied)))
+        });
+        let (author, answer) = read.await?.into_inner();
+        if !answer.bodies.is_empty() {
+            let who = format!("the author {}", hex::encode(author));
+            let read = &leaves[..answer.bodies.len()];
+            (self.audit_log).record(&who, format_args!("its own entries {read:?}"))?;
+        }
+        Ok(Response::new(answer))
     }
 }

@@ -194,6 +194,14 @@ const BOUNDS: &[(&str, Bound)] = &[
         "BatchGetVersionsResponse.proofs",
         Bytes(kv::MAX_NAMES * (SIBLINGS + KV_STATE)),
     ),
+    (
+        "BatchGetValuesResponse.proofs",
+        Bytes(2 * PAGE_BYTES + SIBLINGS + KV_STATE + kv::MAX_NAMES * HEAD),
+    ),
+    (
+        "BatchGetOwnBodiesResponse.bodies",
+        Bytes(PAGE_BYTES + MAX_VALUE + SHORT + kv::MAX_NAMES * HEAD),
+    ),
     ("ActRange.acts", Times(code::MAX_ACTS as usize)),
     ("ActRange.before", Bytes(PATH)),
     ("ActRange.after", Bytes(PATH)),

@@ -42,6 +42,14 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("audit code", "out", Never),
     ("kv get", "out", Never),
     ("kv history", "out", Never),
+    ("kv link", "png", Never),
+    ("kv link", "svg", Never),
+    // `kv put` and others.
+    ("kv get", "key", Requires(&["read-own"])),
+    ("kv history", "key", Requires(&["read-own"])),
+    // None. Restricted values are shown only if the command line asks for them.
+    ("kv get", "read-own", Never),
+    ("kv history", "read-own", Never),
     // `evidence record`, `code order` and `entry draft`. They would choose what is recorded, or who reads it.
     ("kv put", "confirm-lines", Never),
     ("kv put", "file", Never),

@@ -2,7 +2,8 @@
 //! proven to be complete.
 //!
 //! - Entries: [`search`] finds them, with a `filter`, a `scan` of the blocks and the names of their `signers`.
-//!   [`export`] writes them as CSV. [`authors`] lists who may sign.
+//!   [`export`] writes them as CSV. [`authors`] lists who may sign, and `namesakes` finds
+//!   the author of a register among them.
 //! - Health codes: an authority's [`acts`], its [`orders`] and [`spikes`]; a code's [`history`] and its `renewals`.
 //! - The rules: [`replay`], with erased `bodies` from a folder.
 //! - For others: [`report`] is printable; [`grpc_json`] reads what grpcurl prints.
@@ -14,6 +15,8 @@ pub mod export;
 mod filter;
 pub mod grpc_json;
 pub mod history;
+#[doc(hidden)]
+pub mod namesakes;
 pub mod orders;
 #[doc(hidden)]
 pub mod renewals;

@@ -113,7 +113,7 @@ pub fn verify(
         }
         let sequence = after.sequence - 1;
         let replaced = earlier.next().ok_or(HistoryError::Missing(sequence))?;
-        if after.previous != link(replaced).0[..] {
+        if ![0, 32].contains(&replaced.blind.len()) || after.previous != link(replaced).0[..] {
             return Err(HistoryError::Unlinked(sequence));
         }
         let state = canonical::decode::<v1::CodeState>(&replaced.state);

@@ -152,7 +152,13 @@ impl<'a> Facts<'a> {
             epochs.complete(&mut page.epoch_changes, page.checkpoint.as_ref());
         }
         let verified = verify::kv(self.chain, &given).map_err(|error| unreadable(&error))?;
-        Ok(proof::name(&verified))
+        let mut facts = proof::name(&verified);
+        if let (None, Some(view)) = (&verified.author_name, self.backend.view()) {
+            let key = map::message::<v1::AuthorKey>(&*view, signers::KEY_NAMESPACE, &given.author);
+            let key = key.map_err(|error| unreadable(&error))?;
+            facts["author_of_key"] = key.map(|key| hex::encode(key.author)).into();
+        }
+        Ok(facts)
     }
 
     /// Adds whether the author is an issuing authority, which an empty list of acts does not show.

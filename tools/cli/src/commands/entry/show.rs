@@ -6,7 +6,7 @@ use bytes::Bytes;
 use cairn_client::authors::{self, Names};
 use cairn_client::session::{EntryKey, Session, rejected};
 use cairn_client::submit::reject_reason;
-use cairn_client::{entries, file, json};
+use cairn_client::{entries, json};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_office::missing::Missing;
 use cairn_proto::v1;
@@ -14,9 +14,9 @@ use serde::Serialize;
 
 use crate::certificate::Certificate;
 use crate::exit::{self, Failure};
-use crate::fields;
 use crate::global::Global;
 use crate::output::{self, WithFacts, count, line, timestamp};
+use crate::{fields, result_file};
 
 /// A verified entry, as it is printed.
 #[derive(Debug, Serialize)]
@@ -184,7 +184,11 @@ pub async fn get(
         Some(Missing::of(session, &verified.id, &verified.envelope).await?)
     };
     if let Some(path) = body_out {
-        write_body(path, missing, &signed.body)?;
+        if let Some(missing) = missing {
+            return Err(missing.into());
+        }
+        let is_public = verified.envelope.visibility() == v1::Visibility::Public;
+        result_file::write(path, &signed.body, !is_public)?;
     }
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
     let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
@@ -200,15 +204,4 @@ pub async fn get(
     let view = WithFacts::new(view, json::proof::entry(&verified, &signed.body));
     output::print(global, &view, |view| view.table());
     Ok(())
-}
-
-#[expect(
-    clippy::disallowed_methods,
-    reason = "a result, which does not depend on the old content"
-)]
-fn write_body(path: &Path, missing: Option<Missing>, body: &[u8]) -> Result<(), Failure> {
-    if let Some(missing) = missing {
-        return Err(missing.into());
-    }
-    file::write(path, body)
 }

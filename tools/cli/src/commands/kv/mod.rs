@@ -1,7 +1,9 @@
 //! `cairn kv`: an author's own register. `put` writes values under names, and `read` proves them.
 
+mod link;
 mod put;
 mod read;
+mod whose;
 
 use clap::Subcommand;
 
@@ -25,17 +27,26 @@ Examples:
     Put(put::Args),
     /// Prove the latest value under a name, or that there is none (exit code 3)
     #[command(after_help = "\
-Only a node's auditor listener shows restricted values. Elsewhere they are proven to be withheld or erased.
+Restricted values are shown to their author with --read-own, and on a node's auditor listener. Otherwise they are
+proven to be withheld or erased. An answer of any age is shown, unless --max-age is given.
 
 Examples:
-  cairn kv get licence/17 --author \"Licensing Office\" --out latest.proof
-  cairn kv get batch/2041 --author 3b6a…29 --value-out result.json")]
+  cairn kv get licence/17 --author \"Licensing Office\" --max-age 30 --out latest.proof
+  cairn kv get batch/2041 --read-own --key laboratory.key --value-out result.json")]
     Get(read::Get),
     /// Show all versions under a name, with a proof that none is missing
     #[command(
         after_help = "Example:\n  cairn kv history licence/17 --author \"Licensing Office\" --out history.proof"
     )]
     History(read::Name),
+    /// Write the link or QR code with which anybody sees a name's present value on the page
+    #[command(after_help = "\
+The link names the ledger and the author's id, so it outlasts a change of key. For the links of all names, use
+cairn kv list --page.
+
+Example:
+  cairn kv link licence/17 --author \"Licensing Office\" --page https://notary.example:7401 --png licence-17.png")]
+    Link(link::Args),
 }
 
 /// Runs a command.
@@ -44,5 +55,6 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Put(args) => args.run(global).await,
         Command::Get(get) => get.run(global).await,
         Command::History(name) => name.history(global).await,
+        Command::Link(args) => args.run(global).await,
     }
 }

@@ -2,29 +2,29 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::author_search::AuthorKey;
-use cairn_client::kv::{self, Content, Proven, VerifiedName, Version};
+use cairn_client::kv::{self, Proven, ReadOptions, VerifiedName, Version};
 use cairn_client::session::{self, Session};
-use cairn_client::{file, system};
-use cairn_proto::v1::Role;
+use cairn_client::system;
+use cairn_ledger::entry::Signer;
 use clap::Args;
 
+use super::whose::{Whose, never_absent};
 use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, ledger_time, line};
-use crate::versions::{absence, author, row, value};
+use crate::result_file;
+use crate::versions::{absence, author, revocation, row, value};
 
 /// A name of an author.
 #[derive(Debug, Args)]
 pub struct Name {
     /// The name
     name: String,
-    /// Whose name it is: an author's id, key or registered name
-    #[arg(long, value_name = "AUTHOR")]
-    author: AuthorKey,
+    #[command(flatten)]
+    whose: Whose,
     /// Write the proof file, which cairn proof verify checks offline
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -35,91 +35,112 @@ pub struct Name {
 pub struct Get {
     #[command(flatten)]
     name: Name,
-    /// Write the value to this file, byte for byte; fails if it is withheld or erased
+    /// Write the value to this file, byte for byte, or print it alone with -; fails if it is withheld or erased
     #[arg(long, value_name = "FILE")]
     value_out: Option<PathBuf>,
+}
+
+/// What a command prints.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Shown {
+    Latest,
+    History,
+    /// Only warnings, because the value itself follows.
+    Warnings,
 }
 
 impl Get {
     /// Prints the latest version.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
-        let name = self.name.show(global, false).await?;
-        match (&self.value_out, name.latest()) {
-            (Some(path), Some(latest)) => write_value(path, &latest.content),
-            _ => Ok(()),
+        let is_printed = self.value_out.as_deref() == Some(Path::new("-"));
+        let shown = if is_printed {
+            Shown::Warnings
+        } else {
+            Shown::Latest
+        };
+        let name = self.name.show(global, shown).await?;
+        let (Some(path), Some(latest)) = (&self.value_out, name.latest()) else {
+            return Ok(());
+        };
+        let bytes = latest.content.value().ok_or_else(|| {
+            let (file, why) = (path.display(), value(&latest.content));
+            Failure::Failed(format!(
+                "{file} was not written, because the value is {why}"
+            ))
+        })?;
+        if is_printed {
+            output::bytes(bytes);
+            return Ok(());
         }
+        result_file::write(path, bytes, !latest.is_public)
     }
-}
-
-fn write_value(path: &Path, content: &Content) -> Result<(), Failure> {
-    let missing = || {
-        Failure::Failed(format!(
-            "{} was not written, because the value is {}",
-            path.display(),
-            value(content)
-        ))
-    };
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "a result, which does not depend on the old content"
-    )]
-    file::write(path, content.value().ok_or_else(missing)?)
 }
 
 impl Name {
     /// Prints all versions.
     pub async fn history(self, global: &Global) -> Result<(), Failure> {
-        self.show(global, true).await.map(drop)
+        self.show(global, Shown::History).await.map(drop)
     }
 
     /// Fails after it has printed the proven absence.
-    async fn show(&self, global: &Global, is_history: bool) -> Result<VerifiedName, Failure> {
-        // Exit code 3 is for the proven absence alone, and not for a mistyped author or a node's word.
-        let proved = self.prove(global, is_history).await;
-        let (session, proven) = proved.map_err(|failure| match failure.kind() {
-            Failure::NotFound(_) => Failure::Failed(format!("{failure}; so the value is unknown")),
-            _ => failure,
-        })?;
+    async fn show(&self, global: &Global, shown: Shown) -> Result<VerifiedName, Failure> {
+        let proved = self.prove(global, shown == Shown::History).await;
+        let (session, proven) = proved.map_err(never_absent)?;
         let (mut facts, name) = (proven.facts(&session), proven.name);
         let as_of_ms = name.checkpoint.latest_as_of_ms();
+        self.whose.check_age(as_of_ms)?;
         let age = system::now_ms().saturating_sub(as_of_ms) as f64 / 1000.0;
         facts["age_seconds"] = age.into();
         if let Some(out) = &self.out {
             proof::write(out, proven.file)?;
             facts["file"] = out.display().to_string().into();
         }
-        output::print(global, &facts, |_| {
-            let mut lines = vec![line("name", &name.name), line("author", author(&name))];
-            match (name.latest(), is_history) {
-                (None, _) => lines.push(line("value", "none: its absence is proven")),
-                (Some(latest), false) => lines.extend(table(latest)),
-                (Some(_), true) => {
-                    lines.extend(name.versions.iter().map(row));
-                    lines.push(line(
-                        "complete",
-                        "yes: each version names the one before it",
-                    ));
-                }
-            }
-            lines.push(line("age", format!("{age:.1} s")));
-            lines.extend(as_of(as_of_ms, OTHER_NODE));
-            lines.extend(Certificate::of(&name.checkpoint).summary());
-            lines.extend(self.out.as_ref().map(|out| line("proof", out.display())));
-            lines
-        });
+        if shown == Shown::Warnings {
+            revocation(&name)
+                .inspect(|(_, warning)| output::note(format_args!("warning: {warning}")));
+            output::note_age("this value is", as_of_ms);
+        } else {
+            output::print(global, &facts, |_| self.table(&name, shown, age));
+        }
         match name.latest() {
             Some(_) => Ok(name),
             None => Err(Failure::NotFound(absence(&name)).as_of(&name.checkpoint)),
         }
     }
 
+    fn table(&self, name: &VerifiedName, shown: Shown, age: f64) -> Vec<(String, String)> {
+        // Whatever puts the value in doubt comes before it.
+        let mut lines = Vec::from_iter(as_of(name.checkpoint.latest_as_of_ms(), OTHER_NODE));
+        lines.extend(revocation(name));
+        lines.extend([line("name", &name.name), line("author", author(name))]);
+        match name.latest() {
+            None => lines.push(line(
+                "value",
+                "none: its absence is proven, for this exact spelling",
+            )),
+            Some(latest) if shown == Shown::History => {
+                lines.push(line("latest value", value(&latest.content)));
+                lines.extend(name.versions.iter().map(row));
+                let complete = "yes: each version names the one before it";
+                lines.push(line("complete", complete));
+            }
+            Some(latest) => lines.extend(table(latest)),
+        }
+        lines.push(line("age", format!("{age:.1} s")));
+        lines.extend(Certificate::of(&name.checkpoint).summary());
+        lines.extend(self.out.as_ref().map(|out| line("proof", out.display())));
+        lines
+    }
+
     async fn prove(&self, global: &Global, is_history: bool) -> Result<(Session, Proven), Failure> {
+        let key = self.whose.own_key()?;
         let session = session::connect(&global.settings()?).await?;
-        let author = self.author.id(&session, Role::Unspecified).await?;
-        let proven = match is_history {
-            true => kv::history(&session, &author, &self.name).await?,
-            false => kv::get(&session, &author, &self.name).await?,
-        };
+        let mut options = ReadOptions::default();
+        options.with_history = is_history;
+        options.own_key = key.as_ref().map(|key| key as &dyn Signer);
+        let author = self.whose.author(global, &session, options.own_key).await?;
+        options.since_ms = self.whose.since_ms();
+        let proven = kv::read(&session, &author, &self.name, options).await?;
         Ok((session, proven))
     }
 }
@@ -134,7 +155,7 @@ fn table(version: &Version) -> Vec<(String, String)> {
             if version.is_public {
                 "everybody"
             } else {
-                "auditors and operators"
+                "its author, auditors and operators"
             },
         ),
         line("commitment", hex::encode(&state.commitment)),

@@ -161,7 +161,8 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
         "the signers below signed it, and it was not changed since".to_owned(),
     ];
     proven.extend(included_body.map(|_| "the body in this file was signed".to_owned()));
-    let not_shown = not_shown::of_entry(body.len() as u64 == verified.envelope.body_len);
+    let has_body = body.len() as u64 == verified.envelope.body_len;
+    let not_shown = not_shown::of_receipt(verified.envelope.kind(), has_body);
     let facts = proof::entry(&verified, body);
     Ok(Explanation {
         entry: Some(EntryView::of(&Names::of(chain, &[])?, &verified, body)),
@@ -262,7 +263,8 @@ pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
         || versions::absence(&name),
         |latest| versions::presence(&name, latest),
     );
-    let mut proven = vec![format!("as of {as_of}, {said}")];
+    let mut proven = Vec::from_iter(versions::revocation(&name).map(|(_, warning)| warning));
+    proven.push(format!("as of {as_of}, {said}"));
     proven.extend(
         name.versions
             .iter()

@@ -259,12 +259,24 @@ pub async fn applicant(
 /// Writes a proof file. Returns its size.
 pub fn write(path: &Path, file: v1::ProofFile) -> Result<usize, Failure> {
     let bytes = verify::write_file(&file);
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "a result, which does not depend on the old content"
-    )]
-    file::write(path, &bytes)?;
+    crate::result_file::write(path, &bytes, has_restricted_body(&file))?;
     Ok(bytes.len())
+}
+
+fn has_restricted_body(file: &v1::ProofFile) -> bool {
+    let pages = file.kv.iter().flat_map(|proof| &proof.pages);
+    let entries = pages
+        .flat_map(|page| &page.versions)
+        .flat_map(|version| &version.entry);
+    let of_receipt = (file.receipt.iter()).map(|receipt| (&receipt.envelope, &file.body));
+    let mut bodies = entries
+        .map(|entry| (&entry.envelope, &entry.body))
+        .chain(of_receipt);
+    bodies.any(|(envelope, body)| {
+        let envelope = cairn_ledger::canonical::decode::<v1::Envelope>(envelope);
+        !body.is_empty()
+            && envelope.is_ok_and(|envelope| envelope.visibility() != v1::Visibility::Public)
+    })
 }
 
 impl Verify {

@@ -134,4 +134,6 @@ service! {
     get_value: GetValueRequest => v1::GetValueResponse,
     list_versions: ListVersionsRequest => v1::ListVersionsResponse,
     batch_get_versions: BatchGetVersionsRequest => v1::BatchGetVersionsResponse,
+    batch_get_values: BatchGetValuesRequest => v1::BatchGetValuesResponse,
+    batch_get_own_bodies: BatchGetOwnBodiesRequest => v1::BatchGetOwnBodiesResponse,
 }

@@ -1,11 +1,14 @@
 //! The honest answers of `KvService`. The first page has two versions, so that short histories have several.
 
+use cairn_client::system::now_ms;
+use cairn_ledger::inbox_access::Denied;
 use cairn_ledger::kv::prove::{Source, next_version};
 use cairn_ledger::kv::{NAMESPACE, name_hash};
-use cairn_ledger::map;
+use cairn_ledger::{map, own_values};
 use cairn_proto::v1;
+use tonic::Code;
 
-use super::node::{Answer, Backend, hash_of};
+use super::node::{Answer, Backend, error, hash_of};
 
 impl Backend {
     fn with_source<T>(&self, read: impl FnOnce(Source<'_>) -> T) -> T {
@@ -53,5 +56,28 @@ impl Backend {
             proofs: request.name_hashes.iter().map(prove).collect(),
             checkpoint: Some(self.ledger.checkpoint()),
         })
+    }
+
+    pub fn batch_get_values(
+        &self,
+        request: v1::BatchGetValuesRequest,
+    ) -> Answer<v1::BatchGetValuesResponse> {
+        // Like a node whose values are long.
+        let name_hashes = request.name_hashes.into_iter().take(300).collect();
+        let states = self.batch_get_versions(v1::BatchGetVersionsRequest { name_hashes })?;
+        Ok(self
+            .with_source(|source| source.values(states.proofs))
+            .unwrap())
+    }
+
+    pub fn batch_get_own_bodies(
+        &self,
+        request: v1::BatchGetOwnBodiesRequest,
+    ) -> Answer<v1::BatchGetOwnBodiesResponse> {
+        let (ledger, member) = (&self.ledger, self.member.into());
+        let answer =
+            own_values::answer(&ledger.chain.id, &ledger.state, &request, member, now_ms());
+        let denied = |why: Denied| error(Code::PermissionDenied, why.reason(), why.to_string());
+        Ok(answer.map_err(denied)?.1)
     }
 }

@@ -212,6 +212,12 @@ impl Ledger {
         self.block(Vec::new());
     }
 
+    /// Renews the newest certificate, as members do on an idle ledger.
+    pub fn renew(&mut self) {
+        let at_ms = now_ms().max(self.certified_ms()) + 1;
+        *self.checkpoints.last_mut().unwrap() = self.certificate(&self.cosigners, at_ms);
+    }
+
     fn certify(&mut self) {
         let checkpoint = self.certificate(&self.cosigners, self.certified_ms());
         self.checkpoints.push(checkpoint);

@@ -182,6 +182,15 @@ impl Node {
         self
     }
 
+    /// Makes this a node whose members renew the certificate whenever it is asked for. A write that finds its value
+    /// waits for that.
+    pub fn renews(&self) {
+        self.hook(|backend, request: v1::GetCheckpointRequest| {
+            backend.ledger.renew();
+            backend.get_checkpoint(request)
+        });
+    }
+
     /// Makes this a node of a release that has no index.
     pub fn without_index(self) -> Node {
         self.hook(|_, _: v1::ListLeavesRequest| Err(Status::unimplemented("")));

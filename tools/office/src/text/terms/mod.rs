@@ -108,7 +108,8 @@ mod tests {
     #[test]
     fn every_caveat_has_a_chinese_text() {
         let of_lotteries = Caveat::ALL.iter().map(|caveat| caveat.key());
-        let of_proofs = not_shown::of_entry(false).into_iter();
+        let of_proofs =
+            not_shown::of_receipt(cairn_proto::v1::EntryKind::NamedValue, false).into_iter();
         let of_proofs = of_proofs.chain([NotShown::Holder, NotShown::RowOwner]);
         for key in of_lotteries.chain(of_proofs.map(NotShown::key)) {
             assert!(CAVEAT.get(key).is_some(), "{key}");

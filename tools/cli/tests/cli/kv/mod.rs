@@ -1,5 +1,9 @@
 //! A register of licences: versions, repeated commands, races, privacy, and nodes that hide something.
 
+mod lists;
+mod readers;
+mod writers;
+
 use std::fs;
 
 use cairn_client::system::now_ms;
@@ -14,6 +18,12 @@ use crate::scene::codes::{GRANTERS, HOUR};
 use crate::scene::live::Live;
 
 const NAME: &str = "licence/17";
+
+fn live() -> Live {
+    let live = Live::start();
+    live.node.renews();
+    live
+}
 
 fn words(line: &str) -> Vec<&str> {
     line.split(' ').collect()
@@ -45,6 +55,10 @@ fn shown(facts: &Value) -> String {
 
 /// Records a public version without a command.
 fn record(ledger: &mut Ledger, value: &'static str, version: u64) {
+    record_by(ledger, HEALTH, value, version);
+}
+
+fn record_by(ledger: &mut Ledger, author: u8, value: &'static str, version: u64) {
     let put = Put {
         name: NAME.to_owned(),
         value: value.into(),
@@ -52,15 +66,15 @@ fn record(ledger: &mut Ledger, value: &'static str, version: u64) {
         if_version: None,
     };
     let made = put
-        .draft(&ledger.chain.id, &public(HEALTH), &key(HEALTH), version)
+        .draft(&ledger.chain.id, &public(author), &key(author), version)
         .unwrap();
     let body: v1::NamedValue = cairn_ledger::canonical::decode(&made.body).unwrap();
-    ledger.submit(EntryKind::NamedValue, &[HEALTH], &made.subject, &body);
+    ledger.submit(EntryKind::NamedValue, &[author], &made.subject, &body);
 }
 
 #[test]
 fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
-    let live = Live::start();
+    let live = live();
     let is_absent = |line: &str| {
         let done = cairn(&live.args(&words(line))).assert().code(3);
         stdout_of(&done).contains("its absence is proven")
@@ -114,11 +128,11 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
 #[test]
 fn a_writer_that_loses_a_race_is_told_so_unless_the_winner_has_its_value() {
     for (value, wins) in [("suspended", false), ("revoked", true)] {
-        let live = Live::start();
+        let live = live();
         let mut is_first = true;
         live.node
-            .hook(move |backend, request: v1::BatchGetVersionsRequest| {
-                let answer = backend.batch_get_versions(request);
+            .hook(move |backend, request: v1::BatchGetValuesRequest| {
+                let answer = backend.batch_get_values(request);
                 if std::mem::take(&mut is_first) {
                     record(&mut backend.ledger, "revoked", 1);
                 }
@@ -136,7 +150,7 @@ fn a_writer_that_loses_a_race_is_told_so_unless_the_winner_has_its_value() {
 
 #[test]
 fn a_restricted_value_is_withheld_or_erased_and_never_absent() {
-    let live = Live::start();
+    let live = live();
     let secret = format!("{NAME} positive --restricted");
     assert_eq!(put(&live, &secret), json!([1, true]));
     assert_eq!(put(&live, &secret), json!([1, false]), "without reading it");
@@ -171,53 +185,37 @@ fn a_restricted_value_is_withheld_or_erased_and_never_absent() {
         ledger.submit(EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
     });
     assert_eq!(for_auditors("get"), "erased");
-    assert_eq!(put(&live, &secret), json!([2, true]));
+    assert_eq!(put(&live, &secret), json!([1, false]));
+    let again = format!("{secret} --if-version 1");
+    assert_eq!(put(&live, &again), json!([2, true]));
     assert_eq!(for_auditors("history"), "erased positive");
 }
 
 #[test]
-fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
+fn without_a_new_certificate_a_value_is_not_recorded_before() {
     let live = Live::start();
-    let line = |text: &str| {
-        put_line(
-            &live,
-            &format!("--from {} --public", live.write("list.csv", text)),
-        )
-    };
-    let error = fails(&live.args(&words(&line("name,value\na,1\nb,\na,3\n"))), 1);
-    assert!(
-        error.contains("line 3") && error.contains("as in line 2"),
-        "{error}"
-    );
-    for column in ["if_verison", "Expected_Version", "版本", "restricted"] {
-        let list = line(&format!("name,value,{column}\na,1,7\n"));
-        assert!(fails(&live.args(&words(&list)), 1).contains("would not count"));
-    }
-    assert_eq!(live.kinds(), []);
+    put(&live, &format!("{NAME} revoked --public"));
+    let line = put_line(&live, &format!("{NAME} revoked --public --timeout 1"));
+    assert!(fails(&live.args(&words(&line)), 1).contains("OLD_ANSWER"));
+    let numbered = format!("{NAME} revoked --public --if-version 0");
+    assert_eq!(put(&live, &numbered), json!([1, false]));
+}
 
-    let counts = |text: &str| {
-        let result = live.run(&words(&line(text)));
-        json!([result["recorded"], result["unchanged"]])
-    };
-    assert_eq!(
-        counts("name,value,verified\na,1,no\nb,\"x, y\",no\n"),
-        json!([2, 0])
-    );
-    assert_eq!(counts("name,value\na,2\nb,\"x, y\"\nc,3\n"), json!([2, 1]));
-    let error = fails(
-        &live.args(&words(&line("name,value,if_version\na,9,1\nd,4,0\ne,5,\n"))),
-        1,
-    );
-    assert!(
-        error.contains("1 of 3 values") && error.contains("\"a\" is at version 2"),
-        "{error}"
-    );
-    assert_eq!(live.kinds().len(), 6);
+#[test]
+fn a_node_of_the_last_release_takes_values() {
+    let live = live();
+    (live.node).hook(|_, _: v1::BatchGetValuesRequest| Err(tonic::Status::unimplemented("")));
+    for is_new in [true, false] {
+        assert_eq!(
+            put(&live, &format!("{NAME} valid --restricted")),
+            json!([1, is_new])
+        );
+    }
 }
 
 #[test]
 fn any_bytes_come_back_and_no_value_can_fake_a_line() {
-    let live = Live::start();
+    let live = live();
     let (given, out) = (live.write("given", b"\xff\0\r\n"), live.path("out"));
     put(&live, &format!("{NAME} --file {given} --public"));
     live.run(&words(&format!("{} --value-out {out}", read_line("get"))));
@@ -277,7 +275,7 @@ fn a_node_that_is_a_moment_behind_causes_no_conflict() {
     record(&mut ledger, "suspended", 2);
     record(&mut ledger, "revoked", 3);
     let honest = Node::start(&ledger).of_member(2);
-    let live = Live::start();
+    let live = live();
     let line = put_line(&live, &format!("{NAME} revoked --if-version 2 --public"));
     let written = json(&words(&format!(
         "{line} --node {},{} --chain-id {}",

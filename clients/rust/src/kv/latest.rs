@@ -1,0 +1,80 @@
+//! Proves the latest versions of many names, by their hashes.
+
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::{self, Version};
+use cairn_proto::v1;
+use cairn_proto::v1::kv_service_client::KvServiceClient;
+
+use super::{Certified, newest, own, without_proof};
+use crate::failure::Failure;
+use crate::nodes::{CallError, Link};
+use crate::session::{Session, false_proof};
+
+/// The most names that a node proves at once.
+pub(super) const BATCH: usize = 1_000;
+
+/// The latest versions of the first names that were asked for.
+pub(super) struct Batch {
+    pub versions: Vec<Option<Version>>,
+    pub checkpoint: CertifiedCheckpoint,
+}
+
+impl Certified for Batch {
+    fn checkpoint(&self) -> &CertifiedCheckpoint {
+        &self.checkpoint
+    }
+}
+
+/// The latest version under each of these subjects of entries, and the time as of which all of them were the latest.
+pub async fn latest(
+    session: &Session,
+    name_hashes: &[Hash],
+) -> Result<(Vec<Option<Version>>, u64), Failure> {
+    let (mut versions, mut as_of_ms) = (Vec::new(), u64::MAX);
+    while versions.len() < name_hashes.len() {
+        let batch = batch(session, &name_hashes[versions.len()..], None, |_| true).await?;
+        as_of_ms = as_of_ms.min(batch.checkpoint.latest_as_of_ms());
+        versions.extend(batch.versions);
+    }
+    Ok((versions, as_of_ms))
+}
+
+/// Proves the first of these names, and one at least.
+pub(super) async fn batch(
+    session: &Session,
+    name_hashes: &[Hash],
+    own_key: Option<&dyn Signer>,
+    is_preferred: impl Fn(&Batch) -> bool,
+) -> Result<Batch, Failure> {
+    let names = &name_hashes[..name_hashes.len().min(BATCH)];
+    let ask = move |link| Box::pin(of_node(session, link, names, own_key));
+    newest(session, ask, is_preferred).await
+}
+
+async fn of_node(
+    session: &Session,
+    link: Link,
+    names: &[Hash],
+    own_key: Option<&dyn Signer>,
+) -> Result<Batch, CallError> {
+    let nodes = &session.choice().nodes;
+    let node = nodes.url(link);
+    let mut client = KvServiceClient::new(nodes.member_channel(link).await?.channel);
+    let name_hashes = names.iter().map(|name| name.to_bytes()).collect();
+    let answer = client.batch_get_values(v1::BatchGetValuesRequest { name_hashes });
+    let answer = answer.await.map_err(|status| without_proof(node, status))?;
+    let mut answer = answer.into_inner();
+    let page = answer.page.get_or_insert_default();
+    if let Some(key) = own_key {
+        own::add_bodies(session, link, key, page).await?;
+    }
+    let checkpoint = page.checkpoint.clone().unwrap_or_default();
+    let checkpoint = session.certify_at(link, &checkpoint).await?;
+    let versions = verify::latest_values(&session.chain, &checkpoint, names, &answer);
+    Ok(Batch {
+        versions: versions.map_err(|error| false_proof(node, error))?,
+        checkpoint,
+    })
+}

@@ -1,0 +1,73 @@
+//! `cairn kv link`: the link and the QR code that open a name's present value on the page.
+
+use std::path::PathBuf;
+
+use cairn_client::author_search::AuthorKey;
+use cairn_client::{kv, session};
+use cairn_ledger::facts::AUTHOR_REVOKED;
+use cairn_office::lottery::announce::sms::page_address;
+use cairn_office::qr::Qr;
+use serde_json::json;
+
+use super::whose::{id_of, never_absent};
+use crate::exit::Failure;
+use crate::global::Global;
+use crate::output::{self, line};
+use crate::{result_file, versions};
+
+/// `cairn kv link`
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// The name
+    name: String,
+    /// Whose register it is: an author's id, key or registered name
+    #[arg(long, value_name = "AUTHOR")]
+    author: AuthorKey,
+    /// The address of the page for browsers, such as https://notary.example:7401
+    #[arg(long, value_name = "URL")]
+    page: String,
+    /// Write the QR code to this PNG file
+    #[arg(long, value_name = "FILE")]
+    png: Option<PathBuf>,
+    /// Write the QR code to this SVG file
+    #[arg(long, value_name = "FILE")]
+    svg: Option<PathBuf>,
+}
+
+impl Args {
+    /// Prints the link, and writes its QR code.
+    pub async fn run(self, global: &Global) -> Result<(), Failure> {
+        let page = page_address(&self.page)?;
+        let session = session::connect(&global.settings()?).await?;
+        let author = id_of(global, &session, &self.author).await;
+        let proven = kv::get(&session, &author.map_err(never_absent)?, &self.name).await;
+        let name = proven.map_err(never_absent)?.name;
+        if name.latest().is_none() {
+            // The paper may be printed first.
+            let absence = versions::absence(&name);
+            output::note(format_args!("warning: {absence}; the page will say so"));
+        }
+        if name.author_revoked {
+            output::note(format_args!("warning: {AUTHOR_REVOKED}"));
+        }
+        let link = kv::link(page, &session.chain.id, &name.author, &name.name);
+        let too_long = || Failure::Usage("the link is too long for a QR code".to_owned());
+        let qr = Qr::of(&link).ok_or_else(too_long)?;
+        if let Some(path) = &self.png {
+            result_file::write(path, &qr.png(), false)?;
+        }
+        if let Some(path) = &self.svg {
+            result_file::write(path, qr.svg().as_bytes(), false)?;
+        }
+        let view = json!({ "name": name.name, "author": hex::encode(&name.author), "link": link });
+        output::print(global, &view, |_| {
+            let author = versions::author(&name);
+            vec![
+                line("name", &name.name),
+                line("author", author),
+                line("link", &link),
+            ]
+        });
+        Ok(())
+    }
+}

@@ -1,0 +1,110 @@
+//! The flags that say whose register is read, and how: shared by `get`, `history`, `list` and `link`.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use cairn_client::author_search::AuthorKey;
+use cairn_client::cause_key::OLD_ANSWER;
+use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_client::text::timestamp;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_office::audit::namesakes;
+use cairn_office::key_file;
+use clap::Args;
+
+use crate::exit::Failure;
+use crate::global::{Global, seconds};
+use crate::progress;
+
+/// Whose register is read, and how.
+#[derive(Debug, Args)]
+pub struct Whose {
+    /// Whose register it is: an author's id, key or registered name
+    #[arg(long, value_name = "AUTHOR", required_unless_present = "read_own")]
+    author: Option<AuthorKey>,
+    /// Read your own restricted values, with a request that --key signs. The node needs TLS, or is on this machine
+    #[arg(long, requires = "key")]
+    read_own: bool,
+    /// With --read-own: your author key file
+    #[arg(long, value_name = "FILE")]
+    key: Option<PathBuf>,
+    /// Fail if the answer is older than this. Members renew their certificate every 3 seconds
+    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    max_age: Option<Duration>,
+}
+
+/// The id of the author with this id, key or name.
+pub async fn id_of(
+    global: &Global,
+    session: &Session,
+    author: &AuthorKey,
+) -> Result<Hash, Failure> {
+    match author {
+        AuthorKey::Id(id) => Ok(*id),
+        AuthorKey::Name(name) => {
+            let bar = progress::bar(global, 0, "blocks, for the list of authors");
+            let id = namesakes::with_register(session, name, &bar).await;
+            bar.finish();
+            id
+        }
+    }
+}
+
+/// Exit code 3 is for the proven absence of a value, and not for a mistyped author or a node's word.
+pub fn never_absent(failure: Failure) -> Failure {
+    match failure.kind() {
+        Failure::NotFound(_) => Failure::Failed(format!("{failure}; so the value is unknown")),
+        _ => failure,
+    }
+}
+
+impl Whose {
+    /// The key that reads restricted values, if that is asked for.
+    pub fn own_key(&self) -> Result<Option<impl Signer + use<>>, Failure> {
+        let path = self.key.as_deref().filter(|_| self.read_own);
+        path.map(key_file::author).transpose()
+    }
+
+    /// The author's id, or one of its keys.
+    pub async fn author(
+        &self,
+        global: &Global,
+        session: &Session,
+        own_key: Option<&dyn Signer>,
+    ) -> Result<Hash, Failure> {
+        match (&self.author, own_key) {
+            (Some(author), _) => id_of(global, session, author).await,
+            (None, key) => {
+                let key = key.map(Signer::public_key).unwrap_or_default();
+                Ok(Hash(key))
+            }
+        }
+    }
+
+    /// The time before which an answer is too old.
+    pub fn since_ms(&self) -> u64 {
+        self.max_age.map_or(0, |age| {
+            system::now_ms().saturating_sub(age.as_millis() as u64)
+        })
+    }
+
+    /// Fails if an answer as of this time is too old. If it is from the future, this machine's clock cannot tell.
+    pub fn check_age(&self, as_of_ms: u64) -> Result<(), Failure> {
+        let age_ms = system::now_ms().abs_diff(as_of_ms);
+        if self
+            .max_age
+            .is_none_or(|most| Duration::from_millis(age_ms) <= most)
+        {
+            return Ok(());
+        }
+        let message = format!(
+            "what holds now is unknown: the newest answer is as of {}, which is {:.1} s from this machine's clock, and \
+             more than --max-age; name another node, or ask again later",
+            timestamp(as_of_ms),
+            age_ms as f64 / 1000.0
+        );
+        Err(Failure::Unknown(message).with_key(OLD_ANSWER))
+    }
+}

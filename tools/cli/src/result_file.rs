@@ -1,0 +1,32 @@
+//! Writes a command's result to a file that the user has named.
+
+use std::io::Write as _;
+use std::path::Path;
+
+use cairn_client::file;
+use cairn_office::private_file;
+
+use crate::exit::Failure;
+use crate::output;
+
+/// Writes the file. If the content `is_restricted`, only its owner can read it, and a note says so.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
+pub fn write(path: &Path, bytes: &[u8], is_restricted: bool) -> Result<(), Failure> {
+    if !is_restricted {
+        return file::write(path, bytes);
+    }
+    let name = path.display();
+    // A device or a pipe, such as /dev/stdout, must not be replaced.
+    if path.metadata().is_ok_and(|found| !found.is_file()) {
+        return file::write(path, bytes);
+    }
+    private_file::write(path, |out| out.write_all(bytes))
+        .map_err(|error| Failure::Failed(format!("{name}: {error}")))?;
+    output::note(format_args!(
+        "note: {name} contains restricted data, so only you can read it; no erasure reaches this copy"
+    ));
+    Ok(())
+}

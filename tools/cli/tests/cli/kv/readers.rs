@@ -1,0 +1,184 @@
+//! What readers are told: namesakes, revoked authors, old answers, an author's own values, and links.
+
+use std::os::unix::fs::PermissionsExt as _;
+
+use cairn_ledger::own_values;
+
+use super::*;
+use crate::fake::genesis::OFFICES;
+
+const NAMESAKE: u8 = 160;
+
+fn revoke(ledger: &mut Ledger, author: u8) {
+    let author = public(author);
+    let body = v1::AuthorRevoke { author };
+    ledger.submit(EntryKind::AuthorRevoke, &OFFICES, &body.author, &body);
+}
+
+fn output(args: &[&str]) -> String {
+    stdout_of(&cairn(args).assert().success())
+}
+
+#[test]
+fn a_name_means_the_namesake_with_values_and_is_ambiguous_if_there_are_two() {
+    let mut ledger = Ledger::current();
+    let first = ledger.chain.genesis.authors.iter();
+    let mut second = first
+        .into_iter()
+        .find(|one| one.public_key == public(HEALTH))
+        .unwrap()
+        .clone();
+    second.public_key = public(NAMESAKE);
+    ledger.submit(
+        EntryKind::AuthorRegister,
+        &OFFICES,
+        &second.public_key,
+        &second,
+    );
+    let get = ["kv", "get", NAME, "--author", &second.name];
+    cairn(&Node::start(&ledger).args(&get)).assert().code(3);
+
+    record_by(&mut ledger, NAMESAKE, "revoked", 1);
+    revoke(&mut ledger, NAMESAKE);
+    let node = Node::start(&ledger);
+    // Alone, a node's index could hide the registration.
+    node.hook(|backend, request: v1::ListLeavesRequest| {
+        let kinds = vec![EntryKind::Appeal.into()];
+        backend.list_leaves(v1::ListLeavesRequest { kinds, ..request })
+    });
+    assert_eq!(json(&node.args(&get))["text"], "revoked");
+
+    record(&mut ledger, "valid", 1);
+    let error = fails(&Node::start(&ledger).args(&get), 1);
+    for (author, ending) in [
+        (HEALTH, "in the genesis"),
+        (NAMESAKE, "at leaf 0, and revoked"),
+    ] {
+        let line = format!("{}, registered {ending}", hex::encode(public(author)));
+        assert!(error.contains(&line), "{error}");
+    }
+}
+
+#[test]
+fn a_revoked_author_is_named_before_its_value() {
+    let live = live();
+    put(&live, &format!("{NAME} valid --public"));
+    let file = live.path("name.proof");
+    let line = format!("{} --out {file}", read_line("get"));
+    assert_eq!(live.run(&words(&line))["author_revoked"], false);
+    assert!(!output(&live.args(&words(&line))).contains("revoked"));
+
+    live.node.change(|ledger| revoke(ledger, HEALTH));
+    assert_eq!(live.run(&words(&line))["author_revoked"], true);
+    let (history, id) = (read_line("history"), live.id());
+    let verify = vec!["proof", "verify", &file, "--chain-id", &id];
+    for args in [
+        live.args(&words(&line)),
+        live.args(&words(&history)),
+        verify,
+    ] {
+        let table = output(&args);
+        assert!(
+            table.find("key is revoked").unwrap() < table.find("\"valid\"").unwrap(),
+            "{table}"
+        );
+    }
+    let alone = format!("{} --value-out -", read_line("get"));
+    let done = cairn(&live.args(&words(&alone))).assert().success();
+    assert_eq!(stdout_of(&done), "valid");
+    assert!(stderr_of(&done).contains("key is revoked"));
+}
+
+#[test]
+fn max_age_makes_an_old_value_or_absence_unknown_unless_another_node_is_newer() {
+    let mut ledger = Ledger::of(chain("register", 8, now_ms() - HOUR));
+    record(&mut ledger, "valid", 1);
+    // Without the flag, clients would not look for a newer one yet.
+    ledger.advance_to(now_ms() - 12_000);
+    let old = Node::start(&ledger);
+    for line in [
+        read_line("get"),
+        read_line("history"),
+        read_line("get").replace(NAME, "other"),
+    ] {
+        let line = format!("{line} --max-age 10 -o json");
+        let done = cairn(&old.args(&words(&line))).assert().code(1);
+        assert!(stdout_of(&done).is_empty() && stderr_of(&done).contains("OLD_ANSWER"));
+    }
+    let line = format!("{} --max-age 3600", read_line("get"));
+    assert_eq!(json(&old.args(&words(&line)))["text"], "valid");
+
+    record(&mut ledger, "revoked", 2);
+    ledger.advance_to(now_ms());
+    let (new, get, id) = (Node::start(&ledger), read_line("get"), ledger.chain.id);
+    let line = format!(
+        "{get} --max-age 10 --node {},{} --chain-id {id}",
+        old.url, new.url
+    );
+    assert_eq!(json(&words(&line))["text"], "revoked");
+}
+
+#[test]
+fn an_author_reads_its_own_values_into_private_files_and_nobody_else_does() {
+    let live = live();
+    put(&live, &format!("{NAME} negative --restricted"));
+    put(&live, &format!("{NAME} positive --restricted"));
+    let (proof, value, key) = (
+        live.path("own.proof"),
+        live.path("value"),
+        live.key("health"),
+    );
+    let line = format!("kv history {NAME} --read-own --key {key} --out {proof}");
+    assert_eq!(shown(&live.run(&words(&line))), "negative positive");
+    let offline = json(&["proof", "verify", &proof, "--chain-id", &live.id()]);
+    assert_eq!(shown(&offline), "negative positive");
+    live.run(&words(&format!(
+        "kv get {NAME} --read-own --key {key} --value-out {value}"
+    )));
+    for file in [proof, value] {
+        assert_eq!(
+            fs::metadata(file).unwrap().permissions().mode() & 0o777,
+            0o600
+        );
+    }
+
+    let without_flag = format!("{} --key {key}", read_line("get"));
+    assert_eq!(shown(&live.run(&words(&without_flag))), "withheld");
+    let of_another = format!(
+        "{} --read-own --key {}",
+        read_line("get"),
+        live.key("notary")
+    );
+    assert!(fails(&live.args(&words(&of_another)), 1).contains("SENDER_NOT_INVOLVED"));
+
+    live.node
+        .hook(|backend, request: v1::BatchGetOwnBodiesRequest| {
+            let leaf_indexes = [0];
+            let (chain_id, member) = (backend.ledger.chain.id, request.member);
+            let older = own_values::request(
+                &chain_id,
+                &super::key(HEALTH),
+                member,
+                now_ms(),
+                &leaf_indexes,
+            );
+            backend.batch_get_own_bodies(older.unwrap())
+        });
+    fails(
+        &live.args(&words(&format!("{without_flag} --read-own"))),
+        10,
+    );
+}
+
+#[test]
+fn a_link_has_the_authors_id_after_the_encoded_name() {
+    let live = Live::of(Ledger::current().set_up());
+    let (svg, key) = (live.path("link.svg"), hex::encode(public(AUTHORITY)));
+    let line = format!("kv link 许可/1#? --author {key} --page https://a.example/ --svg {svg}");
+    let (ledger, id) = (&live.id()[..8], hex::encode(public(FORMER_AUTHORITY)));
+    assert_eq!(
+        live.run(&words(&line))["link"],
+        format!("https://a.example/#/value/{ledger}/%E8%AE%B8%E5%8F%AF%2F1%23%3F/{id}")
+    );
+    assert!(fs::read_to_string(svg).unwrap().starts_with("<svg"));
+}
