@@ -84,7 +84,7 @@ test("a name gets one version for each change, and a loser is told", async () =>
     written.map(({ version, is_new }) => `${version} ${is_new}`),
     ["1 true", "1 false", "2 true", "3 true"],
   );
-  assert.deepEqual(await put("suspended", 1), { ...written[2], is_new: false });
+  assert.deepEqual(await put("suspended", 1), { ...written[2], is_new: false, is_replaced: true });
 
   const racers = await Promise.allSettled([..."abc"].map((value) => put(value, 3)));
   assert.deepEqual(racers.map(({ reason }) => reason?.reason).sort(), ["VERSION_CONFLICT", "VERSION_CONFLICT", undefined]);
@@ -113,6 +113,30 @@ test("a node that is behind neither causes a conflict nor swallows a value", asy
   later.mock.restore();
   await put(ledger, "revoked");
   assert.equal((await put(await cairn.connect([old, ledger.node], net.chainId), "revoked", 2)).version, 3);
+});
+
+test("an author lists its values, and does not publish a restricted one", async (t) => {
+  const { net } = world;
+  const [ledger, key] = [await cairn.connect(net.nodes, net.chainId), net.key("registrar")];
+  const items = (values) => Object.entries(values).map(([name, value]) => ({ name, value }));
+  await ledger.putMany(items({ "shop/1": "valid", "shop/2": "valid", other: "x" }), key, { public: true });
+  await ledger.put("shop/1", "revoked", key, { public: true });
+  await ledger.put("shop/3", "suspected", key, { public: false });
+  const disclosing = ledger.putMany(items({ "shop/3": "suspected", "shop/4": "valid" }), key, { public: true });
+  await assert.rejects(disclosing, { reason: "VALUE_RESTRICTED", names: ["shop/3"] });
+
+  await net.settle();
+  const shown = ({ values }) => values.map(({ name, version, text }) => `${name} ${version} ${text}`);
+  const listing = await ledger.listValues(key.publicKey, { prefix: "shop/" });
+  assert.deepEqual([shown(listing), listing.withheld, listing.rests_on], [["shop/1 2 revoked", "shop/2 1 valid"], 1, "two-indexes"]);
+  const alone = await cairn.connect([net.nodes[0]], net.chainId);
+  const own = await alone.listValues(key.publicKey, { prefix: "shop/3", ownKey: key });
+  assert.deepEqual([shown(own), own.withheld, own.rests_on], [["shop/3 1 suspected"], 0, "one-index"]);
+  assert.equal((await alone.history(key.publicKey, "shop/3", { ownKey: key })).text, "suspected");
+  await assert.rejects(alone.get(key.publicKey, "shop/3", { ownKey: net.key("author-1") }), { reason: "SENDER_NOT_INVOLVED" });
+  const warned = t.mock.method(console, "warn", () => undefined);
+  await ledger.put("shop/3", "valid", key, { public: true });
+  assert.match(warned.mock.calls[0].arguments[0], /was restricted in version 1/);
 });
 
 test("a history of several pages is complete", async () => {

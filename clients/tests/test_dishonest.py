@@ -26,7 +26,7 @@ NOT_WALKED = {
     "lottery": "it calls `value`",
     "applicant": "the command `lottery check` uses the same function",
     "follow": "it calls `entries`",
-    **dict.fromkeys(("put", "put_many", "get", "history"), "the command `kv` uses the same functions"),
+    **dict.fromkeys(("put", "put_many", "get", "history", "list_values"), "the command `kv` uses the same functions"),
 }
 WALKED = {"check", "submit", "record", "status", "receipt", "document", "value", "entries", "size", "trust_file"}
 

@@ -60,7 +60,9 @@ class Guide(LedgerTest):
         self.assertEqual(self.run_program(sys.executable, "gate.py", fields["codes"]), "green\nenter\n")
 
     def test_a_register(self) -> None:
-        self.assertRegex(self.run_program("sh", "-ec", printed("sh", "cairn kv", REGISTERS)), 'version 2 .*"suspended"')
+        steps = [printed("sh", beginning, REGISTERS) for beginning in ("printf", "cairn kv get", "cairn kv list")]
+        self.assertRegex(self.run_program("sh", "-ec", "\n".join(steps)), 'latest value +"suspended"')
+        self.assertEqual(self.ledger.get(cairn.Key.read(self.folder / "office.key").public_key, "licence/18").version, 2)
         program = printed("python", "import cairn\n", REGISTERS)
         self.assertLessEqual(len(program.splitlines()), 20)
         (self.folder / "licences.py").write_text(program)

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
+import subprocess
 import time
 import unittest
 from dataclasses import dataclass
@@ -94,6 +96,14 @@ class Http(LedgerTest):
         self.assertEqual((answer.status, answer.fields["reason"]), (status, reason), answer.body)
         self.assertIn(named, answer.fields["message"])
 
+    def test_restricted_values_are_not_sent_to_another_machine_without_tls(self) -> None:
+        addresses = subprocess.run(["hostname", "-I"], capture_output=True, text=True, check=True).stdout.split()
+        # The calls stay on this machine, and only one comes from a loopback address.
+        for source in ["127.0.0.1", *(address for address in addresses if "." in address)]:
+            with contextlib.closing(HTTPConnection(self.nodes[0], timeout=PATIENCE_S, source_address=(source, 0))) as connection:
+                answer = self.ask_on(connection, "POST", "values/own", {"public_key": UNKNOWN})
+            self.assert_error(answer, 403, "SIGNER_UNKNOWN" if source == "127.0.0.1" else "TLS_REQUIRED")
+
     def test_every_address_answers_as_described(self) -> None:
         entry, lottery = self.document.entry_id, self.lottery.entry_id
         signed = self.ask("GET", f"entries/{entry}").fields["entry"]["entry"]
@@ -103,6 +113,8 @@ class Http(LedgerTest):
             "BatchGetInclusionProofs": ("inclusions", {"leaf_indexes": [2, 0]}),
             "BatchGetStatus": ("codes", {"codes": [CODE, UNKNOWN]}),
             "BatchGetVersions": ("kv", {"name_hashes": [UNKNOWN]}),
+            "BatchGetValues": ("values", {"name_hashes": [UNKNOWN]}),
+            "BatchGetOwnBodies": ("values/own", {"public_key": UNKNOWN}),
             "GetValue": (f"kv/{self.authority}?name=licence%2017", None),
             "ListVersions": (f"kv/{self.authority}/versions?name=licence%2017", None),
             "CheckEntry": ("entries/check", {"entry": signed}),
@@ -127,7 +139,7 @@ class Http(LedgerTest):
             "SubmitEntry": ("entries", {"entry": signed, "wait_for": "certified"}),
         }
         # The lottery has no applicants and is not drawn.
-        errors = {"GetApplicantProof": "SERIAL_NOT_FOUND", "ListResults": "NOT_DRAWN"}
+        errors = {"GetApplicantProof": "SERIAL_NOT_FOUND", "ListResults": "NOT_DRAWN", "BatchGetOwnBodies": "SIGNER_UNKNOWN"}
         description = self.ask("GET", "openapi.json").fields
         schemas = description["components"]["schemas"]
         described = {
@@ -150,7 +162,7 @@ class Http(LedgerTest):
                 fields = schemas[schema["$ref"].rsplit("/", 1)[1]]["properties"]
                 # Which facts a value of the map has depends on its namespace, and only a later answer has a `page`.
                 if name != "GetMapProof":
-                    self.assertEqual(set(answer.fields), set(fields) - {"page"})
+                    self.assertEqual(set(answer.fields), set(fields) - ({"page"} if name == "ListVersions" else set()))
 
     def test_proofs_can_be_verified_without_the_node(self) -> None:
         document, restricted, lottery = self.document, self.restricted, self.lottery

@@ -350,10 +350,10 @@ class NewestEdition(Scene):
         self.assertRegex(self.desk.get("/entry/status-order"), "任何人都能看到这条记录的全部内容|anybody can read all fields")
 
     def test_every_public_method_has_answered(self) -> None:
-        # The inbox answers only requests that a registered author has signed.
-        inbox = {("gRPC", name) for name in ("SendMessage", "ListMessages", "GetMessage")}
-        self.assertEqual(self.stranger.unanswered(), inbox, "give the stranger what these methods need")
-        self.assertIn("GetHistory", self.stranger.denied)
+        # These answer only requests that a registered author has signed.
+        signed = {("gRPC", name) for name in ("SendMessage", "ListMessages", "GetMessage")} | {("HTTP", "BatchGetOwnBodies")}
+        self.assertEqual(self.stranger.unanswered(), signed, "give the stranger what these methods need")
+        self.assertLessEqual({"GetHistory", "BatchGetOwnBodies"}, self.stranger.denied)
         of_people = {"code", "order", "appeal", "appeal of", "order counter", "mandate", "lottery", "place", "kv"}
         self.assertEqual(of_people - self.stranger.filled, set())
 

@@ -77,7 +77,7 @@ class Package(LedgerTest):
         written = [ledger.put("许可/17", value, self.notary, public=True) for value in ("valid", "valid", b"\xff", "valid")]
         self.assertEqual([(it.version, it.is_new) for it in written], [(1, True), (1, False), (2, True), (3, True)])
         again = ledger.put("许可/17", b"\xff", self.notary, public=True, if_version=1)
-        self.assertEqual((again.entry_id, again.is_new), (written[2].entry_id, False))
+        self.assertEqual((again.entry_id, again.is_new, again.is_replaced), (written[2].entry_id, False, True))
         history = cairn.verify(ledger.history(office, "许可/17").file, self.chain_id)
         self.assertEqual([(it.value, it.text) for it in history], [(b"valid", "valid"), (b"\xff", None), (b"valid", "valid")])
 
@@ -104,6 +104,32 @@ class Package(LedgerTest):
         self.assertEqual(operator.get(self.notary.public_key, "batch/2").text, "failed")
         for name, value, public in [("", "a", True), ("a", "", True), ("a", 17, True), ("a", "b", "false")]:
             self.assertRaises(cairn.Usage, self.ledger.put, name, value, self.notary, public=public)
+
+    def test_an_author_lists_its_values_and_does_not_publish_a_restricted_one(self) -> None:
+        ledger, key = cairn.connect(self.nodes, self.chain_id), cairn.Key.read(self.key("registrar"))
+        office = key.public_key
+        ledger.put_many({"shop/1": "valid", "shop/2": "valid", "other": "x"}, key, public=True)
+        ledger.put("shop/1", "revoked", key, public=True)
+        ledger.put("shop/3", "suspected", key, public=False)
+        with self.assertRaises(cairn.Refused) as refused:
+            ledger.put_many({"shop/3": "suspected", "shop/4": "valid"}, key, public=True)
+        self.assertEqual((refused.exception.reason, refused.exception.names), ("VALUE_RESTRICTED", ("shop/3",)))
+
+        listing = ledger.list_values(office, "shop/")
+        values = {name: (one.version, one.text) for name, one in listing.values.items()}
+        self.assertEqual(values, {"shop/1": (2, "revoked"), "shop/2": (1, "valid")})
+        self.assertEqual((listing.withheld, listing.rests_on, len(listing.indexes) > 1), (1, "two-indexes", True))
+        self.settle()
+        alone = cairn.connect(self.nodes[:1], self.chain_id)
+        own = alone.list_values(office, own_key=key)
+        self.assertEqual((own.values["shop/3"].text, own.withheld, own.rests_on), ("suspected", 0, "one-index"))
+        self.assertEqual(alone.history(office, "shop/3", own_key=key).text, "suspected")
+        self.assertIn(f"the author {office}: its own entries", next(self.data.glob("local/nodes/1/**/reads.log")).read_text())
+        with self.assertRaisesRegex(cairn.Refused, "SENDER_NOT_INVOLVED"):
+            alone.get(office, "shop/3", own_key=self.notary)
+        with self.assertLogs("cairn", "WARNING") as logged:
+            ledger.put("shop/3", "valid", key, public=True)
+        self.assertIn("was restricted in version 1", logged.output[0])
 
     def rules(self) -> dict[str, Any]:
         """The rules of a small lottery."""

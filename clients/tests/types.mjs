@@ -24,6 +24,7 @@ const gate = new Gate(await ledger.trustFile(), "5c0f", { accept: ["green"] });
 const admitted: boolean = gate.verify(makePass(await ledger.code("9f03")).text).accepted;
 const { version }: { version: number } = await ledger.put("licence/17", "valid", Key.create(), { public: true });
 const texts: (string | null)[] = (await ledger.history("3b6a", "licence/17")).versions.map(({ text }) => text);
+const listed: string[] = (await ledger.listValues("3b6a", { prefix: "licence/" })).values.map(({ name }) => name);
 const reason = (error: unknown): string => (error instanceof NotFound ? error.reason : state);
 
 // @ts-expect-error: the option has another name

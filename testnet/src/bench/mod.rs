@@ -107,6 +107,9 @@ pub struct Options {
     /// Measure a register with this many names instead
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history"], value_parser = clap::value_parser!(u64).range(1_100..))]
     register: Option<u64>,
+    /// With --register: measure its listing instead, beside so many other entries, and then beside ten times as many
+    #[arg(long, value_name = "N", requires = "register", value_parser = clap::value_parser!(u64).range(1..))]
+    list_beside: Option<u64>,
     /// How many health codes the replica copies
     #[arg(long, default_value_t = 1_000_000, value_name = "N", requires = "replica", value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
     codes: u32,
@@ -165,7 +168,8 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         return replica::run(scene, cluster, codes, writes, time).await;
     }
     if let Some(names) = options.register {
-        return register::run(scene, cluster, names, Duration::from_secs(options.seconds)).await;
+        let time = Duration::from_secs(options.seconds);
+        return register::run(scene, cluster, names, options.list_beside, time).await;
     }
     if !options.follow.is_empty() {
         return follow::run(scene, cluster, &options.follow).await;

@@ -1,4 +1,5 @@
-//! Measures values under names: `cairn kv put` against documents, and proofs in a small and in a large register.
+//! Measures values under names: `cairn kv put` against documents, proofs in a small and in a large register, and its
+//! listing in a small and in a large ledger.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -63,6 +64,7 @@ pub async fn run(
     mut scene: Scene,
     cluster: &mut Cluster,
     names: u64,
+    list_beside: Option<u64>,
     time: Duration,
 ) -> anyhow::Result<()> {
     let nodes = Vec::from_iter(
@@ -81,6 +83,19 @@ pub async fn run(
         time,
     };
     usage::print_header(register.cluster).await?;
+    if let Some(others) = list_beside {
+        register.put("the register", 0..names, VERSIONS[0]).await?;
+        register.documents(others).await?;
+        let small = register.list(names).await?;
+        register.documents(9 * others).await?;
+        let large = register.list(names).await?;
+        println!(
+            "\nlisting beside ten times as many other entries: time {:.2}, a node's processor time {:.2}",
+            large.seconds / small.seconds,
+            large.cpu_seconds / small.cpu_seconds
+        );
+        return Ok(());
+    }
     for value in VERSIONS {
         register.put("a small register", 0..FEW, value).await?;
     }
@@ -146,6 +161,28 @@ impl Register<'_> {
         Ok(usage)
     }
 
+    async fn list(&self, names: u64) -> anyhow::Result<Usage> {
+        self.wait_until_idle().await;
+        let (author, file) = (
+            self.scene.public(AUTHOR).await?,
+            self.scene.layout.codes("listed.csv"),
+        );
+        let step = Step::begin(self.cluster, &self.cluster.ids()).await?;
+        let command = args!["kv", "list", "--author", author, "--out", &file];
+        self.scene.cairn.run(command).await?;
+        let usage = step.end(self.cluster, "list", "").await?;
+        let rows = fs::read_to_string(&file)?.lines().count();
+        anyhow::ensure!(rows as u64 == names + 1, "the listing has {rows} lines");
+        Ok(usage)
+    }
+
+    /// All nodes share the processor, so their compactions would count against the one that answers.
+    async fn wait_until_idle(&self) {
+        for id in self.cluster.ids() {
+            cpu::time_when_idle(self.cluster.pid(id).as_slice()).await;
+        }
+    }
+
     /// In streams, and without the proofs that `kv put` verifies.
     async fn documents(&self, count: u64) -> anyhow::Result<Usage> {
         let members = self.cluster.ids();
@@ -157,10 +194,7 @@ impl Register<'_> {
 
     /// The costs of [`READS`] for `count` names from `first` on.
     async fn proofs(&mut self, first: u64, stride: u64, count: u64) -> anyhow::Result<[Cost; 2]> {
-        // All nodes will share the processor, so their compactions would count against the one that answers.
-        for id in self.cluster.ids() {
-            cpu::time_when_idle(self.cluster.pid(id).as_slice()).await;
-        }
+        self.wait_until_idle().await;
         let author = self.scene.public(AUTHOR).await?;
         let chosen = move |number| name(first + number % count * stride);
         let mut costs = <[Cost; 2]>::default();

@@ -152,12 +152,13 @@ impl<'a> Facts<'a> {
             epochs.complete(&mut page.epoch_changes, page.checkpoint.as_ref());
         }
         let verified = verify::kv(self.chain, &given).map_err(|error| unreadable(&error))?;
-        let mut facts = proof::name(&verified);
+        let mut owner: Option<v1::AuthorKey> = None;
         if let (None, Some(view)) = (&verified.author_name, self.backend.view()) {
-            let key = map::message::<v1::AuthorKey>(&*view, signers::KEY_NAMESPACE, &given.author);
-            let key = key.map_err(|error| unreadable(&error))?;
-            facts["author_of_key"] = key.map(|key| hex::encode(key.author)).into();
+            let key = map::message(&*view, signers::KEY_NAMESPACE, &given.author);
+            owner = key.map_err(|error| unreadable(&error))?;
         }
+        let mut facts = proof::name(&verified);
+        facts["author_of_key"] = owner.map(|owner| hex::encode(owner.author)).into();
         Ok(facts)
     }
 
