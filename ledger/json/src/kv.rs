@@ -9,6 +9,11 @@ use serde_json::{Value, json};
 
 use crate::joined;
 
+/// The key under which an entry has the facts of its value.
+pub const KEY: &str = "named_value";
+/// What a reader is told of the value in a rejected entry.
+pub const NEVER_HELD: &str = "this value never held: the rules rejected its entry";
+
 /// The name with all versions of the proof. The keys of the latest version are repeated at the top.
 pub(crate) fn facts(name: &VerifiedName) -> Value {
     let versions: Vec<Value> = name.versions.iter().map(|it| version(Some(it))).collect();
@@ -70,16 +75,28 @@ pub fn listing(listing: &Listing) -> Value {
 
 /// What an entry with a value under a name means. `body` is empty if it is not known.
 pub fn of_entry(standing: ValueStanding, body: &Bytes) -> Value {
-    let put = canonical::decode::<v1::NamedValue>(body).ok();
-    let put = put.filter(|_| !body.is_empty());
-    let put = put.as_ref();
-    json!({
+    let standing = json!({
         "standing": standing.key(),
         "remark": standing.to_string(),
         "latest_version": match standing {
             ValueStanding::Replaced(version) => Some(version),
             _ => None,
         },
+    });
+    joined(standing, said(body))
+}
+
+/// Like [`of_entry`] for an entry that the rules rejected, which is no version.
+pub fn of_rejected(body: &Bytes) -> Value {
+    let standing = json!({ "standing": "rejected", "remark": NEVER_HELD, "latest_version": null });
+    joined(standing, said(body))
+}
+
+fn said(body: &Bytes) -> Value {
+    let put = canonical::decode::<v1::NamedValue>(body).ok();
+    let put = put.filter(|_| !body.is_empty());
+    let put = put.as_ref();
+    json!({
         "name": put.map(|put| &put.name),
         "version": put.map(|put| put.version),
         "text": put.and_then(|put| str::from_utf8(&put.value).ok()),

@@ -173,7 +173,7 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
         "certificate": certificate(&entry.checkpoint),
     });
     if let Some(standing) = ValueStanding::of(entry.envelope.kind(), entry.leaf_index, None) {
-        shown["named_value"] = kv::of_entry(standing, body);
+        shown[kv::KEY] = kv::of_entry(standing, body);
     }
     shown
 }

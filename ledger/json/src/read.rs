@@ -8,7 +8,7 @@ use prost::encoding::{decode_varint, encode_varint};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use crate::{DELIMITED, PEER_ID, VARINT, duration, peer_id, words};
+use crate::{DELIMITED, PEER_ID, VARINT, duration, kv, peer_id, words};
 
 /// The canonical bytes of the message with these fields. Fields that are left out or empty are absent.
 /// Values that must ascend are sorted.
@@ -54,7 +54,8 @@ fn keep_known(schema: &Schema, fields: &mut Map<String, Value>) {
 pub fn newer(schema: &Schema, fields: &Map<String, Value>) -> Option<String> {
     fields.iter().find_map(|(name, value)| {
         let Some(field) = schema.fields.iter().find(|field| field.name == name) else {
-            return Some(format!("the field {name} of {}", schema.name));
+            // Nodes add this fact beside entries, and nothing hashes it.
+            return (name != kv::KEY).then(|| format!("the field {name} of {}", schema.name));
         };
         let is_body = std::ptr::eq(schema, v1::SignedEntry::schema()) && name == "body";
         let inner = match field.kind {

@@ -19,6 +19,9 @@ pub fn added_properties(answer: &str) -> Map<String, Value> {
             "is_authority": of("boolean", "False: the id is no authority's, so the empty list says nothing about its entries."),
             "certificate": named("CertificateFacts"),
         })],
+        "Entry" | "Outcome" | "GetReceiptResponse" => {
+            vec![json!({ "named_value": named("NamedValueFacts") })]
+        }
         _ => Vec::new(),
     };
     parts.into_iter().flat_map(properties).collect()
@@ -50,6 +53,7 @@ pub fn added_schemas() -> Map<String, Value> {
         "CodeFacts": object(code()),
         "ApplicantResult": result(),
         "VersionFacts": object(version()),
+        "NamedValueFacts": named_value(),
     }))
 }
 
@@ -123,6 +127,23 @@ fn kv() -> Value {
         "versions": { "type": "array", "items": named("VersionFacts"), "description": "The proven versions, from the oldest to the latest." },
         "has_all_versions": of("boolean", "Whether they begin with version 1."),
     })
+}
+
+fn named_value() -> Value {
+    let mut facts = object(json!({
+        "standing": {
+            "type": "string",
+            "enum": ["may-be-replaced", "rejected"],
+            "description": "An entry does not show what holds now: GetValue does. The value of a rejected entry never held.",
+        },
+        "remark": of("string", "The same in a sentence. Show it before the value."),
+        "latest_version": optional("integer", "Null, because these answers do not prove the latest version."),
+        "name": optional("string", "The name. Null without the body."),
+        "version": optional("integer", "The number of this version. Null without the body."),
+        "text": optional("string", "The value, if the body is shown and the value is UTF-8."),
+    }));
+    facts["description"] = "Only for an entry of the kind named-value.".into();
+    facts
 }
 
 fn attempt() -> Value {

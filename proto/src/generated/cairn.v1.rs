@@ -1434,7 +1434,7 @@ pub struct EvidenceState {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NamedValue {
     /// 32 bytes: hash of the author's id and the name. It is public, and whoever guesses the name can compute it.
-    /// Since edition 8.
+    /// `cairn entry draft` fills it in. Since edition 8.
     #[prost(bytes = "bytes", tag = "1")]
     pub name_hash: ::prost::bytes::Bytes,
     /// The name, of 1 to 200 bytes. Since edition 8.

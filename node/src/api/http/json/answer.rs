@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_json::write::{self, Instead, Unshown};
-use cairn_ledger::apply::{self, Bodies};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::verify;
 use cairn_proto::schema::{Described as _, Schema};
@@ -16,12 +15,12 @@ use tonic::body::Body;
 use tonic::codegen::http::{HeaderMap, Response, StatusCode};
 use tonic::{Code, Status};
 
-use super::facts::Facts;
+use super::facts::{Facts, public_body};
 use super::request::{FRAME_HEAD, RoutedRequest};
 use super::response::{error_response, response};
 use crate::api::errors::{Failure, reason, unreadable};
 use crate::api::services::Page;
-use crate::backend::{Backend, Views as _};
+use crate::backend::Backend;
 
 const TEXT: &str = "text/plain";
 /// The most values of an answer in JSON. Each takes some hundred bytes of memory.
@@ -108,7 +107,7 @@ impl HttpApi {
         let file = if is(v1::Receipt::schema()) {
             let mut receipt = v1::Receipt::decode(bytes).ok()?;
             epochs.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
-            let body = self.body_of(&receipt);
+            let body = public_body(&self.backend, &receipt);
             verify::entry_file(&self.chain, receipt, body.unwrap_or_default())
         } else if is(v1::MapReceipt::schema()) {
             let mut receipt = v1::MapReceipt::decode(bytes).ok()?;
@@ -128,14 +127,6 @@ impl HttpApi {
         };
         let text = verify::write_file(&file).to_vec();
         String::from_utf8(text).ok().map(Value::from)
-    }
-
-    /// The body of a proven entry, if anybody may read it.
-    fn body_of(&self, receipt: &v1::Receipt) -> Option<Bytes> {
-        let leaf = receipt.inclusion.as_ref()?.leaf_index;
-        let view = self.backend.view()?;
-        let entry = apply::read_entry(&*view, leaf, Bodies::Public).ok()??;
-        Some(entry.entry?.body)
     }
 }
 

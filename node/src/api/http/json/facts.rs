@@ -4,7 +4,8 @@
 //! whether a code has expired. For such a program the facts are the node's claim.
 
 use bytes::Bytes;
-use cairn_json::{code, proof};
+use cairn_json::{code, kv, proof};
+use cairn_ledger::apply::{self, Bodies};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::facts::CodeFacts;
@@ -17,6 +18,7 @@ use prost::Message;
 use serde_json::{Value, json};
 use tonic::Status;
 
+use super::named_values;
 use super::request::RoutedRequest;
 use crate::api::errors::unreadable;
 use crate::backend::{Backend, Views as _};
@@ -52,6 +54,7 @@ impl<'a> Facts<'a> {
                 json.entry(name).or_insert(fact);
             }
         }
+        named_values::add(routed.route.answer, message, json);
         Ok(())
     }
 
@@ -76,9 +79,20 @@ impl<'a> Facts<'a> {
             self.name(answer.proof)
         } else if let Some(answer) = read::<v1::ListOrdersResponse>(schema, message) {
             self.authority(&self.proven(answer.log)?)
+        } else if let Some(answer) = read::<v1::GetReceiptResponse>(schema, message) {
+            Ok(self.receipt(&answer.receipt.unwrap_or_default()))
         } else {
             Ok(Value::Null)
         }
+    }
+
+    fn receipt(&self, receipt: &v1::Receipt) -> Value {
+        let envelope = v1::Envelope::decode(receipt.envelope.clone()).unwrap_or_default();
+        if envelope.kind() != v1::EntryKind::NamedValue {
+            return Value::Null;
+        }
+        let body = public_body(self.backend, receipt).unwrap_or_default();
+        json!({ kv::KEY: named_values::recorded(&body) })
     }
 
     /// The checkpoint of an answer. It is nearly always that of the view, whose signatures were verified.
@@ -178,8 +192,16 @@ impl<'a> Facts<'a> {
     }
 }
 
+/// The body of a proven entry, if anybody may read it.
+pub(super) fn public_body(backend: &Backend, receipt: &v1::Receipt) -> Option<Bytes> {
+    let leaf = receipt.inclusion.as_ref()?.leaf_index;
+    let view = backend.view()?;
+    let entry = apply::read_entry(&*view, leaf, Bodies::Public).ok()??;
+    Some(entry.entry?.body)
+}
+
 /// Decodes the message if `schema` describes the type `M`.
-fn read<M: Message + Default + Described>(schema: &Schema, message: &[u8]) -> Option<M> {
+pub(super) fn read<M: Message + Default + Described>(schema: &Schema, message: &[u8]) -> Option<M> {
     std::ptr::eq(schema, M::schema()).then(|| M::decode(message).unwrap_or_default())
 }
 

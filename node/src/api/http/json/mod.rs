@@ -4,12 +4,13 @@
 //! files, which anybody can verify offline. `/api/v1/openapi.json` describes all addresses.
 //!
 //! - `request`: addresses, parameters and bodies; `accept`: the format that a client prefers.
-//! - `answer`: messages and proof files; `facts`: what the proofs mean.
+//! - `answer`: messages and proof files; `facts`: what the proofs mean; `named_values`: what an entry's value means.
 //! - `response`: status codes, headers and errors.
 
 mod accept;
 mod answer;
 mod facts;
+mod named_values;
 mod request;
 mod response;
 
