@@ -51,6 +51,7 @@ impl AuthorKey {
             AuthorKey::Id(id) => return Ok(*id),
             AuthorKey::Name(name) => name,
         };
+        #[expect(clippy::disallowed_methods, reason = "this method is disallowed, too")]
         let id = named(session, name, role).await?.id;
         Hash::from_slice(&id).ok_or_else(|| {
             Failure::InvalidProof(format!("the id of \"{name}\" does not have 32 bytes"))

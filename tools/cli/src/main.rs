@@ -23,6 +23,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod age;
+mod author;
 mod certificate;
 mod cli;
 mod commands;

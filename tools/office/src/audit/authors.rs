@@ -75,7 +75,9 @@ pub async fn list_with(
         ..Filter::default()
     };
     let mut scan = Scan::new(session, filter, progress).await?;
-    if uses_indexes && let Some(all) = in_indexes(session, scan.newest(), progress).await? {
+    if uses_indexes
+        && let Some(all) = in_indexes(session, scan.newest(), Needs::Two, progress).await?
+    {
         return Ok(all);
     }
     let mut registered = Vec::new();
@@ -86,17 +88,18 @@ pub async fn list_with(
     with_registered(session, scan.newest(), registered).await
 }
 
-/// The authors up to a checkpoint, if the indexes of two institutions answer.
+/// The authors up to a checkpoint, if the indexes of enough institutions answer.
 pub(super) async fn in_indexes(
     session: &Session,
     checkpoint: &CertifiedCheckpoint,
+    needs: Needs,
     progress: &dyn Progress,
 ) -> Result<Option<Authors>, Failure> {
     let request = v1::ListLeavesRequest {
         kinds: vec![EntryKind::AuthorRegister.into()],
         ..Default::default()
     };
-    let mut search = IndexSearch::new(session, checkpoint, request, Needs::Two);
+    let mut search = IndexSearch::new(session, checkpoint, request, needs);
     let Some(entries) = search.entries(false, progress).await else {
         return Ok(None);
     };

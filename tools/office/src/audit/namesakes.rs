@@ -1,7 +1,8 @@
-//! Finds the author of a register by its name, which several authors may have.
+//! Finds an author by its name, which several authors may have.
 
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
+use cairn_client::index::Needs;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -25,9 +26,12 @@ pub async fn with_register(
     let first = match &named[..] {
         // Its error suggests similar names.
         [] => {
-            return AuthorKey::Name(name.to_owned())
-                .id(session, Role::Unspecified)
-                .await;
+            return unwarned(
+                session,
+                &AuthorKey::Name(name.to_owned()),
+                Role::Unspecified,
+            )
+            .await;
         }
         [only] => return Ok(id(only)),
         [first, ..] => id(first),
@@ -54,6 +58,47 @@ pub async fn with_register(
             )))
         }
     }
+}
+
+/// The id of an author with this role, and a warning if it was chosen by a name that other authors have, too.
+pub async fn choose(
+    session: &Session,
+    author: &AuthorKey,
+    role: Role,
+) -> Result<(Hash, Option<String>), Failure> {
+    let id = unwarned(session, author, role).await?;
+    let AuthorKey::Name(name) = author else {
+        return Ok((id, None));
+    };
+    let warning = match others(session, name, &id).await {
+        Ok(others) if others.is_empty() => None,
+        Ok(others) => Some(format!(
+            "\"{name}\" was taken to mean {id}, but other authors have this name, too; to mean one of them, use its \
+             id:\n  {}",
+            others.join("\n  ")
+        )),
+        // The choice does not depend on this search.
+        Err(failure) => Some(format!(
+            "\"{name}\" was taken to mean {id}; whether other authors have this name is unknown: {failure}"
+        )),
+    };
+    Ok((id, warning))
+}
+
+#[expect(clippy::disallowed_methods, reason = "the callers look for namesakes")]
+async fn unwarned(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
+    author.id(session, role).await
+}
+
+/// One index is enough here, because no warning does not claim that there is no namesake.
+async fn others(session: &Session, name: &str, id: &Hash) -> Result<Vec<String>, Failure> {
+    let newest = session.checkpoint().await?;
+    let all = match authors::in_indexes(session, &newest, Needs::One, &()).await? {
+        Some(all) => all,
+        None => authors::list(session, &()).await?,
+    };
+    let is_other = |one: &&Registered| one.id != id.0[..] && is_same_name(&one.author.name, name);
+    Ok(all.authors.iter().filter(is_other).map(describe).collect())
 }
 
 fn describe(one: &Registered) -> String {

@@ -49,7 +49,7 @@ impl Period {
     /// Fetches the acts of the period.
     pub async fn list(&self, session: &Session) -> Result<Listed, Failure> {
         let asked = Asked {
-            authority: self.authority.id(session, Role::Authority).await?,
+            authority: crate::author::id(session, &self.authority, Role::Authority).await?,
             from_ms: period::start_ms(self.from),
             to_ms: self.end.to_ms(),
         };

@@ -45,7 +45,7 @@ struct MandateView {
 pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
     let region = args.region;
     let session = session::connect(&global.settings()?).await?;
-    let authority = args.authority.id(&session, v1::Role::Authority).await?;
+    let authority = crate::author::id(&session, &args.authority, v1::Role::Authority).await?;
     let proven = mandate::mandate(&session, &authority, &region).await?;
     let certificate = Certificate::of(&proven.checkpoint);
     let state = proven.mandate.ok_or_else(|| {

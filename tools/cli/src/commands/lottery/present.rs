@@ -111,10 +111,7 @@ async fn shop(global: &Global, args: &Present, file: &ReceiptFile) -> Result<Has
                 .to_owned(),
         )),
         AuthorKey::Id(id) => Ok(*id),
-        name => {
-            name.id(&connect(global, file).await?, Role::PointOfSale)
-                .await
-        }
+        name => crate::author::id(&connect(global, file).await?, name, Role::PointOfSale).await,
     }
 }
 
