@@ -89,7 +89,14 @@ pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
             "The lists of an order that has not taken effect stay, until it has and another erasure follows.",
         )
     });
-    [all].into_iter().chain(awaited).collect()
+    let in_force = (erasure.kind() == EntryKind::NamedValue).then(|| {
+        Both::of(
+            "注意：这会清除所有单位不公开的登记内容及其名称，现在仍然有效的也不例外。",
+            "Warning: this covers the restricted values of ALL authors, also those that are still in force, together \
+             with their names.",
+        )
+    });
+    [all].into_iter().chain(awaited).chain(in_force).collect()
 }
 
 /// Like [`stated`], with what nodes prove: what is erased already, and how many bodies this adds.
