@@ -127,6 +127,10 @@ impl Global {
         for addresses in [&mut self.nodes, &mut self.replicas] {
             let lists = addresses.iter().map(|named| text::list(named, node));
             *addresses = lists.flatten().flatten().collect();
+            // A comma at the end names no further node. A flag without any address stays an error.
+            if addresses.iter().any(|address| !address.is_empty()) {
+                addresses.retain(|address| !address.is_empty());
+            }
         }
     }
 

@@ -34,6 +34,25 @@ pub fn read_form(path: &Path) -> Result<(&'static Kind, Bytes), Failure> {
     form::read(&file::read_toml(path)?).map_err(|error| Failure::Failed(format!("{name}: {error}")))
 }
 
+/// Fills in what a form may leave out, because it follows from its author: the hash of a value's name.
+#[doc(hidden)]
+pub async fn complete_form(
+    session: &Session,
+    kind: v1::EntryKind,
+    body: Bytes,
+    author_key: &[u8],
+) -> Result<Bytes, Failure> {
+    if kind == v1::EntryKind::NamedValue
+        && let Ok(mut put) = cairn_ledger::canonical::decode::<v1::NamedValue>(&body)
+        && put.name_hash.is_empty()
+        && let Some(author) = authors::of_key(session, author_key).await?
+    {
+        put.name_hash = cairn_ledger::kv::name_hash(&author.id, &put.name).to_bytes();
+        return Ok(cairn_ledger::canonical::encode(&put));
+    }
+    Ok(body)
+}
+
 /// The ids of the authors that a draft's body names, each with the name of its field.
 pub fn mentioned(entry: &v1::SignedEntry) -> Result<Vec<(&'static str, Bytes)>, Failure> {
     let kind = kinds::of(drafts::envelope(entry)?.kind());

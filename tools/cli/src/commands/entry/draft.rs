@@ -332,6 +332,7 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let public = (draft.public || draft.restricted).then_some(draft.public);
     let visibility = kinds::chosen_visibility(kind.kind, public);
+    let body = entries::complete_form(&session, kind.kind, body, &key.public_key()).await?;
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
     confirm_and_write(
         global,
