@@ -12,6 +12,7 @@ use rusqlite::{Connection, Row};
 use serde_json::Value;
 
 use super::error::{CopyError, Result};
+use super::migrate::WITH_TEXTS;
 use super::read::{Tip, decode};
 use super::rows;
 use super::state::DiskState;
@@ -70,6 +71,7 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
         "SELECT signed, body_bytes, leaf, reason, id, kind, author, author_key, approvers, subject, body
         FROM records WHERE height = ? ORDER BY number",
     )?;
+    let version: u32 = db.query_row("PRAGMA user_version", [], |row| row.get(0))?;
     let mut blocks = blocks.query([])?;
     while let Some(row) = blocks.next()? {
         let (height, header): (u64, Vec<u8>) = (row.get(0)?, row.get(1)?);
@@ -99,6 +101,12 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
                 let (mut shown, mut expected) = (shown, columns(db, entry)?);
                 let bodies = (shown.pop().flatten(), expected.pop().flatten());
                 let is_same_body = match &bodies {
+                    (Some(stored), Some(now))
+                        if version < WITH_TEXTS
+                            && entry.envelope.kind() == v1::EntryKind::NamedValue =>
+                    {
+                        without_text(now).as_ref() == Some(stored)
+                    }
                     (Some(stored), Some(now)) => is_same_body(entry.envelope.kind(), stored, now),
                     (stored, now) => stored == now,
                 };
@@ -145,6 +153,13 @@ fn columns(db: &Connection, entry: &BlockEntry) -> Result<Vec<Option<String>>> {
         rows::hex_or_null(&envelope.subject),
         body_json(envelope.kind(), &entry.signed.body),
     ])
+}
+
+/// The JSON of a value under a name, as tables have it before they are migrated.
+fn without_text(body: &str) -> Option<String> {
+    let mut fields: serde_json::Map<String, Value> = serde_json::from_str(body).ok()?;
+    fields.retain(|name, _| name != "text");
+    Some(Value::Object(fields).to_string())
 }
 
 /// Whether the JSON of a body is what this program writes, or what a release wrote that knew fewer fields.

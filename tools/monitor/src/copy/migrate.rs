@@ -6,18 +6,23 @@ use rusqlite::{Connection, params};
 
 use super::acts::lapse;
 use super::error::Result;
+use crate::feed::body_json;
 
 /// SQLite's `user_version`: the version of the tables.
-pub(super) const VERSION: u32 = 3;
+pub(super) const VERSION: u32 = 4;
+/// The first version in which the body of a value under a name has its `text`.
+pub(super) const WITH_TEXTS: u32 = 4;
 /// The oldest version that can be migrated.
 pub(super) const FIRST_VERSION: u32 = 1;
 
-/// Moves the bodies, whose keys begin with `b`. If any is restricted, one `VACUUM` removes their fragments later.
+/// Moves the bodies, whose keys begin with `b`.
 const MOVE_BODIES: &str = "
     INSERT INTO body_state SELECT key, coalesce(value, (SELECT value FROM large_state WHERE key = s.key))
         FROM state s WHERE key >= x'62' AND key < x'63';
     UPDATE state SET value = NULL WHERE key >= x'62' AND key < x'63';
-    DELETE FROM large_state WHERE key >= x'62' AND key < x'63';
+    DELETE FROM large_state WHERE key >= x'62' AND key < x'63';";
+/// Rows that have moved leave fragments. If any body is restricted, one `VACUUM` removes them later.
+const PURGE_FRAGMENTS: &str = "
     INSERT INTO unpurged SELECT id, FALSE FROM records WHERE visibility = 'restricted' AND body_bytes NOT NULL LIMIT 1;";
 
 /// Turns empty tables of the present version into those of `version`, for a comparison.
@@ -48,10 +53,31 @@ pub(super) fn from(db: &Connection, version: u32) -> Result<()> {
     if version < 2 {
         add_gaps_and_lapses(db)?;
     }
-    db.execute_batch(super::state::BODIES)?;
-    db.execute_batch(MOVE_BODIES)?;
+    if version < 3 {
+        db.execute_batch(super::state::BODIES)?;
+        db.execute_batch(MOVE_BODIES)?;
+    }
+    let has_grown_rows = add_texts(db)?;
+    if version < 3 || has_grown_rows {
+        db.execute_batch(PURGE_FRAGMENTS)?;
+    }
     db.pragma_update(None, "user_version", VERSION)?;
     Ok(transaction.commit()?)
+}
+
+/// Returns whether the copy has any value under a name.
+fn add_texts(db: &Connection) -> Result<bool> {
+    let mut values = db.prepare(
+        "SELECT number, body_bytes FROM records NOT INDEXED WHERE kind = 'named-value' AND body NOT NULL",
+    )?;
+    let mut update = db.prepare("UPDATE records SET body = ? WHERE number = ?")?;
+    let mut rows = values.query([])?;
+    let mut changed = 0;
+    while let Some(row) = rows.next()? {
+        let (number, body): (u64, Vec<u8>) = row.try_into()?;
+        changed += update.execute(params![body_json(v1::EntryKind::NamedValue, &body), number])?;
+    }
+    Ok(changed > 0)
 }
 
 fn add_gaps_and_lapses(db: &Connection) -> Result<()> {

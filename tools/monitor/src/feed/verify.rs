@@ -70,12 +70,18 @@ pub(super) struct Received {
     pub checkpoint: Option<v1::Checkpoint>,
 }
 
-/// A body as JSON. None if it is missing, malformed or too long.
+/// A body as JSON. None if it is missing, malformed or too long. A value under a name is also there as `text`,
+/// because older versions of SQLite cannot decode hex.
 pub(crate) fn body_json(kind: EntryKind, body: &[u8]) -> Option<String> {
     let schema = (kinds::of(kind).filter(|_| !body.is_empty())?.body)();
     canonical::check_as(schema, body).ok()?;
     let value = cairn_json::write::limited(schema, body, MAX_JSON_VALUES, &|_, _| None);
-    Some(value.ok()?.to_string())
+    let mut value = value.ok()?;
+    if kind == EntryKind::NamedValue {
+        let put: v1::NamedValue = canonical::decode(body).ok()?;
+        value["text"] = str::from_utf8(&put.value).ok().into();
+    }
+    Some(value.to_string())
 }
 
 /// Verifies blocks, of which the first `replayed` are prepared for their replay. Returns those up to

@@ -397,7 +397,7 @@ fn a_damaged_or_foreign_copy_is_refused_with_the_cause_and_stays_as_it_is() {
     }
     for (sql, cause) in [
         ("PRAGMA application_id = 1", "another program's database"),
-        ("PRAGMA user_version = 4", "use a newer program"),
+        ("PRAGMA user_version = 5", "use a newer program"),
         ("DROP TABLE orders", "the table orders is missing"),
         (
             "DELETE FROM records WHERE reason IS NOT NULL",
