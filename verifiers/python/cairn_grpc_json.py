@@ -36,7 +36,12 @@ def need(condition: object, reason: str) -> None:
 
 
 def is_json(text: bytes) -> bool:
-    return re.match(rb"(\xef\xbb\xbf)?\s*{", text) is not None
+    return text.decode(encoding_of(text), "replace").lstrip().startswith("{")
+
+
+def encoding_of(text: bytes) -> str:
+    """Windows PowerShell redirects output as UTF-16, with a byte order mark."""
+    return "utf-16" if text[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
 
 
 def read_objects(text: bytes) -> Iterator[Any]:
@@ -50,7 +55,7 @@ def read_objects(text: bytes) -> Iterator[Any]:
     # 21 digits are out of every range, and converting many more would take long.
     decoder = json.JSONDecoder(object_pairs_hook=with_snake_case, parse_int=lambda digits: int(digits[:21]))
     try:
-        source, position = text.decode("utf-8-sig"), 0
+        source, position = text.decode(encoding_of(text)), 0
         while start := re.compile(r"\S").search(source, position):
             value, position = decoder.raw_decode(source, start.start())
             yield value

@@ -14,10 +14,11 @@ import cairn_facts
 from cairn_crypto import domain, domain_parts
 from cairn_facts import Facts
 from cairn_ledger import Certified, Trace, certify, check_signed, read_map, warnings
-from cairn_messages import HIDDEN, Message, decode, format_time, require, visible
+from cairn_messages import HIDDEN, InvalidProof, Message, decode, format_time, require, visible
 
 NAMED_VALUE = 21  # a value of EntryKind
 PUBLIC = 1  # a value of Visibility
+MAY_BE_REPLACED = "this value may no longer hold: a later version, such as a revocation, may have replaced it"
 
 
 class Version(NamedTuple):
@@ -34,6 +35,7 @@ class Named(NamedTuple):
     author_name: str | None  # None: the ledger has no such author
     versions: list[Version]  # the newest first
     certified: Certified  # of the first page
+    author_revoked: bool = False
 
     @property
     def has_all_versions(self) -> bool:
@@ -73,12 +75,17 @@ def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
                 require(is_next, "12", f"version {after.version} replaced another state")
             else:
                 require(state.raw == latest, "12", "the first version is not the latest one")
+            require(state.version > 0, "12", "there is no version 0")
+            require((state.version == 1) != bool(state.previous), "12", "exactly version 1 has no previous")
             versions.append(check_version(version, page, certified.header, name_hash, trace))
     # What is to be said about the members of any page is said about the whole proof.
     first = certificates[0]._replace(
         detect_only=any(c.detect_only for c in certificates), restarted=any(c.restarted for c in certificates)
     )
-    return Named(decode("Author", author).name if author else None, versions, first)
+    if not author:
+        return Named(None, versions, first)
+    registered = decode("Author", author)
+    return Named(registered.name, versions, first, author_revoked=not registered.public_key)
 
 
 def check_version(version: Message, page: Message, header: Message, name_hash: bytes, trace: Trace) -> Version:
@@ -116,8 +123,12 @@ def explain(file: Message, chain_id: bytes, trace: Trace) -> Iterator[str]:
 
 
 def tell(proof: Message, named: Named) -> Iterator[str]:
-    who = "is not registered" if named.author_name is None else f"is {quoted(named.author_name)}"
-    yield f"The author {proof.author.hex()} {who}."
+    if named.author_name is None:
+        yield f"No author has the id {proof.author.hex()}, so this proof says nothing about any register."
+    else:
+        yield f"The author {proof.author.hex()} is {quoted(named.author_name)}."
+    if named.author_revoked:
+        yield "Its key is revoked, so nobody keeps its values up to date. A thief of the key may have put some of them."
     has = f"the latest version is {named.versions[0].state.version}" if named.versions else "there is no value"
     yield f"Under its name {quoted(proof.name)}, {has}."
     for version in named.versions:
@@ -168,13 +179,19 @@ def find_facts(file: Message, chain_id: bytes, trace: Trace) -> Facts:
     named = check(file, chain_id, trace)
     versions = [version_facts(version) for version in reversed(named.versions)]
     names = "value text is_public commitment entry_id leaf_index timestamp_ms signed_by erased_at_leaf"
-    absent = {"version": 0, "state": "absent", **dict.fromkeys(names.split())}
+    # Under an id that is nobody's, every name would be absent.
+    absent = {
+        "version": 0,
+        "state": "no-author" if named.author_name is None else "absent",
+        **dict.fromkeys(names.split()),
+    }
     lacks_value = any(version.value is None for version in named.versions)
     limits = cairn_facts.limits({"value": lacks_value, "earlier-versions": not named.has_all_versions})
     return {
         "kind": "kv",
         "author": file.kv.author.hex(),
         "author_name": named.author_name,
+        "author_revoked": named.author_revoked,
         "name": file.kv.name,
         "versions": versions,
         "has_all_versions": named.has_all_versions,
@@ -197,4 +214,21 @@ def version_facts(version: Version) -> Facts:
         "timestamp_ms": state.timestamp_ms,
         "signed_by": version.envelope.author.hex(),
         "erased_at_leaf": version.erased_at_leaf,
+    }
+
+
+def entry_facts(body: bytes) -> Facts:
+    """What the receipt of a value shows. `body` is empty if the file lacks it."""
+    try:
+        put = decode("NamedValue", body) if body else None
+    except InvalidProof:
+        # The receipt is valid whatever its body says.
+        put = None
+    return {
+        "standing": "may-be-replaced",
+        "remark": MAY_BE_REPLACED,
+        "latest_version": None,
+        "name": put and put.name,
+        "version": put and put.version,
+        "text": put and as_text(put.value),
     }

@@ -86,6 +86,25 @@ class AnswersTest(unittest.TestCase):
         for form in (text, snake, defaults):
             self.assertEqual(opened(form).raw, build("ProofFile", genesis=GENESIS, receipt=RECEIPT.raw, body=BODY))
 
+    def test_utf_16_is_read(self) -> None:
+        for encoding in ("utf-16-le", "utf-16-be"):
+            file = cairn_verify.open_any(f"\ufeff{WITH_RECEIPT}".encode(encoding))
+            self.assertEqual(file.receipt.raw, RECEIPT.raw)
+
+    def test_the_published_answers_get_their_verdicts(self) -> None:
+        published = vectors("grpc-json.json")
+
+        def kind(case: dict[str, Any]) -> Any:
+            file = opened(*(json.dumps(published["answers"][name]) for name in case["answers"]))
+            return cairn_verify.find_facts(file, bytes.fromhex(published["chain_id"]), None, lambda *_: None, 0)["kind"]
+
+        for case in published["valid"]:
+            with self.subTest(why=case["why"]):
+                self.assertEqual(kind(case), case["kind"])
+        for case in published["invalid"]:
+            with self.subTest(why=case["why"]), self.assertRaises(InvalidProof):
+                kind(case)
+
     def test_a_path_gets_only_the_changes_that_it_needs(self) -> None:
         for receipt, source in ((RECEIPT, CHANGED), (CHANGED, CHANGED), (RESTARTED, RESTARTED)):
             file = opened(of_path(receipt), of_entry(receipt), of_changes(source), of_genesis())

@@ -172,6 +172,11 @@ class FaultsTest(unittest.TestCase):
         with self.assertRaisesRegex(InvalidProof, "CodeState.status is out of range"):
             damaged.tell("code", CODE)
 
+    def test_a_code_state_has_no_unknown_field(self) -> None:
+        ledger({9: bytes(32), 10: 2, 11: 20_000}).tell("code", CODE)
+        with self.assertRaisesRegex(InvalidProof, "CodeState has an unknown field 14"):
+            ledger({14: 1}).tell("code", CODE)
+
     def test_an_error_cannot_move_the_cursor(self) -> None:
         known = ledger()
         with self.assertRaisesRegex(InvalidProof, r"the a\[U\+001B\]\[2J is not what"):

@@ -63,7 +63,7 @@ pub fn read(text: &str) -> Result<Answers, String> {
             "a path alone proves nothing: append the answer of GetEntry for the same entry";
         let other = answers.checkpoint.take().map(|it| it.checkpoint);
         proofs -= usize::from(other.is_some());
-        answers.file.receipt = Some(receipt(entry.ok_or(lacking)?, inclusion, other.flatten()));
+        answers.file.receipt = Some(receipt(entry.ok_or(lacking)?, inclusion, other.flatten())?);
     }
     match proofs {
         1 => Ok(answers),
@@ -78,7 +78,7 @@ fn receipt(
     entry: v1::SignedEntry,
     answer: v1::GetInclusionProofResponse,
     other: Option<v1::Checkpoint>,
-) -> v1::Receipt {
+) -> Result<v1::Receipt, &'static str> {
     let inclusion = answer.proof.unwrap_or_default();
     let leads_to = |checkpoint: &v1::Checkpoint| {
         let header = v1::Header::decode(&checkpoint.header[..]).ok()?;
@@ -95,15 +95,18 @@ fn receipt(
         with.verify_inclusion(&leaf, inclusion.leaf_index, header.tree_size, &path, &root)
             .ok()
     };
-    v1::Receipt {
-        checkpoint: other
-            .filter(|it| leads_to(it).is_some())
-            .or(answer.checkpoint),
+    let mut checkpoints = other.into_iter().chain(answer.checkpoint);
+    let checkpoint = checkpoints.find(|checkpoint| leads_to(checkpoint).is_some()).ok_or(
+        "the path leads from the entry to no checkpoint in the file; if it was asked for an earlier tree_size, append \
+         the answer of GetCheckpoint that has this size",
+    )?;
+    Ok(v1::Receipt {
+        checkpoint: Some(checkpoint),
         envelope: entry.envelope,
         signatures: entry.signatures,
         inclusion: Some(inclusion),
         epoch_changes: Vec::new(),
-    }
+    })
 }
 
 impl Answers {

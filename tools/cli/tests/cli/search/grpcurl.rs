@@ -166,6 +166,33 @@ fn an_inclusion_proof_is_verified_with_its_entry_and_the_checkpoint_that_it_lead
 }
 
 #[test]
+fn the_published_answers_get_their_verdicts() {
+    let published = include_str!("../../../../../ledger/vectors/grpc-json.json");
+    let published: Value = serde_json::from_str(published).unwrap();
+    let folder = TempDir::new().unwrap();
+    let chain_id = published["chain_id"].as_str().unwrap();
+    for case in ["valid", "invalid"]
+        .iter()
+        .flat_map(|list| published[list].as_array().unwrap())
+    {
+        let names = case["answers"].as_array().unwrap().iter();
+        let answers = names.map(|name| &published["answers"][name.as_str().unwrap()]);
+        let file = save(&folder, "answers.json", &Vec::from_iter(answers));
+        let args = ["proof", "verify", &file, "--chain-id", chain_id];
+        if case["kind"].is_null() {
+            let error = fails(&args, 10);
+            assert!(
+                !error.contains("not in the log"),
+                "{}: {error}",
+                case["why"]
+            );
+        } else {
+            assert_eq!(json(&args)["kind"], case["kind"], "{}", case["why"]);
+        }
+    }
+}
+
+#[test]
 fn changes_of_members_that_an_answer_lacks_come_from_a_node() {
     let (story, folder) = (Story::new(), TempDir::new().unwrap());
     let receipt = story
