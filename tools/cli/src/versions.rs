@@ -1,13 +1,48 @@
-//! Shows the versions under a name, for `cairn kv` and `cairn proof verify`.
+//! Shows the versions under a name, for `cairn kv`, `cairn entry get` and `cairn proof`.
 
 use cairn_client::kv::{Content, VerifiedName, Version};
-use cairn_ledger::facts::AUTHOR_REVOKED;
+use cairn_ledger::facts::{AUTHOR_REVOKED, ValueStanding};
+use cairn_ledger::verify::VerifiedEntry;
 use cairn_ledger::visible;
+use cairn_office::audit::values::ValueNow;
 
-use crate::output::{count, ledger_time, line, many};
+use crate::output::{count, ledger_time, line, many, timestamp};
 
 /// Tables show so many characters of a value.
 const MAX_SHOWN: usize = 2_000;
+
+/// What to do about a value that may be replaced.
+const ASK: &str = "cairn kv get proves what holds now";
+
+/// What stands above a receipt, if its entry puts a value.
+pub fn receipt_warning(entry: &VerifiedEntry) -> Option<String> {
+    let standing = ValueStanding::of(entry.envelope.kind(), entry.leaf_index, None)?;
+    Some(format!("{standing}; {ASK}"))
+}
+
+/// The lines that stand above a recorded entry with a value.
+pub fn standing(now: &ValueNow) -> Vec<(String, String)> {
+    let Some(standing) = now.standing else {
+        return Vec::new();
+    };
+    let mut lines = match &now.latest {
+        None => vec![line("warning", format!("{standing}; {ASK}"))],
+        Some((_, as_of_ms)) if standing == ValueStanding::Latest => {
+            vec![line(
+                "now",
+                format!("{standing}, as of {}", timestamp(*as_of_ms)),
+            )]
+        }
+        Some((latest, as_of_ms)) => {
+            let (version, said) = row(latest);
+            let as_of = timestamp(*as_of_ms);
+            let latest = format!("{version}, as of {as_of}\n{said}");
+            vec![line("warning", standing), line("now", latest)]
+        }
+    };
+    lines.extend(now.author_revoked.then(|| line("warning", AUTHOR_REVOKED)));
+    lines
+}
 
 /// A version, as one line of a table.
 pub fn row(version: &Version) -> (String, String) {

@@ -43,3 +43,4 @@ mod slow;
 mod softhsm;
 mod trust;
 mod usage;
+mod values;

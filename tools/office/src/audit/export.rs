@@ -32,6 +32,17 @@ const COLUMNS: [&str; 16] = [
     "body",
 ];
 
+/// The further columns for a value under a name, each with its key in the value's facts.
+const VALUE_COLUMNS: [(&str, &str); 6] = [
+    ("value_standing", "standing"),
+    ("value_as_of", "latest_as_of"),
+    ("author_revoked", "author_revoked"),
+    ("value_name", "name"),
+    ("value_version", "version"),
+    ("value_text", "text"),
+];
+const TOO_LONG: &str = "too long for a cell; JSON lines have all of it";
+
 /// A cell of Excel has at most 32,767 UTF-16 units. It puts the rest of a longer one into the next row,
 /// where it could begin like a formula.
 const MAX_CELL_BYTES: usize = 32_000;
@@ -40,23 +51,44 @@ const MAX_CELL_BYTES: usize = 32_000;
 #[derive(Debug, Clone, Copy)]
 pub struct Csv {
     with_body: bool,
+    with_values: bool,
 }
 
 impl Csv {
     /// A file with or without a column for the body as JSON.
     pub fn new(with_body: bool) -> Csv {
-        Csv { with_body }
+        Csv {
+            with_body,
+            with_values: false,
+        }
+    }
+
+    /// A file that has bodies, and after them the columns for values under names.
+    #[doc(hidden)]
+    pub fn with_values() -> Csv {
+        Csv {
+            with_body: true,
+            with_values: true,
+        }
     }
 
     /// The first line. It begins with a byte order mark, without which Excel does not read UTF-8.
     pub fn header(self) -> String {
         let columns = &COLUMNS[..COLUMNS.len() - usize::from(!self.with_body)];
-        let header = line(|row| columns.iter().for_each(|name| row.push(name)));
+        let further = self.value_columns().iter().map(|(name, _)| name);
+        let columns = columns.iter().chain(further);
+        let header = line(|row| columns.for_each(|name| row.push(name)));
         format!("\u{feff}{header}")
     }
 
     /// The line of an entry.
     pub fn row(self, found: &Found) -> String {
+        self.row_of(found, &Value::Null)
+    }
+
+    /// The line of an entry with the facts of its value, which are null if it puts none.
+    #[doc(hidden)]
+    pub fn row_of(self, found: &Found, value: &Value) -> String {
         let approvers = |of: fn(&Signer) -> String| {
             let all: Vec<String> = found.approvers.iter().map(of).collect();
             all.join(", ")
@@ -90,7 +122,26 @@ impl Csv {
             if self.with_body {
                 row.push(&body_cell(body(found)));
             }
+            for (_, key) in self.value_columns() {
+                match &value[key] {
+                    Value::Null => row.push(""),
+                    Value::String(text) if !["name", "text"].contains(key) => row.push(text),
+                    Value::String(text) if visible::escape(text).len() > MAX_CELL_BYTES => {
+                        row.push(TOO_LONG);
+                    }
+                    Value::String(text) => push_foreign(row, text),
+                    other => row.push(&other.to_string()),
+                }
+            }
         })
+    }
+
+    fn value_columns(self) -> &'static [(&'static str, &'static str)] {
+        if self.with_values {
+            &VALUE_COLUMNS
+        } else {
+            &[]
+        }
     }
 }
 
@@ -114,7 +165,7 @@ fn body_cell(body: Option<Value>) -> String {
     let text = body.map(|body| visible::escape_json(body.to_string()));
     match text.unwrap_or_default() {
         text if text.len() <= MAX_CELL_BYTES => text,
-        _ => "too long for a cell; JSON lines have all of it".to_owned(),
+        _ => TOO_LONG.to_owned(),
     }
 }
 

@@ -3,7 +3,7 @@
 //!
 //! - Entries: [`search`] finds them, with a `filter`, a `scan` of the blocks and the names of their `signers`.
 //!   [`export`] writes them as CSV. [`authors`] lists who may sign, and `namesakes` finds
-//!   the author of a register among them.
+//!   the author of a register among them. `values` proves whether the value in an entry still holds.
 //! - Health codes: an authority's [`acts`], its [`orders`] and [`spikes`]; a code's [`history`] and its `renewals`.
 //! - The rules: [`replay`], with erased `bodies` from a folder.
 //! - For others: [`report`] is printable; [`grpc_json`] reads what grpcurl prints.
@@ -26,5 +26,7 @@ pub(crate) mod scan;
 pub mod search;
 mod signers;
 pub mod spikes;
+#[doc(hidden)]
+pub mod values;
 
 pub use bodies::Bodies;

@@ -9,12 +9,13 @@ use cairn_client::text;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::export::{self, Csv};
 use cairn_office::audit::search::{Filter, Found, Outcomes, Search};
+use cairn_office::audit::values::Values;
 use cairn_proto::v1::EntryKind;
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 use serde_json::Value;
 
-use super::show::kind_label;
+use super::show::{kind_label, note_unproven};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
@@ -24,6 +25,8 @@ use crate::progress;
 
 /// The length of a list that has no filter and no format for export.
 const DEFAULT_LIMIT: u64 = 20;
+/// So many entries wait for one request about the latest versions of their values.
+const MAX_WAITING: usize = 500;
 
 /// `cairn entry list`
 #[derive(Debug, Args)]
@@ -136,6 +139,9 @@ struct Listed {
     /// Only on request. Null if the node did not show it.
     #[serde(skip_serializing_if = "Option::is_none")]
     body: Option<Value>,
+    /// Only with the body, for a value under a name.
+    #[serde(skip_serializing_if = "Value::is_null")]
+    named_value: Value,
 }
 
 #[derive(Debug, Serialize)]
@@ -185,23 +191,35 @@ impl List {
         let (filter, bar) = (self.filter(), progress::bar(global, 0, "blocks"));
         let search = Search::new(&session, &filter, &bar).await;
         let mut search = search.map_err(|failure| self.end.advise(failure))?;
-        let (mut lines, csv) = (Lines::new(global), Csv::new(self.with_body));
+        let mut lines = Lines::new(global);
+        let csv = self.csv(&filter);
+        let mut values = Values::new(&session);
+        let mut waiting = Vec::new();
         let (mut listed, mut tally) = (Vec::new(), Tally::default());
         // An error before the first entry leaves the output empty.
         let mut next = search.next().await?;
         if self.format == Some(Export::Csv) {
             lines.text(&csv.header());
         }
-        while let Some(found) = next {
-            if tally.entries == self.limit() {
-                tally.is_truncated = true;
-                break;
+        loop {
+            tally.is_truncated = next.is_some() && tally.entries == self.limit();
+            let found = next.filter(|_| !tally.is_truncated);
+            let is_last = found.is_none();
+            waiting.extend(found.inspect(|found| tally.add(found)));
+            if is_last || !self.can_wait(&waiting) {
+                let facts = self.value_facts(&mut values, &waiting).await?;
+                for (found, value) in waiting.drain(..).zip(facts) {
+                    match self.format {
+                        Some(Export::Csv) => lines.text(&csv.row_of(&found, &value)),
+                        Some(Export::Jsonl) => {
+                            lines.json(&Listed::of(&found, self.with_body, value))
+                        }
+                        None => listed.push(Listed::of(&found, self.with_body, value)),
+                    }
+                }
             }
-            tally.add(&found);
-            match self.format {
-                Some(Export::Csv) => lines.text(&csv.row(&found)),
-                Some(Export::Jsonl) => lines.json(&Listed::of(&found, self.with_body)),
-                None => listed.push(Listed::of(&found, self.with_body)),
+            if is_last {
+                break;
             }
             next = search.next().await?;
         }
@@ -222,6 +240,7 @@ impl List {
         // The statement below stays the last line.
         global.defaults.take_notes().for_each(output::note);
         self.end.note();
+        note_unproven(&values);
         if self.with_body && tally.without_body > 0 {
             output::note(format_args!(
                 "note: the node did not show the body of {}: restricted bodies need its auditor \
@@ -232,6 +251,42 @@ impl List {
         output::note_age("this list is", search.checkpoint().latest_as_of_ms());
         output::note(tally.statement(&filter, &search));
         Ok(())
+    }
+
+    /// A list of other kinds has no columns for values.
+    fn csv(&self, filter: &Filter) -> Csv {
+        let kinds = &filter.kinds;
+        if self.with_body && (kinds.is_empty() || kinds.contains(&EntryKind::NamedValue)) {
+            Csv::with_values()
+        } else {
+            Csv::new(self.with_body)
+        }
+    }
+
+    /// Entries are printed at once, unless they stand behind a value whose latest version has to be asked for.
+    fn can_wait(&self, waiting: &[Found]) -> bool {
+        let first = waiting.first().map(|found| found.envelope.kind());
+        self.with_body && first == Some(EntryKind::NamedValue) && waiting.len() < MAX_WAITING
+    }
+
+    /// For each entry the facts of its value, or null if none is shown.
+    async fn value_facts(
+        &self,
+        values: &mut Values<'_>,
+        all: &[Found],
+    ) -> Result<Vec<Value>, Failure> {
+        if !self.with_body {
+            return Ok(vec![Value::Null; all.len()]);
+        }
+        let entries = all
+            .iter()
+            .map(|found| (&found.envelope, found.outcome.ok()));
+        let proven = values.of(&Vec::from_iter(entries)).await?;
+        let facts = all.iter().zip(proven).map(|(found, value)| {
+            let body = found.body.clone().unwrap_or_default();
+            value.map_or(Value::Null, |value| value.facts(&body))
+        });
+        Ok(facts.collect())
     }
 
     fn filter(&self) -> Filter {
@@ -349,7 +404,7 @@ impl Tally {
 }
 
 impl Listed {
-    fn of(found: &Found, with_body: bool) -> Listed {
+    fn of(found: &Found, with_body: bool, named_value: Value) -> Listed {
         let envelope = &found.envelope;
         let approvers = found.approvers.iter().map(|approver| Approver {
             id: hex::encode(&approver.id),
@@ -374,6 +429,7 @@ impl Listed {
             visibility: export::visibility(found),
             body_len: envelope.body_len,
             body: with_body.then(|| export::body(found).unwrap_or_default()),
+            named_value,
         }
     }
 

@@ -7,7 +7,9 @@ use cairn_client::authors::{self, Names};
 use cairn_client::session::{EntryKey, Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
+use cairn_ledger::facts::NotShown;
 use cairn_ledger::verify::{self, VerifiedEntry};
+use cairn_office::audit::values::{ValueNow, Values};
 use cairn_office::missing::Missing;
 use cairn_proto::v1;
 use serde::Serialize;
@@ -16,7 +18,7 @@ use crate::certificate::Certificate;
 use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::output::{self, WithFacts, count, line, timestamp};
-use crate::{fields, result_file};
+use crate::{fields, result_file, versions};
 
 /// A verified entry, as it is printed.
 #[derive(Debug, Serialize)]
@@ -123,6 +125,8 @@ struct RecordedEntryView {
     erased_by_leaf: Option<u64>,
     #[serde(skip)]
     missing: Option<Missing>,
+    #[serde(skip)]
+    value: Option<ValueNow>,
     height: u64,
     ledger_time: String,
     certificate: Certificate,
@@ -130,7 +134,8 @@ struct RecordedEntryView {
 
 impl RecordedEntryView {
     fn table(&self) -> Vec<(String, String)> {
-        let mut lines = self.entry.table();
+        let mut lines = Vec::from_iter(self.value.iter().flat_map(versions::standing));
+        lines.extend(self.entry.table());
         let missing = self.missing.map(Failure::from);
         lines.extend(missing.map(|missing| line("", exit::message(&missing))));
         let (height, time) = (count(self.height), &self.ledger_time);
@@ -192,16 +197,43 @@ pub async fn get(
     }
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
     let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
+    let mut values = Values::new(session);
+    let value = values
+        .of_one(&verified.envelope, verified.leaf_index)
+        .await?;
+    note_unproven(&values);
     let view = RecordedEntryView {
         entry: EntryView::of(&names, &verified, &signed.body),
         body_shown,
         erased_by_leaf: missing.and_then(Missing::erased_by),
         missing,
+        value,
         height: found.height,
         ledger_time: timestamp(found.timestamp_ms),
         certificate: Certificate::of(&verified.checkpoint),
     };
-    let view = WithFacts::new(view, json::proof::entry(&verified, &signed.body));
-    output::print(global, &view, |view| view.table());
+    let facts = facts(&verified, &signed.body, view.value.as_ref());
+    output::print(global, &WithFacts::new(view, facts), |view| view.table());
     Ok(())
+}
+
+/// The facts of the receipt, with what is proven besides about its value.
+fn facts(entry: &VerifiedEntry, body: &Bytes, value: Option<&ValueNow>) -> serde_json::Value {
+    let mut facts = json::proof::entry(entry, body);
+    if let Some(value) = value {
+        facts[json::kv::KEY] = value.facts(body);
+        if let (Some(_), Some(not_shown)) = (&value.latest, facts["not_shown"].as_array_mut()) {
+            not_shown.retain(|one| one["key"] != NotShown::LaterVersions.key());
+        }
+    }
+    facts
+}
+
+/// Says why it is unknown whether values still hold.
+pub fn note_unproven(values: &Values<'_>) {
+    if let Some(failure) = values.unproven() {
+        output::note(format_args!(
+            "note: no node proved the latest versions, so values may have been replaced: {failure}"
+        ));
+    }
 }

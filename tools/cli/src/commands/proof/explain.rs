@@ -42,6 +42,9 @@ const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --
 /// The explanation of a verified proof.
 #[derive(Debug, Serialize)]
 pub struct Explanation {
+    /// What a reader must know before anything else.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
     ok: bool,
     kind: &'static str,
     chain_id: String,
@@ -73,6 +76,7 @@ impl Explanation {
             one => one.to_string(),
         };
         Explanation {
+            warning: None,
             ok: true,
             kind,
             chain_id: chain.id.to_string(),
@@ -115,11 +119,12 @@ impl Explanation {
 
     /// The explanation, as lines of a table.
     pub fn table(&self) -> Vec<(String, String)> {
-        let mut lines = vec![
+        let mut lines = Vec::from_iter(self.warning.iter().map(|text| line("warning", text)));
+        lines.extend([
             line("proof", "valid"),
             line("ledger", format!("{} ({})", self.ledger, self.chain_id)),
             line("it proves", list(&self.proven)),
-        ];
+        ]);
         lines.extend(self.entry.iter().flat_map(EntryView::table));
         let value = Some(&self.facts["value"]).filter(|value| value.is_object());
         lines.extend(value.map(|value| line("stored value", fields::of_value(value))));
@@ -165,6 +170,7 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
     let not_shown = not_shown::of_receipt(verified.envelope.kind(), has_body);
     let facts = proof::entry(&verified, body);
     Ok(Explanation {
+        warning: versions::receipt_warning(&verified),
         entry: Some(EntryView::of(&Names::of(chain, &[])?, &verified, body)),
         ..Explanation::new(
             "entry",

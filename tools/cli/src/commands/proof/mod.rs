@@ -165,6 +165,8 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 
 #[derive(Debug, Serialize)]
 struct Written {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
     file: String,
     kind: &'static str,
     bytes: usize,
@@ -174,11 +176,13 @@ impl Written {
     fn table(&self) -> Vec<(String, String)> {
         let bytes = count(self.bytes as u64);
         let verify = format!("cairn proof verify {} --chain-id HEX", self.file);
-        vec![
+        let mut lines = Vec::from_iter(self.warning.iter().map(|text| line("warning", text)));
+        lines.extend([
             line("proof", format!("{}, {} bytes", self.kind, bytes)),
             line("file", &self.file),
             line("verify it", verify),
-        ]
+        ]);
+        lines
     }
 }
 
@@ -186,6 +190,7 @@ impl Get {
     async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
         let chain = &session.chain;
+        let mut warning = None;
         let (kind, out, file) = match self {
             Get::Entry {
                 entry,
@@ -193,6 +198,7 @@ impl Get {
                 with_body,
             } => {
                 let (receipt, verified) = super::entry::receipt(&session, entry).await?;
+                warning = crate::versions::receipt_warning(&verified);
                 let body = if with_body {
                     body(&session, &receipt, &verified).await?
                 } else {
@@ -223,7 +229,13 @@ impl Get {
         };
         let bytes = write(&out, file)?;
         let file = out.display().to_string();
-        output::print(global, &Written { file, kind, bytes }, Written::table);
+        let written = Written {
+            warning,
+            file,
+            kind,
+            bytes,
+        };
+        output::print(global, &written, Written::table);
         Ok(())
     }
 }

@@ -14,6 +14,7 @@ mod outputs;
 mod refusals;
 mod review;
 mod slow;
+mod values;
 mod visibility;
 
 use std::fs;

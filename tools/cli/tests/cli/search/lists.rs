@@ -208,6 +208,10 @@ fn csv_and_json_lines_have_the_same_entries_and_names_stay_text() {
             let expected = match (name, entry.get(name)) {
                 ("approver_names", _) => of_approvers("name").join(", "),
                 ("approver_ids", _) => of_approvers("id").join(", "),
+                // No entry here puts a value under a name.
+                (_, None) if name.starts_with("value_") || name == "author_revoked" => {
+                    String::new()
+                }
                 (_, Some(Value::Null)) => String::new(),
                 (_, Some(Value::String(text))) if text == LATE_NAME => format!("'{text}"),
                 (_, Some(Value::String(text))) => text.clone(),

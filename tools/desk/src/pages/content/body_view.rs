@@ -9,7 +9,7 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::{appeal, states};
 use cairn_office::lottery::state::Proven;
 use cairn_office::terms;
-use cairn_proto::schema::{Field, Kind, Mark, Schema};
+use cairn_proto::schema::{Described as _, Field, Kind, Mark, Schema};
 use cairn_proto::v1;
 use maud::{Markup, html};
 use serde_json::{Map, Value};
@@ -78,7 +78,13 @@ impl BodyView {
             if mark == Some(Mark::Checksum) {
                 return None;
             }
-            Some((field_label(self.msg, field), self.value(field, mark, value)))
+            let is_named_value =
+                std::ptr::eq(schema, v1::NamedValue::schema()) && field.name == "value";
+            let text = value.as_str().filter(|_| is_named_value);
+            let text = text.and_then(|digits| String::from_utf8(hex::decode(digits).ok()?).ok());
+            let shown =
+                text.map_or_else(|| self.value(field, mark, value), |text| untrusted(&text));
+            Some((field_label(self.msg, field), shown))
         });
         present.collect()
     }
@@ -176,7 +182,6 @@ fn is_empty(value: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use cairn_ledger::kinds;
-    use cairn_proto::schema::Described as _;
 
     use super::*;
 

@@ -3,10 +3,12 @@
 //! An explanation also uses the ledger's present state and the office's files, which change. Once a draft is over,
 //! the kept description is shown instead.
 
+use cairn_client::drafts;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
+use cairn_office::audit::values::Values;
 use cairn_proto::v1;
-use maud::PreEscaped;
+use maud::{PreEscaped, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -36,6 +38,18 @@ pub async fn of(
             explanation.facts = kept.facts.iter().map(fact).collect();
         }
         Some(_) => {}
+    }
+    // Whether a value still holds changes, so that is never kept.
+    if let Some(leaf) = leaf
+        && let Some(now) = Values::new(session)
+            .of_one(&drafts::envelope(&draft.entry)?, leaf)
+            .await?
+    {
+        let label = msg.pick("现状", "Now");
+        let remarks = now.remarks().into_iter();
+        let facts =
+            remarks.map(|remark| (label.to_owned(), html! { strong { (remark.told(msg.0)) } }));
+        explanation.facts.splice(..0, facts);
     }
     Ok(explanation)
 }

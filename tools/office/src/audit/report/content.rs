@@ -1,13 +1,17 @@
 //! What an entry says, as a few lines with the labels of its form.
 //!
 //! Fields of bytes are left out: they say nothing to a reader, and may be health codes. Those are counted.
+//! A value under a name is shown as text.
 
 use cairn_client::json::{duration, words, write};
 use cairn_client::text::count;
-use cairn_proto::schema::{Field, Kind, Label, Schema};
+use cairn_proto::schema::{Described as _, Field, Kind, Label, Schema};
+use cairn_proto::v1;
 use serde_json::Value;
 
 use super::page::{Line, Page};
+use crate::audit::values::ValueNow;
+use crate::language::Both;
 
 /// Larger numbers of milliseconds are times, smaller ones are durations.
 const MOMENT_MS: u64 = 100_000_000_000;
@@ -21,9 +25,13 @@ const CODE_DIGITS: u64 = 64;
 /// One line for each field of the message that has a text, a number or a list.
 pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
     let fields = write::message(schema, bytes).unwrap_or_default();
+    let is_named_value = std::ptr::eq(schema, v1::NamedValue::schema());
     let line = |field: &Field| {
         let value = match &fields[field.name] {
             Value::Array(values) => list(page, field, values),
+            Value::String(digits) if is_named_value && field.name == "value" => hex::decode(digits)
+                .ok()
+                .map(|value| named_value(page, value)),
             value => single(page, field, value),
         };
         Some(Line::Text(
@@ -33,6 +41,34 @@ pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
     let fields = schema.fields.iter();
     let shown = fields.filter(|field| !BOOKKEEPING.contains(&field.name));
     shown.filter_map(line).collect()
+}
+
+/// The lines that stand before a value under a name.
+pub fn standing(page: &Page, value: &ValueNow) -> Vec<Line> {
+    let mut as_of = value.as_of_ms().map(|as_of_ms| {
+        let time = page.time(as_of_ms);
+        page.pick(format!("截至 {time}，"), format!("As of {time}, "))
+    });
+    let line = |remark: Both| {
+        let begin = as_of.take();
+        let begin = begin.unwrap_or_else(|| page.pick("注意：", "Note: ").to_owned());
+        let remark = remark.told(page.language);
+        let end = page.pick("。", ".");
+        Line::Strong(format!("{begin}{remark}{end}"))
+    };
+    value.remarks().into_iter().map(line).collect()
+}
+
+/// A text is in quotes, so that none can pass for a remark of the report.
+fn named_value(page: &Page, value: Vec<u8>) -> String {
+    let size = count(value.len() as u64);
+    match String::from_utf8(value) {
+        Ok(text) => page.pick(format!("“{text}”"), format!("\"{text}\"")),
+        Err(_) => page.pick(
+            format!("{size} 字节，不是文字"),
+            format!("{size} bytes that are no text"),
+        ),
+    }
 }
 
 fn label(page: &Page, label: &Label) -> &'static str {

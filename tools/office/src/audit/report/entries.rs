@@ -27,6 +27,9 @@ impl Listed {
                 Line::Text("—".to_owned())
             }
         };
+        if let Some(value) = &self.value {
+            what.extend(content::standing(page, value));
+        }
         match (&found.body, kinds::of(kind)) {
             (Some(body), Some(kind)) => {
                 let lines = content::lines(page, (kind.body)(), body);

@@ -15,6 +15,7 @@ use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use crate::audit::search::{Filter, Found, Outcomes, Search, Signer};
 use crate::audit::signers::Signers;
+use crate::audit::values::{ValueNow, Values};
 
 /// Which entries a report has.
 #[derive(Debug, Clone, Copy)]
@@ -53,6 +54,8 @@ pub struct Listed {
     pub found: Found,
     /// Whether the public cannot read its body.
     pub is_secret: bool,
+    /// Whether its value still holds, if it puts one under a name.
+    pub value: Option<ValueNow>,
 }
 
 /// Searches the ledger, from a time on and before another one.
@@ -108,6 +111,12 @@ pub async fn find<'a>(
             listed.push(Listed::of(session, found).await?);
         }
     }
+    let entries = listed.iter().map(|one: &Listed| &one.found);
+    let entries = Vec::from_iter(entries.map(|found| (&found.envelope, found.outcome.ok())));
+    let values = Values::new(session).of(&entries).await?;
+    for (one, value) in listed.iter_mut().zip(values) {
+        one.value = value;
+    }
     Ok(Findings {
         checkpoint: search.checkpoint().clone(),
         about,
@@ -147,7 +156,11 @@ impl Listed {
             _ => is_order,
         };
         let is_secret = !is_public && found.body.is_some();
-        Ok(Listed { found, is_secret })
+        Ok(Listed {
+            found,
+            is_secret,
+            value: None,
+        })
     }
 }
 
