@@ -1,4 +1,4 @@
-"""One ledger with every situation that people ask about, and the table of the facts that they must be told."""
+"""Two ledgers with every situation that people ask about, and the table of the facts that they must be told."""
 
 from __future__ import annotations
 
@@ -32,9 +32,9 @@ class Situation:
     """A row of the table."""
 
     name: str
-    #: "code", "lottery", "applicant", "entry", "document", or "overview": all that a node knows of a lottery.
+    #: "code", "lottery", "applicant", "entry", "document", "get" (a name), or "overview": all that a node knows of a lottery.
     question: str
-    #: What is asked about: an id, and for an applicant also the serial.
+    #: What is asked about: an id, and for an applicant also the serial, for a name the name.
     about: tuple[Any, ...]
     #: The values by their paths in JSON. `*` in a path stands for each element of a list.
     facts: Facts
@@ -410,3 +410,32 @@ class Situations(LedgerTest):
             body = cls.written.get(entry["entry_id"], {}) if entry["envelope"]["visibility"] == "public" else None
             said = {"body": None} if body is None else {f"body__{name}": value for name, value in body.items()}
             cls.expect(kind, "entry", entry["entry_id"], entry_kind=kind, leaf_index=entry["leaf_index"], **said)
+
+
+class RegisterSituations(LedgerTest):
+    """Records a register. It needs the newest edition, in which the lotteries above would have other facts."""
+
+    table: list[Situation]
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.ledger = cls.connect(cls.nodes[:1])
+        python, key = Python(cls), cairn.Key.create(cls.key("office"))
+        office = {"public_key": key.public_key, "name": "Licence Office", "role": "authority"}
+        python.record("author-register", office, MEMBERS, author=NOTARY)
+        for value in ("valid", "withdrawn"):
+            cls.ledger.put("licence-17", value, key, public=True)
+        python.record("author-revoke", {"author": key.public_key}, MEMBERS, author=NOTARY)
+        replaced = next(entry for entry in cls.ledger.entries() if entry["entry_kind"] == "named-value")
+        receipt = {
+            "entry_kind": "named-value",
+            "named_value.standing": "may-be-replaced",
+            "named_value.name": "licence-17",
+            "named_value.text": "valid",
+        }
+        revoked = {"author_revoked": True, "version": 2, "text": "withdrawn"}
+        cls.table = [
+            Situation("receipt of a replaced value", "entry", (replaced["entry_id"],), receipt),
+            Situation("value of a revoked author", "get", (key.public_key, "licence-17"), revoked),
+        ]

@@ -1,10 +1,11 @@
 """Asks every front end the questions that it offers, and compares its answers with one table of facts.
 
-The ledger and the table are in situations.py. A front end that asks nodes is given the one that is behind first.
+The ledgers and their tables are in situations.py. A front end that asks nodes is given the one that is behind first.
 """
 
 from __future__ import annotations
 
+import contextlib
 import html
 import json
 import re
@@ -12,14 +13,15 @@ import sys
 import unittest
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
 import cairn
 from front_ends import Command, Desk, JavaScript
 from protos import KINDS
-from situations import NOTHING, Facts, Situation, Situations
-from support import ROOT, get, in_ms
+from situations import NOTHING, Facts, RegisterSituations, Situation, Situations
+from support import ROOT, get, in_ms, request
 
 #: The value of a fact that a front end does not state.
 MISSING = "(missing)"
@@ -33,7 +35,7 @@ AGREED = (
     "effective_until_ms",
 )
 #: The first needs a ledger whose nodes were all lost, and test_verdicts.py verifies its receipt. The second needs a
-#: later edition, and each front end's own tests read it.
+#: later edition, so `RegisterSituations` has it.
 NOT_RECORDED = {"membership-restart", "named-value"}
 Rows = Sequence[Situation]
 
@@ -66,14 +68,13 @@ def marked(page: str) -> dict[str, list[str]]:
     return found
 
 
-class Answers(Situations):
+class Comparisons:
+    """What the tests of both ledgers share."""
+
     maxDiff = None
 
     @classmethod
-    def setUpClass(cls) -> None:
-        super().setUpClass()
-        cls.named = [cls.behind, cls.nodes[0]]
-        cls.asked_command, cls.javascript = Command(cls, cls.named), JavaScript(cls, cls.named)
+    def save_proofs(cls) -> None:
         cls.proven = [row for row in cls.table if row.question != "overview"]
         proofs = {row.name: prove(cls.ledger, row) for row in cls.proven}
         cls.reference = {name: proof.facts for name, proof in proofs.items()}
@@ -111,6 +112,33 @@ class Answers(Situations):
         script = Path(__file__).with_name("answers.mjs")
         return json.loads((front_end or self.javascript).run("node", script, given=json.dumps(questions)))
 
+    def ask_http(self, path: str) -> Any:
+        answer, content = get(self.nodes[0], f"/api/v1/{path}")
+        self.assertEqual(answer.status, 200, content)
+        return json.loads(content)
+
+    def ask_verifier(self, row: Situation) -> Any:
+        line = [ROOT / "verifiers/python/cairn_verify.py", self.files[row.name], "--chain-id", self.chain_id, "--json"]
+        return json.loads(self.asked_command.run(sys.executable, *line))
+
+    def test_python(self) -> None:
+        self.compare_each(self.proven, lambda row: prove(cairn.connect(self.named, self.chain_id), row).facts)
+        self.compare_each(self.proven, lambda row: cairn.verify(self.files[row.name], self.chain_id).facts)
+
+    def test_javascript(self) -> None:
+        online = [["online", row.question, row.about] for row in self.proven]
+        files = [["file", str(self.files[row.name])] for row in self.proven]
+        self.compare(self.proven * 2, self.ask_javascript(online + files))
+
+
+class Answers(Comparisons, Situations):
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.named = [cls.behind, cls.nodes[0]]
+        cls.asked_command, cls.javascript = Command(cls, cls.named), JavaScript(cls, cls.named)
+        cls.save_proofs()
+
     def test_the_table_has_every_situation(self) -> None:
         def keys(file: str, after: str) -> set[str]:
             source = (ROOT / "ledger/src" / file).read_text().partition(after)[2]
@@ -124,26 +152,12 @@ class Answers(Situations):
         self.assertEqual(told("set_by"), keys("verifier/facts/code.rs", "impl SetBy"))
         self.assertEqual(told("effective_status"), {"green", "yellow", "red", "expired", "never-issued"})
 
-    def test_python(self) -> None:
-        self.compare_each(self.proven, lambda row: prove(cairn.connect(self.named, self.chain_id), row).facts)
-        self.compare_each(self.proven, lambda row: cairn.verify(self.files[row.name], self.chain_id).facts)
-
-    def test_javascript(self) -> None:
-        online = [["online", row.question, row.about] for row in self.proven]
-        files = [["file", str(self.files[row.name])] for row in self.proven]
-        self.compare(self.proven * 2, self.ask_javascript(online + files))
-
     def test_http(self) -> None:
         paths = {"code": "codes/{}", "lottery": "map/lottery/{}", "document": "map/evidence/{}"}
         paths["applicant"] = "lotteries/{}/applicants/{}"
 
-        def ask(path: str) -> Any:
-            answer, content = get(self.nodes[0], f"/api/v1/{path}")
-            self.assertEqual(answer.status, 200, content)
-            return json.loads(content)
-
         def entry(row: Situation) -> Facts:
-            found = ask(f"entries/{row.about[0]}")["entry"]
+            found = self.ask_http(f"entries/{row.about[0]}")["entry"]
             signed = found["entry"]
             return {
                 "entry_kind": signed["envelope"]["kind"],
@@ -151,7 +165,7 @@ class Answers(Situations):
                 "body": signed["body"] or None,
             }
 
-        self.compare_each(self.rows(*paths), lambda row: ask(paths[row.question].format(*row.about)))
+        self.compare_each(self.rows(*paths), lambda row: self.ask_http(paths[row.question].format(*row.about)))
         self.compare_each(self.rows("entry"), entry)
 
     def test_command(self) -> None:
@@ -196,15 +210,9 @@ class Answers(Situations):
         self.compare(rows, answers, r"(?!result\.(round|tier_name))")
 
     def test_python_verifier(self) -> None:
-        def ask(row: Situation) -> Any:
-            verifier = ROOT / "verifiers/python/cairn_verify.py"
-            return json.loads(
-                self.command.run(sys.executable, verifier, self.files[row.name], "--chain-id", self.chain_id, "--json")
-            )
-
         # It decodes no bodies and values, and is slow: of the entries, two are enough.
         rows = [row for row in self.rows("code", "applicant", "lottery") if "value" not in row.facts]
-        self.compare_each([*rows, *self.rows("entry")[-2:]], ask, "(?!body)")
+        self.compare_each([*rows, *self.rows("entry")[-2:]], self.ask_verifier, "(?!body)")
 
     def test_desk(self) -> None:
         desk = Desk(self, self.named)
@@ -280,6 +288,47 @@ class Answers(Situations):
             cairn.connect([self.behind], self.chain_id, max_age=None).code(*rows[0].about).effective_status, "green"
         )
         self.assertIn("old_since_ms", marked(Desk(self, [self.behind]).get("/")))
+
+
+class RegisterAnswers(Comparisons, RegisterSituations):
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.named = cls.nodes[:1]
+        cls.asked_command, cls.javascript = Command(cls), JavaScript(cls)
+        cls.save_proofs()
+
+    def test_a_receipt_begins_its_caveats_with_later_versions(self) -> None:
+        self.assertEqual(caveats(self.reference["receipt of a replaced value"])[0], "later-versions")
+
+    def test_http(self) -> None:
+        self.compare_each(self.rows("get"), lambda row: self.ask_http("kv/{}?name={}".format(*row.about)))
+        (row,) = self.rows("entry")
+        entry = self.ask_http(f"entries/{row.about[0]}")["entry"]
+        leaf = entry["leaf_index"]
+        with contextlib.closing(HTTPConnection(self.nodes[0])) as connection:
+            _, batch = request(connection, "POST", "/api/v1/leaves/entries", json.dumps({"leaf_indexes": [leaf]}))
+        listed = self.ask_http("entries")["entries"]
+        answers = [
+            entry,
+            listed[leaf],
+            *json.loads(batch)["entries"],
+            *self.ask_http(f"blocks/{entry['height']}")["block"]["outcomes"],
+            self.ask_http(f"entries/{leaf}/receipt"),
+        ]
+        self.compare([row] * 5, answers, "named_value")
+        self.assertNotIn("named_value", listed[0])
+
+    def test_command(self) -> None:
+        command = self.asked_command
+        self.compare_each(self.table, lambda row: command("proof verify", self.files[row.name]))
+        self.compare_each(self.rows("get"), lambda row: command("kv get --author", *row.about))
+        # It asks for the latest version, so it knows more than a receipt.
+        known = command("entry get", *self.rows("entry")[0].about)["named_value"]
+        self.assertEqual((known["standing"], known["latest_version"], known["author_revoked"]), ("replaced", 2, True))
+
+    def test_python_verifier(self) -> None:
+        self.compare_each(self.table, self.ask_verifier)
 
 
 if __name__ == "__main__":
