@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::codes::{self, Issued};
 use super::crash::{self, Crash};
+use super::register;
 use super::state::Demo;
 use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::Cluster;
@@ -40,8 +41,8 @@ pub struct Drawn {
     pub crash: Option<Crash>,
 }
 
-/// Opens, fills, draws, publishes and certifies the lottery; codes and evidence are recorded while
-/// it waits for its beacon.
+/// Opens, fills, draws, publishes and certifies the lottery; codes, evidence and a register are
+/// recorded while it waits for its beacon.
 pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn> {
     let began = Instant::now();
     demo.scene.steps.start("opening the lottery");
@@ -100,11 +101,16 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
 
     demo.scene
         .steps
-        .start("codes and evidence, while the lottery waits for its beacon");
-    let (beacon, issued) = tokio::join!(beacon(demo, &id), codes::run(demo));
+        .start("codes, evidence and a register, while the lottery waits for its beacon");
+    let (beacon, issued, licences) = tokio::join!(
+        beacon(demo, &id),
+        codes::run(demo),
+        register::run(&demo.scene)
+    );
     let (beacon, beacon_took) = beacon?;
     let issued = issued?;
     issued.print_steps(demo)?;
+    register::print_step(demo, licences?);
     demo.remember("the beacon's round", &beacon)?;
     let drawn_seed = Field(&beacon, "seed").text()?;
     let beacon_round = Field(&beacon, "round").number()?;

@@ -1,5 +1,5 @@
-//! The demo: a lottery, health codes and a document on a new cluster, verified by processes that
-//! know only the chain id.
+//! The demo: a lottery, health codes, a document and a register on a new cluster, verified by
+//! processes that know only the chain id.
 //!
 //! All steps use the command `cairn` over public gRPC. A failed check ends the demo with an error
 //! and a log. The nodes are always stopped, except with `--keep`.
@@ -9,6 +9,7 @@ mod codes;
 mod crash;
 mod limit;
 mod lottery;
+mod register;
 mod report;
 mod state;
 mod summary;

@@ -9,6 +9,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::link::HolderLink;
 
+use super::register;
 use super::report::Report;
 use super::summary::shell_path;
 use crate::harness::cairn::args;
@@ -65,6 +66,7 @@ async fn print_links(scene: &Scene, report: &Report, page: &str) -> anyhow::Resu
         "  a red pass    {}",
         pass(&report.red_code).context("no red code")?
     );
+    println!("  a licence     {}", register::link(scene, page).await?);
     if let Some(serial) = report.winner {
         let (all, own) = (
             scene.layout.lottery("receipts.csv"),
