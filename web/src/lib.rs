@@ -16,7 +16,7 @@
 //! - Health codes: `holder` makes a holder's pass, `gate` verifies passes, `trust` renews the gate's file, `acts`
 //!   lists an authority's acts, and `orders` reads an order.
 //! - Audits: `overview` says what the ledger is, `log` proves single entries, `value` any value of the map,
-//!   `kv` the versions under a name, `index` finds entries, and `proof_file` verifies files.
+//!   `kv` the values of registers, `index` finds entries, and `proof_file` verifies files.
 //! - Shared: `certificate`, `error` and `text`.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]

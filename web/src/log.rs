@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cairn_ledger::canonical;
-use cairn_ledger::facts::not_shown;
+use cairn_ledger::facts::{ValueStanding, not_shown};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
@@ -44,6 +44,9 @@ pub struct Entry {
     /// By when it existed, by the members' clocks. The time of its block is only the leader's claim.
     #[wasm_bindgen(readonly, js_name = recordedByMs)]
     pub recorded_by_ms: f64,
+    /// If it puts a value under a name: the key of that value's standing by this proof alone.
+    #[wasm_bindgen(readonly, js_name = valueStanding)]
+    pub value_standing: Option<String>,
     /// The keys of what the proof does not show.
     #[wasm_bindgen(readonly, js_name = notShown)]
     pub not_shown: Vec<String>,
@@ -131,6 +134,7 @@ impl Entry {
         let signers = std::iter::once(&envelope.author).chain(approvals.map(|(key, _)| key));
         let has_body = body.len() as u64 == envelope.body_len;
         let limits = not_shown::of_receipt(envelope.kind(), has_body).into_iter();
+        let standing = ValueStanding::of(envelope.kind(), entry.leaf_index, None);
         Entry {
             leaf: entry.leaf_index as f64,
             id: entry.id.to_string(),
@@ -141,6 +145,7 @@ impl Entry {
             public: envelope.visibility() == v1::Visibility::Public,
             body: has_body.then(|| body.to_vec()),
             recorded_by_ms: entry.checkpoint.certified_by_ms() as f64,
+            value_standing: standing.map(|standing| standing.key().to_owned()),
             not_shown: limits.map(|limit| limit.key().to_owned()).collect(),
             certificate: Certificate::of(&entry.checkpoint),
         }

@@ -65,12 +65,9 @@ impl ProofFile {
 
     /// The versions under a name.
     pub fn named(&self) -> Result<Option<Named>, JsError> {
-        let name = self
-            .file
-            .kv
-            .as_ref()
-            .map(|proof| verify::kv(&self.ledger.chain, proof));
-        Ok(name.transpose().map_err(Rejected::new)?.map(Named))
+        let proof = self.file.kv.clone();
+        let named = proof.map(|proof| self.ledger.verify_name(proof));
+        Ok(named.transpose()?)
     }
 
     /// For each state of the health code, oldest first: its status, its time, its lapse, the status after that, and its
