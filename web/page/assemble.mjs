@@ -63,7 +63,7 @@ const withoutIs = (css) => css.replace(/([^{};]*:is\([^{}]*)(\{[^{}]*\})/g, (rul
 
 const [script, scan] = [await bundle("main.ts"), await bundle("scan.ts")];
 // Not imports in style.css, which the desk serves as it is.
-const sheets = ["style.css", "frame.css", "hall.css", "explorer/explorer.css", "holder/holder.css"];
+const sheets = ["style.css", "frame.css", "hall.css", "explorer/explorer.css", "holder/holder.css", "register/register.css"];
 const style = withoutIs((await Promise.all(sheets.map(bundle))).join(""));
 // It stays as old as it is written.
 const { code } = await transform(read("boot.js"), { minify: true, target: "es5", charset: "utf8" });

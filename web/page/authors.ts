@@ -49,6 +49,12 @@ export async function registration(session: Session, id: string): Promise<Answer
   return found.bytes ? read("Author", found.bytes) : new Unknown("behind", `no author ${id} yet`);
 }
 
+/** Whether the key of an author that is known to exist is revoked. */
+export async function isRevoked(session: Session, id: string): Promise<Answer<boolean>> {
+  const fields = await registration(session, id);
+  return fields instanceof Unknown ? fields : strings(fields, "public_key").length === 0;
+}
+
 export function officeLink({ id, name }: Office): HTMLElement {
   return h("a", { href: `#/office/${id}` }, name);
 }

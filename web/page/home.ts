@@ -6,8 +6,7 @@ import { holdsCode } from "./holder/holder.js";
 import { lastLink } from "./last.js";
 import { lotteries } from "./lotteries.js";
 import type { Place } from "./place.js";
-import { busy, cautions, page, unknown } from "./parts.js";
-import { type Shape, shape } from "./shapes.js";
+import { busy, cautions, choice, page, unknown } from "./parts.js";
 import { Spot } from "./kept.js";
 import { t } from "./words.js";
 
@@ -54,6 +53,7 @@ export function home(place: Place): Child {
     ),
     lastLink(),
     !hasCode && code,
+    choice("book", "#/register", t("证照查询", "Look up a licence"), t("按编号查看现在的登记内容。", "See by its number what the register says now.")),
     warnings.element,
     list.element,
     h(
@@ -85,15 +85,5 @@ export function home(place: Place): Child {
       h("h2", null, t("工作人员", "For offices")),
       choice("gate", "#/gate", t("查验通行码", "Check passes at a gate"), t("不联网也能用。", "It works without a network.")),
     ),
-  );
-}
-
-function choice(name: Shape, href: string, title: string, more: string, kind = ""): HTMLElement {
-  return h(
-    "a",
-    { class: `choice ${kind}`, href },
-    shape(name),
-    h("span", null, h("strong", null, title), h("small", null, more)),
-    shape("next"),
   );
 }

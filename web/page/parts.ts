@@ -25,6 +25,17 @@ export function notice(kind: "care" | "no" | "unknown" | "wait" | "yes", ...chil
   );
 }
 
+/** A large link to another part. */
+export function choice(name: Shape, href: string, title: string, more: string, kind = ""): HTMLElement {
+  return h(
+    "a",
+    { class: `choice ${kind}`, href },
+    shape(name),
+    h("span", null, h("strong", null, title), h("small", null, more)),
+    shape("next"),
+  );
+}
+
 /** Stands first on every page about a test draw, and stays in sight. */
 export function testMark({ isTest }: Preparation): Child {
   return isTest && h("p", { class: "test" }, TEST);

@@ -13,6 +13,7 @@ import { type Judge, earlier, lastLink, outcome } from "./last.js";
 import type { Place } from "./place.js";
 import { busy, cautions, contact, page, refused, unknown } from "./parts.js";
 import { codeIn, codesOnSheet } from "./pictures.js";
+import { addressIn } from "./register/address.js";
 import { type Session, unanswered } from "./session.js";
 import { shape } from "./shapes.js";
 import { Absent, MAX_SERIAL, type Words, absent, mayRedeem, told, written } from "./standing.js";
@@ -161,6 +162,11 @@ function fromSlip(text: string, chain_id: string): string {
 
 async function judge(place: Place, given: Blob, again: () => void): Promise<Words> {
   const [read, session] = [await textOf(given), await place.session];
+  const licence = addressIn(read);
+  if (licence) {
+    if (!place.signal.aborted) location.assign(licence);
+    return () => null;
+  }
   const text = fromSlip(read, session instanceof Unknown ? "0".repeat(64) : session.ledger.chainId);
   // Without the page's program, nothing can be read.
   if (session instanceof Unknown && !place.runs()) return () => unknown(session, again);

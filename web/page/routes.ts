@@ -15,10 +15,12 @@ import { link } from "./link.js";
 import { orders } from "./orders.js";
 import type { Place } from "./place.js";
 import { receipt } from "./receipt.js";
+import { find } from "./register/find.js";
+import { value } from "./register/value.js";
 
 type Parts = { [name: string]: (place: Place) => Child | Promise<Child> };
 
 /** These are wide, and have the explorer's bar above them. */
 export const EXPLORER: Parts = { log, search, entry, office, lotteries: allLotteries, orders, check };
 
-export const PARTS: Parts = { "": home, receipt, lottery: hall, draw, code: holder, gate, n: link, ...EXPLORER };
+export const PARTS: Parts = { "": home, receipt, lottery: hall, draw, code: holder, gate, n: link, value, register: find, ...EXPLORER };

@@ -114,6 +114,11 @@ export class Session {
     return this.calls.all;
   }
 
+  /** Whether the only node has turned out to be a read replica. */
+  get hasOnlyReplica(): boolean {
+    return this.nodes.length === 1 && this.nodes[0] === this.replica;
+  }
+
   /** The node that is asked at present. */
   get node(): string {
     return this.nodes[this.at] ?? "";

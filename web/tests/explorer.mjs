@@ -189,27 +189,6 @@ export function explorer(world) {
     assert.equal(await other.locator(".entry").count(), 0);
   });
 
-  test("a register's proofs show each version, and a withheld value is not absent", async (t) => {
-    const { net } = world;
-    const [signer, out] = [["--key", key("author-1")], `${net.data}/licence.proof`];
-    const { public_key } = await net.cairn("key", "show", key("author-1"));
-    const { leaf_index } = await net.cairn("kv", "put", "licence/17", "<b>valid", "--public", ...signer);
-    await net.cairn("kv", "put", "licence/17", "revoked", "--restricted", ...signer);
-    await net.cairn("kv", "history", "licence/17", "--author", public_key, "--out", out);
-    const page = await visit(t, DISK, "en-GB", PHONE);
-    assert.match(await check(page, out), /proof is valid.*under “licence\/17” was number 2.*Version 2withheld.*Version 1“<b>valid”/);
-    assert.deepEqual(await barriers(page), []);
-    await shot(page, "proof-register-en", true);
-    const entry = await visit(t, `${first()}/#/entry/${leaf_index}`);
-    assert.match(await entry.locator(".entry").textContent(), /licence\/17.*“<b>valid”/);
-
-    const { valid, invalid } = JSON.parse(readFileSync("../ledger/vectors/kv-8.json", "utf8"));
-    const told = [];
-    for (const { file } of valid) told.push(await check(page, net.write("vector.proof", file)));
-    for (const said of [/had no value under/, /Version \d+erased/]) assert.ok(told.some((one) => said.test(one)), said);
-    for (const { file } of invalid) assert.match(await check(page, net.write("vector.proof", file)), /did not pass the check/);
-  });
-
   test("every kind of proof file is checked, also on a page from a disk, and no edited one passes", async (t) => {
     const { net } = world;
     const proof = (name) => `${net.folder}/proofs/${name}.proof`;

@@ -247,6 +247,17 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
   });
 }
 
+test("a replica's page asks a member for a licence, and says so if it knows none", async (t) => {
+  const alone = await files(net.chain, [replica]);
+  const context = await browser.newContext({ ...PHONE, locale: "en-GB" });
+  t.after(() => Promise.all([context.close(), alone.stop()]));
+  const { public_key } = await net.cairn("key", "show", `${net.folder}/keys/registrar.key`);
+  for (const [site, said] of [[replica, "has recorded nothing"], [alone.address, "does not serve registers"]]) {
+    const page = await open(context, `${site}/#/value/${net.chain}/17/${public_key}`);
+    await page.getByText(said).waitFor();
+  }
+});
+
 test("a phone renews its pass at the replica, also after the start page has needed a member", async () => {
   const context = await phone("en-GB");
   const page = await open(context, holders[3].link.replace(net.nodes()[0], replica));

@@ -11,6 +11,7 @@ import { explorer } from "./explorer.mjs";
 import { housingDay } from "./housing-day.mjs";
 import { housing } from "./housing.mjs";
 import { phone as applicantsPhone } from "./phone.mjs";
+import { register } from "./register.mjs";
 import { screens } from "./screens.mjs";
 import { files, liar } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
@@ -340,6 +341,7 @@ connection(world);
 housing(world, APPLICANTS);
 housingDay(world);
 counter(world);
+register(world);
 screens(world);
 
 // The last test, because its cluster replaces the demo's.

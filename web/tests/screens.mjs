@@ -4,13 +4,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "./time-limit.mjs";
 import { HALL, LONG, PHONE, barriers, bundled, choose, open, reopen, shot, tooWide } from "./browser.mjs";
+import { LICENCE } from "./register.mjs";
 
 export function screens(world) {
   /** Of a lottery whose title is one long word. */
   let long;
 
   /** For each part: the rest of its addresses, and what each shows when it is complete. */
-  const visits = (office) => ({
+  const visits = (office, registrar) => ({
     "": [["", ".list a"]],
     receipt: [["", "#file", async (page) => choose(page, await world.net.receipt(world.lottery, world.winner))]],
     n: [[`${world.net.chain}/${world.lottery}/${world.loser + 1}`, ".result"]],
@@ -20,6 +21,8 @@ export function screens(world) {
     ],
     draw: [[world.lottery, "main button"]],
     code: [["", "#link"]],
+    value: [[`${world.net.chain}/${LICENCE}/${registrar}`, ".earlier"]],
+    register: [[LICENCE, ".found"]],
     gate: [["", "#pass"]],
     log: [["", ".page:has(.entries) .overview"]],
     search: [["Wohnung", ".page:has(.entries) .list a"]],
@@ -52,10 +55,11 @@ export function screens(world) {
       const { net } = world;
       long ??= await net.lottery({ title: LONG }, "open");
       const [, notary] = readFileSync(`${net.folder}/lottery/rules.toml`, "utf8").match(/^notary = "(\w+)"/m);
+      const { public_key: registrar } = await net.cairn("key", "show", `${net.folder}/keys/registrar.key`);
       for (const locale of locales) {
         const context = await world.browser.newContext({ ...size, locale });
         const page = await open(context, `${net.nodes()[0]}/#/`);
-        for (const [part, all] of Object.entries(visits(notary))) {
+        for (const [part, all] of Object.entries(visits(notary, registrar))) {
           for (const [at, [rest, complete, act]] of all.entries()) {
             await reopen(page, `#/${part}/${rest}`);
             await page.waitForSelector(complete, { state: "attached" });

@@ -9,7 +9,7 @@ const SMALL = { ...PHONE, viewport: { width: 360, height: 640 }, deviceScaleFact
 
 /** The links in the demo's output, by what they open. */
 export function linksIn(output) {
-  return Object.fromEntries([...output.matchAll(/^ {2}(?:the|a) (lottery|green|red|winner)\b.*?(http\S+)$/gm)].map(([, name, link]) => [name, link]));
+  return Object.fromEntries([...output.matchAll(/^ {2}(?:the|a) (lottery|green|red|licence|winner)\b.*?(http\S+)$/gm)].map(([, name, link]) => [name, link]));
 }
 
 export function visit(world) {

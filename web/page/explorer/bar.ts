@@ -1,16 +1,15 @@
 // What stands above every part of the explorer: its sections, and the one search box.
 
 import { fill, h } from "../dom.js";
-import { notice } from "../parts.js";
+import { isPersonal, personal } from "../personal.js";
+import { everywhere } from "../register/form.js";
 import { t } from "../words.js";
 import { wantedIn } from "./entry.js";
 
-/** The number of an ID card or a phone, or a pass. It should get neither to a node nor into the browser's history. */
-const PERSONAL = /\d{11}|cairn1:/i;
 /** The beginning of an id, which may have many digits in a row. */
 const HEX = /^(0x)?\d*[a-f][0-9a-f]*$/i;
-/** A link to a pass or a result. The part that it opens removes a secret from the address. */
-const LINK = /(?:#|%23)\/((?:code|receipt|n)\/\S+)/;
+/** A link to a pass, a result or a licence. The part that it opens removes a secret from the address. */
+const LINK = /(?:#|%23)\/((?:code|receipt|n|value)\/\S+)/;
 /** The content of a holder's link. */
 const HELD = /^[0-9a-f]{8}(-[0-9a-f]{64}){1,2}$/i;
 
@@ -46,16 +45,11 @@ function box(value: string): HTMLElement {
     event.preventDefault();
     const typed = field.value.trim();
     const link = HELD.test(typed) ? `code/${typed}` : LINK.exec(typed)?.[1];
-    const [wanted, plain] = [wantedIn(typed), typed.normalize("NFKC").replace(/[\s+-]/g, "")];
-    const isPersonal = !link && !wanted && PERSONAL.test(plain) && !HEX.test(typed);
-    fill(refusal, isPersonal && personal());
-    if (isPersonal) return;
+    const wanted = wantedIn(typed);
+    const isHeldBack = !link && !wanted && isPersonal(typed) && !HEX.test(typed);
+    fill(refusal, isHeldBack && personal(typed, () => location.assign(everywhere(typed))));
+    if (isHeldBack) return;
     location.hash = link ? `#/${link}` : wanted ? `#/entry/${wanted}` : typed ? `#/search/${encodeURIComponent(typed)}` : "#/log";
   };
   return h("form", { role: "search", on: { submit } }, field, h("button", null, t("查找", "Search")), refusal);
-}
-
-function personal(): HTMLElement {
-  const words = t("不能按证件号或电话号码查找。查自己的结果，请用凭证：", "The ledger is not searched by ID or phone numbers. For your result, use your receipt: ");
-  return notice("care", h("p", null, words, h("a", { href: "#/receipt" }, t("我中签了吗？", "Did I win?"))));
 }

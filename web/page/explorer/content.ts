@@ -8,6 +8,7 @@ import { limits } from "../facts.js";
 import { bodies, enums, messages } from "../fields.js";
 import { type Read, hex, read, text } from "../message.js";
 import { shows, signed, terms } from "../parts.js";
+import { shownValue } from "../register/versions.js";
 import type { Session } from "../session.js";
 import { tierName } from "../way.js";
 import { count, duration, instant, latest, t } from "../words.js";
@@ -71,9 +72,10 @@ export function content(entry: Entry, context: Context, instead?: Child): Child[
     t("上面的单位签署了它，足够多的成员机构认证了它。", "The offices above signed it, and enough members certified it."),
   ];
   if (entry.body) proven.push(t("内容与签名时一致。", "The content is what they signed."));
+  const title = entry.valueStanding ? t("这条记录当时写入的内容", "What this entry recorded at its time") : t("内容", "Content");
   return [
     h("div", { class: "sheet" }, terms(facts.filter(([, value]) => value))),
-    h("section", { class: "content" }, h("h3", null, t("内容", "Content")), instead ?? body(entry, context)),
+    h("section", { class: "content" }, h("h3", null, title), instead ?? body(entry, context)),
     detectOnly(entry.certificate),
     shows(proven, limits(entry.notShown)),
     signed(entry.certificate),
@@ -126,16 +128,6 @@ function value({ name, type }: Read, value: number | Uint8Array, context: Contex
   const each = hex(value).match(/.{1,64}/g) ?? [];
   if (AUTHOR.test(name)) return joined(each.map((key) => author(context.names, key)));
   return ENTRY.test(name) ? h("div", null, ...each.map(link)) : copyable(hex(value));
-}
-
-/** A value under a name. A text is in quotes, so that it cannot pass for a withheld one. */
-export function shownValue(value: Uint8Array): string {
-  try {
-    new TextDecoder("utf-8", { fatal: true }).decode(value);
-    return `“${text(value)}”`;
-  } catch {
-    return t(`${count(value.length)} 字节`, `${count(value.length)} bytes`);
-  }
 }
 
 function number(name: string, type: string, value: number, { lottery }: Context): string {

@@ -11,6 +11,7 @@ import { Spot } from "../kept.js";
 import type { Place } from "../place.js";
 import { numbers, read } from "../message.js";
 import { busy, cautions, incomplete, notice, page, refused, signed, unknown } from "../parts.js";
+import { holds } from "../register/holds.js";
 import { type Session, unanswered } from "../session.js";
 import type { Words } from "../standing.js";
 import { count, t } from "../words.js";
@@ -95,17 +96,19 @@ export async function whole(session: Session, found: Found, again: () => void): 
   const act = done instanceof Unknown ? undefined : done;
   const entry = full instanceof Unknown ? found.entry : full;
   const { leaf } = entry;
+  const present = entry.valueStanding ? await holds(session, entry, again) : undefined;
   const save = () => {
     const file = session.ledger.proofFile(found.receipt, entry.body ?? new Uint8Array());
     download(`entry-${leaf}.proof`, new TextDecoder().decode(file));
   };
   const go = (to: number, words: string) => h("a", { class: "button second", href: `#/entry/${to}` }, words);
-  return () =>
+  return (signal) =>
     h(
       "div",
       { class: "page entry", "data-leaf": leaf },
       heading(entry, act),
       act && h("p", { class: "lead" }, aboutAct(act)),
+      present?.(signal),
       cautions(session),
       ...content(entry, { names: names(session), lottery }, full instanceof Unknown ? unknown(full, again) : undefined),
       h(

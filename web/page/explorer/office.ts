@@ -7,6 +7,8 @@ import { enums } from "../fields.js";
 import { hex, numbers, strings } from "../message.js";
 import { incomplete, notice, page, refused, terms, unknown } from "../parts.js";
 import type { Place } from "../place.js";
+import { addressOf } from "../register/address.js";
+import { numberForm } from "../register/form.js";
 import { role } from "../terms.js";
 import { t } from "../words.js";
 import { copyable } from "./copy.js";
@@ -36,6 +38,7 @@ export async function office(place: Place): Promise<Child> {
     name,
     !key && notice("care", h("p", null, t("这个单位的密钥已被撤销，现在不能签名。", "The key of this office is revoked: it cannot sign at present."))),
     h("div", { class: "sheet" }, terms(facts.filter(([, value]) => value))),
+    numberForm("", (number) => addressOf(session.ledger.chainId, id, number)),
     new Entries(place, session, { office: id }).element,
   );
 }

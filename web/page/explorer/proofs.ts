@@ -1,18 +1,19 @@
 // Verifies a proof file without a node, and says what it proves: an entry, a value of the map, the values under a name, an
 // applicant's result, or that members signed two ledgers.
 
-import { Equivocations, type Named, ProofFile, type Value } from "../../generated/cairn.js";
+import { Equivocations, ProofFile, type Value } from "../../generated/cairn.js";
 import { type Names, names } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { attempts, influence, limits } from "../facts.js";
 import { enums } from "../fields.js";
 import { hex, numbers, read } from "../message.js";
 import { compare, notice, refused, shows, signed, terms, verdict } from "../parts.js";
+import { inFile, versionsInFile } from "../register/holds.js";
 import { type Session, unanswered } from "../session.js";
 import { type Words, told, written } from "../standing.js";
 import { status } from "../terms.js";
 import { count, moment, stageName, t, titled } from "../words.js";
-import { content, lotteryOf, message, shownValue } from "./content.js";
+import { content, lotteryOf, message } from "./content.js";
 import { heading } from "./entry.js";
 import { detectOnly } from "./overview.js";
 
@@ -36,9 +37,10 @@ export async function proof(session: Session | null, bytes: Uint8Array): Promise
     const [entry, value, name] = [file.entry(), file.value(), file.named()];
     const states = file.codeStates();
     const lottery = entry && same ? await lotteryOf(same, entry) : undefined;
-    const proven = () =>
-      entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, states, named) : name ? versions(name) : [];
-    return () => h("div", { class: "result", "data-verdict": "verified" }, verified(file.codeStatus(Date.now())), which(), ...proven());
+    // A green verdict above a register's value would be taken for a valid licence.
+    const first = () => (name ? versionsInFile(file.chainId, name) : entry?.valueStanding ? inFile(file.chainId, entry) : verified(file.codeStatus(Date.now())));
+    const proven = () => (entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, states, named) : []);
+    return () => h("div", { class: "result", "data-verdict": "verified" }, ...(name ? [which(), first()] : [first(), which()]), ...proven());
   } catch (error) {
     return failed(error);
   }
@@ -118,25 +120,6 @@ function history(states: Float64Array): HTMLElement {
     rows.push([moment(from), [colour(first), lapses, t(`有效至 ${moment(end)}`, `valid until ${moment(end)}`)].filter(Boolean).join(" · ")]);
   }
   return h("section", { class: "states" }, h("h3", null, t("全部状态", "All its states")), terms(rows));
-}
-
-/** The values under a name, the latest first. */
-function versions(named: Named): Child[] {
-  const [certificate, numbers, name] = [named.certificate(), named.numbers(), named.name()];
-  const [when, who] = [moment(certificate.asOfMs), named.author() ?? t("一个未登记的单位", "An office that is not registered")];
-  const rows: [string, Child][] = [];
-  for (let at = numbers.length / 3 - 1; at >= 0; at--) {
-    const [number = 0, leaf = 0, time = 0] = numbers.subarray(3 * at);
-    const [state, value] = [named.state(at), named.value(at)];
-    const said = value ? shownValue(value) : h("em", null, state === "erased" ? t("已清除", "erased") : t("不公开", "withheld"));
-    const recorded = h("a", { href: `#/entry/${leaf}` }, moment(time));
-    rows.push([t(`第 ${number} 版`, `Version ${number}`), h("div", { "data-state": state }, said, " · ", recorded)]);
-  }
-  const latest = numbers[numbers.length - 3];
-  const what = latest
-    ? t(`${when}，${who}在“${name}”下的最新内容是第 ${latest} 版。`, `On ${when}, the latest version of ${who} under “${name}” was number ${latest}.`)
-    : t(`${when}，${who}在“${name}”下没有内容。`, `On ${when}, ${who} had no value under “${name}”.`);
-  return [asOf(what), terms(rows), detectOnly(certificate), shows([what], limits(named.notShown())), signed(certificate)];
 }
 
 function asOf(what: string): HTMLElement {

@@ -4,8 +4,9 @@ import { Unknown } from "../answer.js";
 import { type Child, h } from "../dom.js";
 import { Spot } from "../kept.js";
 import { lotteries } from "../lotteries.js";
-import { page, unknown } from "../parts.js";
+import { choice, page, unknown } from "../parts.js";
 import type { Place } from "../place.js";
+import { everywhere } from "../register/form.js";
 import { type Registered, someOffices } from "../registered.js";
 import { hasWords, t } from "../words.js";
 import { wordsIn } from "./bar.js";
@@ -30,6 +31,7 @@ export async function search(place: Place): Promise<Child> {
   if (named.isEmpty) void someOffices(session, SEARCHED_OFFICES).then(show);
   return page(
     title,
+    words && choice("book", everywhere(words), t("作为证照编号查询", "Look it up as a licence"), t("向服务器查询各单位在这个编号下的登记。", "Asks the servers which offices have recorded this number.")),
     list.element,
     named.element,
     new Entries(place, session, { words }).element,

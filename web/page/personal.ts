@@ -1,0 +1,24 @@
+// Recognises what should get neither to a node nor into the browser's history, unless the reader asks for that.
+
+import { h } from "./dom.js";
+import { notice } from "./parts.js";
+import { t } from "./words.js";
+
+/** The number of an ID card or a phone, or a pass. */
+const PERSONAL = /\d{11}|cairn1:/i;
+/** The number of a food licence. No ID card or phone has 14 digits. */
+const LICENCE = /^[a-z]{2}\d{14}$/i;
+
+export function isPersonal(typed: string): boolean {
+  const plain = typed.normalize("NFKC").replace(/[\s+-]/g, "");
+  return PERSONAL.test(plain) && !LICENCE.test(plain);
+}
+
+/** Says why nothing was sent. `proceed` looks the text up in a register nevertheless. */
+export function personal(typed: string, proceed: () => void): HTMLElement {
+  const words = t("不能按证件号或电话号码查找。查自己的结果，请用凭证：", "The ledger is not searched by ID or phone numbers. For your result, use your receipt: ");
+  const licence = t("如果这是证照的编号，可以继续查询。服务器会得知这个编号。", "If this is the number of a licence, you can go on. The servers then learn it.");
+  const button = h("button", { type: "button", class: "second", on: { click: proceed } }, t("作为证照编号查询", "Look it up as a licence"));
+  const wayOn = /cairn1:/i.test(typed) ? [] : [h("p", null, licence), button];
+  return notice("care", h("p", null, words, h("a", { href: "#/receipt" }, t("我中签了吗？", "Did I win?"))), ...wayOn);
+}
