@@ -20,7 +20,7 @@ use super::request::{FRAME_HEAD, RoutedRequest};
 use super::response::{error_response, response};
 use crate::api::errors::{Failure, reason, unreadable};
 use crate::api::services::Page;
-use crate::backend::Backend;
+use crate::backend::{Backend, Views as _};
 
 const TEXT: &str = "text/plain";
 /// The most values of an answer in JSON. Each takes some hundred bytes of memory.
