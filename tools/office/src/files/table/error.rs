@@ -24,13 +24,13 @@ pub enum TableError {
     Workbook(#[from] WorkbookError),
     /// The file is not UTF-8. GB18030 is possible, but many other files are also valid GB18030.
     #[error(
-        "this is not UTF-8; read as GB18030, the column \"{column}\" begins with {values}. If these \
+        "this is not UTF-8; read as GB18030, the column \"{column}\" has {values}. If these \
          are wrong, save the file as \"CSV UTF-8\""
     )]
     Guessed {
         /// A column whose values show whether the guess is right.
         column: String,
-        /// The first values of that column.
+        /// The first values of that column that are not ASCII.
         values: String,
     },
     /// The file has no header.
@@ -101,7 +101,7 @@ impl TableError {
             }
             TableError::Workbook(error) => error.in_chinese(),
             TableError::Guessed { column, values } => format!(
-                "文件不是 UTF-8 编码；按 GB18030 读取时，“{column}”一列开头是 {values}。如果不对，请另存为“CSV UTF-8”"
+                "文件不是 UTF-8 编码；按 GB18030 读取时，“{column}”一列有 {values}。如果不对，请另存为“CSV UTF-8”"
             ),
             TableError::Empty => "文件是空的；名单上方应有一行写明各列的名称".to_owned(),
             // Flats may be in a column of either name.

@@ -312,9 +312,8 @@ impl Table {
         })
     }
 
-    /// The index of the main column. If the encoding is a guess, fails and shows the first values of
-    /// a column, so that the user can confirm it. That is the main column, unless its values are
-    /// ASCII, which is the same in most encodings.
+    /// The index of the main column. If the encoding is a guess, fails and shows the first values of a column
+    /// that are not ASCII, so that the user can confirm it. That is the main column, if it has any.
     pub fn main_column(&self, wanted: &str) -> Result<usize, TableError> {
         let place = self.column(wanted)?;
         if !self.is_guessed() {
@@ -322,16 +321,24 @@ impl Table {
         }
         let mut rows = self.unchecked_body()?;
         let mut row = StringRecord::new();
-        let mut first = Vec::new();
-        while first.len() < SHOWN && rows.next_row(&mut row)?.is_some() {
-            first.push(row.clone());
-        }
-        let values = |at: usize| first.iter().filter_map(move |row| row.get(at));
-        let has_non_ascii = |at: &usize| values(*at).any(|value| !value.is_ascii());
+        let mut found = vec![Vec::new(); self.width()];
+        let mut collect = |row: &StringRecord| {
+            for (values, field) in found.iter_mut().zip(row) {
+                if values.len() < SHOWN && !field.is_ascii() {
+                    values.push(format!("\"{field}\""));
+                }
+            }
+            found[place].len() == SHOWN
+        };
+        while rows.next_row(&mut row)?.is_some() && !collect(&row) {}
         let mut columns = [place].into_iter().chain(0..self.width());
-        let shown = columns.find(has_non_ascii).unwrap_or(place);
-        let values = values(shown).map(|value| format!("\"{value}\""));
-        let values: Vec<String> = values.collect();
+        let shown = columns.find(|at| !found[*at].is_empty());
+        let shown = shown.or_else(|| self.header().iter().position(|name| !name.is_ascii()));
+        let shown = shown.unwrap_or(place);
+        let values = &mut found[shown];
+        if values.is_empty() {
+            values.push("only values that are the same in every encoding".to_owned());
+        }
         Err(TableError::Guessed {
             column: self.header().get(shown).cloned().unwrap_or_default(),
             values: values.join(", "),

@@ -47,7 +47,7 @@ fn a_table_is_read_in_whatever_a_spreadsheet_writes() {
     }
     let guessed = Table::from_bytes(&gb18030, None).unwrap();
     let error = guessed.main_column("姓名").unwrap_err().to_string();
-    assert!(error.contains("begins with \"甲一\", \"乙二\""), "{error}");
+    assert!(error.contains("has \"甲一\", \"乙二\""), "{error}");
     let error = guessed.main_column("id").unwrap_err().to_string();
     assert!(error.contains("read as GB18030, has: 姓名, 号"), "{error}");
 }
@@ -61,7 +61,7 @@ fn a_guessed_encoding_is_confirmed_by_a_chinese_name_or_asked_about_with_chinese
     };
     assert_eq!(read(&["id", "组别"]).unwrap(), 0);
     let error = read(&["id"]).unwrap_err().to_string();
-    let shown = "the column \"组别\" begins with \"无房\", \"其他\"";
+    let shown = "the column \"组别\" has \"无房\", \"其他\"";
     assert!(error.contains(shown), "{error}");
     assert!(read(&["id", "住房"]).is_err());
 }

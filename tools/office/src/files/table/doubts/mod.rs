@@ -143,6 +143,8 @@ pub(super) struct Habits {
     named: usize,
     /// Number of fields of a row.
     width: usize,
+    /// Whether at least half of the rows have all their fields.
+    is_complete: bool,
     /// Whether most rows have values behind the last name.
     has_unnamed: bool,
     /// Whether some rows end before the last name, or have nothing there.
@@ -156,8 +158,6 @@ pub(super) struct Habits {
     usual: Option<Shape>,
     before: Option<Shape>,
     after: Option<Shape>,
-    /// For each column up to the last used one, whether most of its values have digits.
-    digits: Vec<Option<bool>>,
     /// The columns beside it that have no such values in ordinary rows.
     beside: Vec<usize>,
 }
@@ -181,10 +181,6 @@ impl Habits {
         let ordinary = Vec::from_iter(sample.iter().filter(|row| row.len() <= width));
         let usual_at = |at: usize| majority(ordinary.iter().map(|row| shape_at(row, at)));
         let usual = main.and_then(usual_at);
-        let digits_at = |at: usize| {
-            let all = ordinary.iter().filter_map(|row| has_digits_at(row, at));
-            majority(Vec::from_iter(all).into_iter())
-        };
         let mut beside = Vec::new();
         if let Some((main, usual)) = main.zip(usual).filter(|(_, usual)| usual.has_digits) {
             let has = |row: &StringRecord, at: usize| shape_at(row, at) == usual;
@@ -195,6 +191,7 @@ impl Habits {
             header,
             named,
             width,
+            is_complete: majority(sample.iter().map(|row| row.len() < width)) != Some(true),
             has_unnamed: majority(sample.iter().map(|row| has_value_from(row, named)))
                 == Some(true),
             has_short: sample
@@ -206,7 +203,6 @@ impl Habits {
             usual,
             before: main.and_then(|main| usual_at(main.checked_sub(1)?)),
             after: main.and_then(|main| usual_at(main + 1)),
-            digits: (0..used.fields.min(header)).map(digits_at).collect(),
             beside,
         })
     }
@@ -283,19 +279,13 @@ impl Habits {
             let is_alike = |usual: Shape| usual.has_digits == shape_at(row, 0).has_digits;
             self.main == Some(0) && self.usual.is_none_or(|it| row.len() > 1 && is_alike(it))
         };
-        // A field that is missing after the main column moves the later ones.
-        let has_moved = || {
-            let mut later = (self.digits.iter().enumerate()).skip(self.main.map_or(0, |at| at + 1));
-            later.any(|(at, usual)| {
-                usual
-                    .zip(has_digits_at(row, at))
-                    .is_some_and(|(usual, found)| usual != found)
-            })
-        };
+        // Nothing shows which field is missing, so a used one after the main column may be its neighbour's.
+        let may_have_moved =
+            self.is_complete && self.main.is_some_and(|main| main + 1 < self.used.fields);
         row.len() < self.width
             && (row.len() < self.used.fields
                 || !(self.is_in_place(row) || is_first())
-                || has_moved())
+                || may_have_moved)
     }
 
     /// Whether the main column has its own value. It looks as usual, and what stands before it looks different.
@@ -399,12 +389,6 @@ fn is_sentence<'a>(fields: impl Iterator<Item = &'a str>) -> bool {
 
 fn shape_at(row: &StringRecord, column: usize) -> Shape {
     Shape::of(row.get(column).unwrap_or_default())
-}
-
-/// `None` if the field is empty.
-fn has_digits_at(row: &StringRecord, column: usize) -> Option<bool> {
-    let field = row.get(column).filter(|it| !it.trim().is_empty())?;
-    Some(Shape::of(field).has_digits)
 }
 
 fn has_value_from(row: &StringRecord, column: usize) -> bool {

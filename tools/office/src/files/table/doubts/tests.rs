@@ -314,8 +314,9 @@ fn a_missing_field_that_moves_a_used_column_is_refused() {
         let table = Table::new(list.into_bytes(), None, Reading::default()).unwrap();
         table.headed(&["id", "weight"]).body().is_ok()
     };
-    assert!(!is_read("A2,2,7"));
-    assert!(is_read("A2,Bob,2") && is_read("A2,,2"));
+    assert!(!is_read("A2,2,7") && !is_read("A2,Bob,2"));
+    assert!(is_read("A2,Bob,2,"));
+    assert!(is_read("A2,Bob,2\nA4,Di,1\nA5,Ed,1"), "most rows are short");
 }
 
 #[test]
