@@ -28,6 +28,8 @@ pub struct Problems {
     most: usize,
     count: usize,
     causes: Vec<Cause>,
+    /// A last line, in English only.
+    advice: String,
 }
 
 /// Problems that are told in the same words.
@@ -136,6 +138,11 @@ impl Problems {
         }
     }
 
+    /// Adds a remedy below the lines.
+    pub(crate) fn advise(&mut self, advice: &str) {
+        self.advice = format!("\n{advice}");
+    }
+
     /// The lines that are shown and can be confirmed.
     #[doc(hidden)]
     pub fn doubtful(&self) -> Vec<u64> {
@@ -198,15 +205,16 @@ impl Problems {
                 self.count, lines.zh
             ),
             format!(
-                "{}, nothing was submitted; correct the file, then try again{}",
+                "{}, nothing was submitted; correct the file, then try again{}{}",
                 many(self.count as u64, "bad line"),
-                lines.en
+                lines.en,
+                self.advice
             ),
         )
     }
 
     /// An indented line for each one that is shown, and the numbers of the others.
-    pub(super) fn lines(&self) -> Both {
+    pub(crate) fn lines(&self) -> Both {
         let (mut zh, mut en) = (String::new(), String::new());
         for (line, what) in self.gravest_first() {
             en.push_str(&format!("\n  line {line}: {}", what.en));

@@ -9,6 +9,13 @@ pub const ROUNDED: Text = Text {
          again from its source, and format the column as text before you open or fill in the file",
 };
 
+const ERROR: Text = Text {
+    zh: "这是表格软件的错误提示，不是内容；请对照原件填写",
+    en: "this is an error message of a spreadsheet program, not a value",
+};
+
+/// Up to this number of digits, spreadsheet programs show and save a number without an exponent.
+const SHOWN_DIGITS: usize = 11;
 /// Significant digits that spreadsheet programs keep; they replace the others by zeros.
 pub const KEPT_DIGITS: usize = 15;
 
@@ -21,11 +28,7 @@ pub fn looks_rounded(number: &str) -> bool {
 /// Describes what a spreadsheet program did to a value that it misinterpreted. None if the value is
 /// intact.
 pub fn corruption(value: &str) -> Option<Text> {
-    let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let is_rounded = |(number, exponent): (&str, &str)| {
-        digits(exponent.trim_start_matches('+')) && digits(&number.replacen('.', "", 1))
-    };
-    if value.split_once(['E', 'e']).is_some_and(is_rounded) && value.contains(['.', '+']) {
+    if exponent(value).is_some() {
         return Some(ROUNDED);
     }
     if value.contains(['\u{fffd}', '?', '？']) {
@@ -35,14 +38,8 @@ pub fn corruption(value: &str) -> Option<Text> {
                  from its source, as \"CSV UTF-8\"",
         });
     }
-    // #N/A and #DIV/0! in any language, but not the order number #1001.
-    let is_error = value.trim_end().ends_with('!')
-        || !value.contains(|c: char| c.is_numeric() || c.is_lowercase());
     match value.chars().next() {
-        Some('#') if is_error => Some(Text {
-            zh: "这是表格软件的错误提示，不是内容；请对照原件填写",
-            en: "this is an error message of a spreadsheet program, not a value",
-        }),
+        _ if is_error(value) => Some(ERROR),
         Some('=') => Some(Text {
             zh: "这是表格公式；请先把这一列设为“文本”，再导出它的值",
             en: "this is a spreadsheet formula; export its value, with the column formatted as text",
@@ -55,10 +52,54 @@ pub fn corruption(value: &str) -> Option<Text> {
     }
 }
 
+/// Like [`corruption`], for free text, which can have question marks, and measurements such as 1.2E+5.
+pub fn corruption_of_text(text: &str) -> Option<Text> {
+    let is_large = |digits: &str| digits.parse().is_ok_and(|size: usize| size >= SHOWN_DIGITS);
+    if exponent(text).is_some_and(is_large) {
+        return Some(ROUNDED);
+    }
+    is_error(text).then_some(ERROR)
+}
+
+/// The exponent of a number such as 4.2E+17.
+fn exponent(value: &str) -> Option<&str> {
+    let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let (number, exponent) = value.split_once(['E', 'e'])?;
+    let exponent = exponent.trim_start_matches('+');
+    let is_number = digits(exponent) && digits(&number.replacen('.', "", 1));
+    (is_number && value.contains(['.', '+'])).then_some(exponent)
+}
+
+/// #N/A and #DIV/0! in any language, but not the order number #1001.
+fn is_error(value: &str) -> bool {
+    value.starts_with('#')
+        && (value.trim_end().ends_with('!')
+            || !value.contains(|c: char| c.is_numeric() || c.is_lowercase()))
+}
+
+/// Whether a spreadsheet program may take the text for a number, a date, a time or a truth value, and save it in
+/// another form. Each language has its own forms, so this errs towards yes.
+pub(crate) fn may_be_converted(text: &str) -> bool {
+    const MONTHS: &str =
+        "january february march april may june july august september october november december";
+    const IN_DATES: &str = "〇零一二三四五六七八九十年月日时分秒上下午: ";
+    if text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return text.len() > SHOWN_DIGITS || is_fragile_number(text);
+    }
+    let text = text.to_lowercase();
+    let word = text.split(|c: char| !c.is_alphabetic()).next();
+    let word = word.unwrap_or_default();
+    let is_month = word.len() >= 3 && MONTHS.split(' ').any(|month| month.starts_with(word));
+    let may_be_number = is_month || word.is_empty() && !text.starts_with(['{', '[']);
+    may_be_number && text.contains(char::is_numeric)
+        || matches!(&*text, "true" | "false")
+        || text.chars().all(|c| c.is_numeric() || IN_DATES.contains(c))
+}
+
 /// Characters with which spreadsheet programs recognise a formula, some also in full width.
 const FORMULAS: [&str; 11] = ["=", "+", "-", "@", "\t", "\r", "\n", "＝", "＋", "－", "＠"];
 /// The mark that makes spreadsheet programs treat a value as text.
-pub(super) const MARK: &str = "'";
+pub(crate) const MARK: &str = "'";
 
 /// Whether a value gets a mark in the file. One that begins with a mark gets a second one, so that
 /// reading restores it exactly.

@@ -5,6 +5,7 @@
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
+use crate::files::entered::Cell;
 use crate::text::language::Text;
 
 /// The problem with a row that names nobody.
@@ -72,6 +73,35 @@ pub fn is_total(row: &StringRecord, identity: usize) -> bool {
                 is_word(field)
             }
     })
+}
+
+/// What a row of a register's list is, if it seems to be about no name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Nobody {
+    Header,
+    Title,
+    Total,
+}
+
+impl Nobody {
+    /// `name` is the row's field in the column `at`.
+    pub(crate) fn of(row: &StringRecord, at: usize, name: Cell<'_>) -> Option<Nobody> {
+        let is_unnamed = name.text.trim().is_empty();
+        let filled = row.iter().filter(|field| !field.trim().is_empty()).count();
+        // A value can be "total", and a name can be note/17.
+        let is_sum = if is_unnamed {
+            is_total(row, at)
+        } else {
+            row.iter().take(at).any(is_word) || !name.text.contains('/') && begins(name.text)
+        };
+        if name.is_header {
+            Some(Nobody::Header)
+        } else if name.is_title || is_unnamed && filled == 1 && !is_sum {
+            Some(Nobody::Title)
+        } else {
+            is_sum.then_some(Nobody::Total)
+        }
+    }
 }
 
 /// Whether the only value of a row reads like the title of a section. The name of a place does so only

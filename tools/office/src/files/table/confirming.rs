@@ -4,8 +4,9 @@ use cairn_client::cause::Cause;
 use csv::StringRecord;
 
 use super::doubts::{Doubt, Habits, Used};
-use super::{Part, Question, Table, TableError};
+use super::{Part, Question, Subject, Table, TableError};
 use crate::files::problems::Problems;
+use crate::files::spreadsheet::MARK;
 use crate::files::workbook::WorkbookError;
 use crate::text::language::Both;
 
@@ -101,11 +102,21 @@ impl Table {
         let used = Used {
             fields: last.map_or(self.width(), |last| last + 1),
             is_typed: self.is_typed,
+            is_register: self.subject != Subject::People,
         };
+        // There the column of versions shows whether a row has moved, whatever its name looks like.
+        let is_listing = self.subject == Subject::Listing;
+        let main = main.filter(|_| !is_listing);
         let habits = Habits::of(self.rows_below_header()?, &self.header, main, used)?;
         let (mut rows, mut row, mut count) = (self.rows().with_breaks(), StringRecord::new(), 0);
         while let Some(line) = rows.next_row(&mut row)? {
             count += 1;
+            if is_listing {
+                let fields = row.iter();
+                let checked =
+                    fields.map(|field| if field.starts_with(MARK) { MARK } else { field });
+                row = checked.collect();
+            }
             // A header or a note can swallow people, too.
             let doubt = match count <= self.header.rows || self.reading.skipped().contains(&line) {
                 true => habits.joined(&rows, &row),

@@ -66,6 +66,19 @@ pub struct Table {
     wanted: Vec<usize>,
     /// Whether people type it while they work.
     is_typed: bool,
+    subject: Subject,
+}
+
+/// What the rows of a list are about, which decides the lines that are doubtful.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subject {
+    /// People, codes or flats.
+    People,
+    /// The names of a register.
+    Register,
+    /// A register as Cairn has listed it. Its rows keep their marks and line breaks, and a marked cell can have
+    /// any text.
+    Listing,
 }
 
 #[derive(Debug)]
@@ -108,6 +121,7 @@ impl Table {
             reading,
             wanted: Vec::new(),
             is_typed: false,
+            subject: Subject::People,
         };
         table.check_text()?;
         let first = table.first_rows()?;
@@ -129,6 +143,12 @@ impl Table {
     /// Allows any row that has the wanted columns, or only a number, in a list that people type while they work.
     pub(crate) fn with_short_rows(mut self) -> Table {
         self.is_typed = true;
+        self
+    }
+
+    /// Says what the rows are about.
+    pub(crate) fn about(mut self, subject: Subject) -> Table {
+        self.subject = subject;
         self
     }
 
@@ -404,7 +424,11 @@ impl Table {
             Source::Text(text) => Origin::Text(Box::new(text.rows())),
             Source::Sheet(workbook) => Origin::Sheet(workbook.rows()),
         };
-        Rows::new(origin, &self.header)
+        let rows = Rows::new(origin, &self.header);
+        match self.subject {
+            Subject::Listing => rows.with_breaks().with_marks(),
+            _ => rows,
+        }
     }
 }
 

@@ -34,6 +34,8 @@ pub struct Rows<'a> {
     pub(super) empty: u64,
     /// Lines that are left out.
     skipped: BTreeSet<u64>,
+    /// Whether numbers keep the apostrophe that marks them as text.
+    keeps_marks: bool,
 }
 
 impl<'a> Rows<'a> {
@@ -46,6 +48,7 @@ impl<'a> Rows<'a> {
             marks: Vec::new(),
             empty: 0,
             skipped: BTreeSet::new(),
+            keeps_marks: false,
         }
     }
 
@@ -63,6 +66,12 @@ impl<'a> Rows<'a> {
         self
     }
 
+    /// Leaves all apostrophes to the caller.
+    pub(super) fn with_marks(mut self) -> Rows<'a> {
+        self.keeps_marks = true;
+        self
+    }
+
     /// Reads the next non-empty row, and returns its first line number, starting from 1.
     pub fn next_row(&mut self, row: &mut StringRecord) -> Result<Option<u64>, TableError> {
         loop {
@@ -74,7 +83,7 @@ impl<'a> Rows<'a> {
                 continue;
             }
             // Cairn marks such numbers in a list that people edit and hand in again.
-            if row.as_slice().contains('\'') {
+            if !self.keeps_marks && row.as_slice().contains('\'') {
                 *row = row.iter().map(unmarked_number).collect();
             }
             return Ok(line);

@@ -16,6 +16,7 @@ use super::text::DELIMITERS;
 use crate::files::entered::{Cell, Instead};
 use crate::files::problems::wrong_width;
 use crate::files::shape::{self, SEVERAL, Shape};
+use crate::files::totals::Nobody;
 use crate::files::{scanner, spreadsheet, totals};
 use crate::text::language::Both;
 
@@ -133,6 +134,8 @@ pub(super) struct Used {
     pub fields: usize,
     /// Whether people type the list while they work, so that a row may have nothing but its number.
     pub is_typed: bool,
+    /// Whether the main column has the names of a register, which can have any form.
+    pub is_register: bool,
 }
 
 /// What the rows of a list are usually like.
@@ -219,7 +222,12 @@ impl Habits {
         let main = self.main.unwrap_or(0);
         let cell = rows.cell(row, main);
         // Callers have better words for a total, a title, and what a spreadsheet program has done.
-        let names_nobody = || totals::is_total(row, main) || cell.is_title;
+        let names_nobody = || {
+            if self.used.is_register {
+                return Nobody::of(row, main, cell).is_some();
+            }
+            totals::is_total(row, main) || cell.is_title
+        };
         if self.is_narrow(row) && !names_nobody() {
             return Some(Doubt::Width(row.len(), self.header, self.width));
         }
@@ -227,7 +235,8 @@ impl Habits {
             return Some(Doubt::Beyond);
         }
         let doubt = self.main.and_then(|_| self.about_value(row, cell))?;
-        let is_known = Instead::of(cell).is_some() || spreadsheet::corruption(cell.text).is_some();
+        let is_known = !self.used.is_register && Instead::of(cell).is_some()
+            || spreadsheet::corruption(cell.text).is_some();
         (!is_known && !names_nobody()).then_some(doubt)
     }
 
@@ -311,7 +320,9 @@ impl Habits {
         // A pair of marks may stand around a nickname.
         if cell.text.matches('"').count() % 2 == 1 || cell.text.trim_start().starts_with('"') {
             Some(Doubt::Quote)
-        } else if shape::is_several(cell.text, self.usual) {
+        } else if self.used.is_register && cell.text.trim().contains('\n') {
+            Some(Doubt::Several)
+        } else if !self.used.is_register && shape::is_several(cell.text, self.usual) {
             // A pass and a link have all kinds of separators.
             let code = scanner::health_code(cell.text);
             code.is_err().then_some(Doubt::Several)
