@@ -9,7 +9,7 @@ use crate::exit::Failure;
 /// Flags that name such files, besides those of keys. Drafts, checkpoints and trust files may be updated in place.
 const PROTECTED: [&str; 5] = ["csv", "units", "receipts", "holders", "document"];
 
-/// Fails if `--out` names the same file as a protected flag, however the two paths are spelled.
+/// Fails if an output names the same file as a protected flag, however the two paths are spelled.
 pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
     if let Some((_, inner)) = matches.subcommand() {
         return check(inner);
@@ -19,17 +19,20 @@ pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
         let files = values.filter_map(|value| Path::new(value).canonicalize().ok());
         files.collect::<Vec<_>>()
     };
-    let Some(out) = files("out").pop() else {
-        return Ok(());
-    };
-    let mut ids = matches.ids().map(|id| id.as_str());
-    let is_protected = |id: &str| PROTECTED.contains(&id) || id.ends_with("key");
-    match ids.find(|id| is_protected(id) && files(id).contains(&out)) {
-        None => Ok(()),
-        Some(id) => Err(Failure::Usage(format!(
-            "--out would overwrite {}, which is the input \"{}\"; nothing was written: name another file",
-            out.display(),
-            id.replace('_', "-"),
-        ))),
+    let is_protected = |id: &&str| PROTECTED.contains(id) || id.ends_with("key");
+    for flag in ["out", "restricted_out"] {
+        let Some(out) = files(flag).pop() else {
+            continue;
+        };
+        let mut inputs = matches.ids().map(|id| id.as_str()).filter(is_protected);
+        if let Some(id) = inputs.find(|id| files(id).contains(&out)) {
+            return Err(Failure::Usage(format!(
+                "--{} would overwrite {}, which is the input \"{}\"; nothing was written: name another file",
+                flag.replace('_', "-"),
+                out.display(),
+                id.replace('_', "-"),
+            )));
+        }
     }
+    Ok(())
 }

@@ -21,7 +21,7 @@
 //! | | `intake` | journals for places without a network |
 //! | | `gate` | trust files and policies, with which gates verify passes; a running gate |
 //! | | `evidence` | hashes of documents |
-//! | | `kv` | lists of values under names |
+//! | | `kv` | lists of values under names, and listings of a register |
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
 //! | | `inbox` | drafts and tags that travel through the nodes |
 //! | | `draft_state` | what a draft waits for |

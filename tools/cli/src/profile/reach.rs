@@ -42,14 +42,27 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("audit code", "out", Never),
     ("kv get", "out", Never),
     ("kv history", "out", Never),
+    ("kv list", "out", Never),
     ("kv link", "png", Never),
     ("kv link", "svg", Never),
     // `kv put` and others.
     ("kv get", "key", Requires(&["read-own"])),
     ("kv history", "key", Requires(&["read-own"])),
+    ("kv list", "key", Requires(&["read-own"])),
     // None. Restricted values are shown only if the command line asks for them.
     ("kv get", "read-own", Never),
     ("kv history", "read-own", Never),
+    ("kv list", "read-own", Never),
+    ("kv list", "restricted-out", Never),
+    ("kv put", "read-own", Never),
+    // None. The previous list is another one each time.
+    ("kv put", "previous", Never),
+    ("kv put", "previous-sheet", Never),
+    // `code order` and `lottery register`. Values would not be recorded.
+    ("kv put", "dry-run", Never),
+    ("kv put", "skip-lines", Never),
+    // `lottery receipt`.
+    ("kv list", "page", Requires(&["out", "restricted-out"])),
     // `evidence record`, `code order` and `entry draft`. They would choose what is recorded, or who reads it.
     ("kv put", "confirm-lines", Never),
     ("kv put", "file", Never),
@@ -125,6 +138,7 @@ const FILTERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("intake list", &["open"]),
+    ("kv list", &["prefix"]),
     ("lottery results", &["attempt", "tier", "ranks"]),
     ("lottery sms", &["to"]),
 ];

@@ -1,6 +1,9 @@
-//! `cairn kv`: an author's own register. `put` writes values under names, and `read` proves them.
+//! `cairn kv`: an author's own register. `put` writes values under names, `read` proves them, and `list`
+//! shows all.
 
 mod link;
+mod list;
+mod outcomes;
 mod put;
 mod read;
 mod whose;
@@ -19,11 +22,15 @@ A command can be repeated: nothing is recorded if the latest version, or the one
 already. If another value takes the version first, the command fails with VERSION_CONFLICT. A name has up to 200
 bytes, and a value 65,536. Names can be guessed, so keep personal data out of them.
 
+Look at a list with --dry-run first. Give its next edition --previous, or it undoes what was put in between.
+
 Examples:
   cairn kv put licence/17 valid --public --key office.key
   cairn kv put licence/17 suspended --if-version 1 --public --key office.key
   cairn kv put batch/2041 --file result.json --restricted --key laboratory.key
-  cairn kv put --from licences.csv --public --key office.key")]
+  cairn kv put --from licences.csv --public --key office.key --dry-run
+  cairn kv put --from february.xlsx --previous january.xlsx --name-column \"Licence no.\" \\
+    --value-column Status --value-column Expires --public --key office.key")]
     Put(put::Args),
     /// Prove the latest value under a name, or that there is none (exit code 3)
     #[command(after_help = "\
@@ -39,6 +46,16 @@ Examples:
         after_help = "Example:\n  cairn kv history licence/17 --author \"Licensing Office\" --out history.proof"
     )]
     History(read::Name),
+    /// List an author's present names, values and versions
+    #[command(after_help = "\
+You can edit the CSV file, and give it to cairn kv put --from. Only edited and added rows are then put, and only if
+nobody has changed their names since. Keep the column listed_version, and the apostrophes that mark text.
+
+Examples:
+  cairn kv list --author \"Licensing Office\" --prefix licence/
+  cairn kv list --author \"Licensing Office\" --out licences.csv --page https://notary.example:7401
+  cairn kv list --read-own --key laboratory.key --restricted-out results.csv")]
+    List(list::Args),
     /// Write the link or QR code with which anybody sees a name's present value on the page
     #[command(after_help = "\
 The link names the ledger and the author's id, so it outlasts a change of key. For the links of all names, use
@@ -55,6 +72,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Put(args) => args.run(global).await,
         Command::Get(get) => get.run(global).await,
         Command::History(name) => name.history(global).await,
+        Command::List(args) => args.run(global).await,
         Command::Link(args) => args.run(global).await,
     }
 }

@@ -1,26 +1,33 @@
 //! `cairn kv put`: puts a value, or a list of values, under the author's names.
 
-use std::path::PathBuf;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
-use cairn_client::kv::{self, Put, Written};
+use cairn_client::kv::{self, Call, Content, ListOptions, Outcome, Put, Row, Write};
+use cairn_client::session::Session;
 use cairn_client::{file, session};
-use cairn_office::key_file;
-use cairn_office::kv::{COLUMNS, read_list};
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_office::kv::{Headings, List, Previous};
+use cairn_office::{key_file, scanner};
 use clap::ArgGroup;
-use serde::Serialize;
 
+use super::outcomes::{Gone, Outcomes};
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::{Encoding, Workbook};
-use crate::output::{self, count, line};
-use crate::progress;
+use crate::list::{Encoding, Workbook, with_sheet_flag};
+use crate::output::{self, many};
+use crate::progress::{self, Bar};
 
 /// `cairn kv put`
 #[derive(Debug, clap::Args)]
 // There is no default for the readers, because what is public cannot be erased.
 #[command(
     group(ArgGroup::new("source").required(true).args(["value", "file", "from"])),
-    group(ArgGroup::new("readers").required(true).args(["public", "restricted"]))
+    group(ArgGroup::new("readers").required(true).args(["public", "restricted"])),
+    // clap would print the value before the name.
+    override_usage = "cairn kv put [OPTIONS] --key <FILE> <--public|--restricted> \
+                      <NAME VALUE|NAME --file <FILE>|--from <LIST>>"
 )]
 pub struct Args {
     /// The name
@@ -29,16 +36,16 @@ pub struct Args {
     /// The value, as text
     #[arg(allow_negative_numbers = true)]
     value: Option<String>,
-    /// Take the value from this file, byte for byte
+    /// Take the value from this file, byte for byte; - is standard input
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
-    /// A workbook or a CSV file with the columns name and value, and optionally if_version
+    /// A workbook or a CSV file with a name and a value in each row, and optionally the column if_version
     #[arg(long, value_name = "LIST")]
     from: Option<PathBuf>,
     /// Everybody can read name and value, for ever
     #[arg(long)]
     public: bool,
-    /// Only auditors and the nodes' operators can read the value, and it can be erased
+    /// Only you, auditors and the nodes' operators can read the value, and it can be erased
     #[arg(long)]
     restricted: bool,
     /// Put it as the version after this one, or fail; 0 for a new name
@@ -47,105 +54,126 @@ pub struct Args {
     /// Your author key file
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
+    /// Show what would change, and put nothing. The exit code is that of the real run
+    #[arg(long)]
+    dry_run: bool,
+    /// Read your restricted values to compare them, also those of an earlier key. The node needs TLS, or is on this
+    /// machine
+    #[arg(long)]
+    read_own: bool,
+    /// The column of the list that has the names (default: name)
+    #[arg(long, value_name = "HEADING", conflicts_with = "name")]
+    name_column: Option<String>,
+    /// The column that has the values (default: value). If repeated, the value is a JSON object with these keys
+    #[arg(long, value_name = "HEADING", conflicts_with = "name")]
+    value_column: Vec<String>,
+    /// The list that you put last time. Rows that are equal in both are not put, nor is a changed row if somebody
+    /// has put another value since
+    #[arg(long, value_name = "LIST", conflicts_with = "name")]
+    previous: Option<PathBuf>,
+    /// The sheet of the previous list (default: that of --sheet)
+    #[arg(long, value_name = "NAME", requires = "previous")]
+    previous_sheet: Option<String>,
     /// Character encoding of the CSV file (default: detected)
     #[arg(long, value_name = "NAME")]
     encoding: Option<Encoding>,
+    /// Lines that are not read, such as titles and totals, separated by commas
+    #[arg(
+        long,
+        value_name = "LINES",
+        value_delimiter = ',',
+        conflicts_with = "name"
+    )]
+    skip_lines: Vec<u64>,
     #[command(flatten)]
     workbook: Workbook,
 }
 
-#[derive(Debug, Serialize)]
-struct WrittenView<'a> {
-    name: &'a str,
-    version: u64,
-    entry_id: String,
-    leaf_index: u64,
-    /// False if another call had put the value.
-    is_new: bool,
-    /// True if a later version had replaced it.
-    is_replaced: bool,
-}
-
-#[derive(Debug, Serialize)]
-struct ListView<'a> {
-    recorded: u64,
-    unchanged: u64,
-    values: Vec<WrittenView<'a>>,
-}
-
-impl WrittenView<'_> {
-    fn of<'a>((put, written): (&'a Put, &Written)) -> WrittenView<'a> {
-        WrittenView {
-            name: &put.name,
-            version: written.version,
-            entry_id: written.entry_id.to_string(),
-            leaf_index: written.leaf_index,
-            is_new: written.is_new,
-            is_replaced: written.is_replaced,
-        }
-    }
-
-    fn table(&self) -> Vec<(String, String)> {
-        let outcome = if self.is_new {
-            "recorded"
-        } else {
-            "recorded before"
-        };
-        let since = match self.is_replaced {
-            true => ", which a later one has replaced",
-            false => "",
-        };
-        vec![
-            line(outcome, self.name),
-            line("version", format!("{}{since}", self.version)),
-            line("entry", &self.entry_id),
-            line("leaf", self.leaf_index),
-        ]
-    }
-}
-
 impl Args {
-    /// Puts the values.
+    /// Puts the values, or shows what that would do.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let key = key_file::author(&self.key)?;
-        let puts = self.puts()?;
-        let session = session::connect(&global.settings()?).await?;
-        if self.from.is_none() {
-            let written = kv::put(&session, &puts[0], &key).await?;
-            output::print(
-                global,
-                &WrittenView::of((&puts[0], &written)),
-                WrittenView::table,
-            );
-            return Ok(());
-        }
-        let bar = progress::bar(global, puts.len() as u64, "values");
-        let written = kv::put_all(&session, &puts, &key, &bar).await;
-        bar.finish();
-        let written = written?;
-        let recorded = written.iter().filter(|it| it.is_new).count() as u64;
-        let view = ListView {
-            recorded,
-            unchanged: puts.len() as u64 - recorded,
-            values: puts.iter().zip(&written).map(WrittenView::of).collect(),
+        let (list, previous) = match &self.from {
+            Some(path) => self.lists(path)?,
+            None => (self.single()?, None),
         };
-        output::print(global, &view, |view| {
-            vec![
-                line("recorded", count(view.recorded)),
-                line("unchanged", count(view.unchanged)),
-            ]
-        });
-        Ok(())
+        list.notes.iter().for_each(output::note);
+        let session = session::connect(&global.settings()?).await?;
+        let bar = progress::bar(global, list.writes.len() as u64, "values");
+        let decided = self.decide(&session, &list.writes, &key, &bar).await;
+        bar.finish();
+        let (author, rows) = decided?;
+        let gone = match previous {
+            Some(previous) => Some(Gone::Previous(unlisted(previous.names, &list))),
+            None if self.dry_run && self.from.is_some() => {
+                let own_key = self.read_own.then_some(&key as &dyn Signer);
+                Some(gone_from_register(global, &session, &author, own_key, &list).await)
+            }
+            None => None,
+        };
+
+        let outcomes = Outcomes::new(&list, &rows, gone, self.dry_run);
+        if self.from.is_some() {
+            outcomes.print_list(global);
+        } else {
+            outcomes.print_single(global);
+        }
+        kv::warnings(&rows).for_each(|remark| output::note(format_args!("warning: {remark}")));
+        if !self.read_own {
+            advise_reading(&rows, &key);
+        }
+        outcomes.check()
     }
 
-    fn puts(&self) -> Result<Vec<Put>, Failure> {
-        let value = match (&self.from, &self.file) {
-            (Some(list), _) => {
-                let list = self.workbook.warning(list, |table| table.headed(&COLUMNS));
-                return read_list(&list, self.encoding.map(Into::into), self.public);
-            }
-            (None, Some(path)) => file::read(path)?,
-            (None, None) => self.value.clone().unwrap_or_default().into_bytes(),
+    /// The author's id, and what becomes of each value.
+    async fn decide(
+        &self,
+        session: &Session,
+        writes: &[Write],
+        key: &dyn Signer,
+        bar: &Bar,
+    ) -> Result<(Hash, Vec<Row>), Failure> {
+        let mut call = Call::begin(session, writes, key, bar).await?;
+        call.reads_own = self.read_own;
+        let rows = if self.dry_run {
+            call.plan().await?
+        } else {
+            call.run().await?
+        };
+        Ok((call.author, rows))
+    }
+
+    fn lists(&self, path: &Path) -> Result<(List, Option<Previous>), Failure> {
+        let headings = Headings {
+            name: self.name_column.clone(),
+            values: self.value_column.clone(),
+        };
+        let mut source = self.workbook.of(path);
+        source.reading = source.reading.skipping(self.skip_lines.clone());
+        let encoding = self.encoding.map(Into::into);
+        let mut list = List::read(&source, encoding, &headings, self.public)?;
+        let Some(path) = &self.previous else {
+            return Ok((list, None));
+        };
+        let source = match &self.previous_sheet {
+            Some(sheet) => self.workbook.of_sheet(path, Some(sheet)),
+            None => self.workbook.of(path),
+        };
+        let previous = Previous::read(source, &headings);
+        let previous = previous.map_err(|failure| with_sheet_flag(failure, "--previous-sheet"))?;
+        for write in &mut list.writes {
+            write.basis = previous.basis(&write.put.name);
+        }
+        Ok((list, Some(previous)))
+    }
+
+    /// The one value, as a list.
+    fn single(&self) -> Result<List, Failure> {
+        let value = match &self.file {
+            Some(path) if path == Path::new("-") => scanner::read(path)
+                .map_err(|error| Failure::Failed(format!("standard input: {error}")))?,
+            Some(path) => file::read(path)?,
+            None => self.value.clone().unwrap_or_default().into_bytes(),
         };
         let put = Put {
             name: self.name.clone().unwrap_or_default(),
@@ -154,6 +182,62 @@ impl Args {
             if_version: self.if_version,
         };
         put.check().map_err(Failure::Usage)?;
-        Ok(vec![put])
+        let hint =
+            "warning: the value is the text \"-\"; to take it from standard input, write --file -";
+        let is_dash = self.value.as_deref() == Some("-");
+        Ok(List {
+            writes: vec![put.into()],
+            left_out: Vec::new(),
+            notes: Vec::from_iter(is_dash.then(|| hint.to_owned())),
+        })
+    }
+}
+
+/// Those of these names that the list lacks.
+fn unlisted(mut names: BTreeSet<String>, list: &List) -> Vec<String> {
+    for write in &list.writes {
+        names.remove(&write.put.name);
+    }
+    names.into_iter().collect()
+}
+
+/// A failure is only told, because the real run does not list the register, and would not have it.
+async fn gone_from_register(
+    global: &Global,
+    session: &Session,
+    author: &Hash,
+    own_key: Option<&dyn Signer>,
+    list: &List,
+) -> Gone {
+    let mut options = ListOptions::default();
+    options.own_key = own_key;
+    let bar = progress::bar(global, 0, "entries");
+    let listing = kv::list(session, author, options, &bar).await;
+    bar.finish();
+    match listing {
+        Ok(listing) => {
+            let names = unlisted(listing.values.keys().cloned().collect(), list);
+            Gone::Register(names, Box::new(listing))
+        }
+        Err(failure) => Gone::Unknown(failure.to_string()),
+    }
+}
+
+/// Names `--read-own` if rows were not put because their latest values could not be compared.
+fn advise_reading(rows: &[Row], key: &dyn Signer) {
+    let is_unread = |row: &&Row| {
+        let outcome = row.decision.outcome;
+        (outcome == Outcome::Skipped || outcome.refusal().is_some())
+            && row.latest.as_ref().is_some_and(|latest| {
+                latest.content == Content::Withheld && latest.signed_by != key.public_key()[..]
+            })
+    };
+    let unread = rows.iter().filter(is_unread).count() as u64;
+    if unread > 0 {
+        output::note(format_args!(
+            "note: an earlier key has signed the latest version of {}, which is restricted; to compare such values, \
+             add --read-own",
+            many(unread, "name")
+        ));
     }
 }

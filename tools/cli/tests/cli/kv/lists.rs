@@ -1,6 +1,49 @@
-//! Lists of values.
+//! Lists of values, as offices keep them and spreadsheet programs damage them.
 
 use super::*;
+
+/// The JSON output of a command that ends with this code, and its error output.
+pub fn printed(live: &Live, line: &str, code: i32) -> (Value, String) {
+    let done = cairn(&live.args(&words(&format!("{line} -o json"))))
+        .assert()
+        .code(code);
+    (
+        serde_json::from_str(&stdout_of(&done)).unwrap_or_default(),
+        stderr_of(&done),
+    )
+}
+
+pub fn list_line(live: &Live, list: impl AsRef<[u8]>, flags: &str) -> String {
+    put_line(
+        live,
+        &format!("--from {} {flags}", live.write("list", list)),
+    )
+}
+
+pub fn put_list(live: &Live, list: impl AsRef<[u8]>, flags: &str, code: i32) -> (Value, String) {
+    printed(live, &list_line(live, list, flags), code)
+}
+
+pub fn table(live: &Live, line: &str, code: i32) -> String {
+    stdout_of(&cairn(&live.args(&words(line))).assert().code(code))
+}
+
+/// One key of all values, separated by blanks.
+pub fn column(result: &Value, key: &str) -> String {
+    let values = result["values"].as_array().unwrap().iter();
+    Vec::from_iter(values.map(|value| value[key].as_str().unwrap())).join(" ")
+}
+
+pub fn outcomes(result: &Value) -> String {
+    column(result, "outcome")
+}
+
+#[track_caller]
+pub fn has_all(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
 
 #[test]
 fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
@@ -31,13 +74,173 @@ fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
         json!([2, 0])
     );
     assert_eq!(counts("name,value\na,2\nb,\"x, y\"\nc,3\n"), json!([2, 1]));
-    let error = fails(
-        &live.args(&words(&line("name,value,if_version\na,9,1\nd,4,0\ne,5,\n"))),
-        1,
-    );
+    let list = "name,value,if_version\na,9,1\nd,4,0\ne,5,\n";
+    let (result, error) = put_list(&live, list, "--public", 1);
+    assert_eq!(outcomes(&result), "conflicting new new");
     assert!(
-        error.contains("1 of 3 values") && error.contains("\"a\" is at version 2"),
+        error.contains("1 of 3 values") && error.contains("is at version 2"),
         "{error}"
     );
     assert_eq!(live.kinds().len(), 6);
+}
+
+#[test]
+fn named_columns_give_the_same_bytes_in_any_order_of_the_file() {
+    let live = live();
+    let flags = "--public --name-column permit --value-column state --value-column Ends";
+    let list = "Permits of 2027\nPermit,Holder,Ends,State\nP-1,Ann,2027-01-31,\"\"\"open\"\"\"\nP-2,Bob,,shut\n";
+    let (_, error) = put_list(&live, list, "--public", 1);
+    has_all(&error, &["--name-column"]);
+    let (plan, _) = put_list(&live, list, &format!("{flags} --dry-run"), 0);
+    assert_eq!(
+        column(&plan, "text"),
+        r#"{"state":"\"open\"","Ends":"2027-01-31"} {"state":"shut","Ends":""}"#
+    );
+    assert_eq!(plan["left_out_columns"], json!(["Holder"]));
+    assert_eq!(live.kinds(), []);
+    put_list(&live, list, flags, 0);
+    let reordered = [["STATE", "ends", "Permit"], ["shut", "", "P-2"]];
+    let book = crate::saved::of_texts(&reordered.map(|row| row.map(str::to_owned).into()));
+    assert_eq!(outcomes(&put_list(&live, book, flags, 0).0), "unchanged");
+    let (_, error) = put_list(&live, list, &format!("{flags} --value-column ENDS"), 1);
+    has_all(&error, &["twice"]);
+}
+
+#[test]
+fn damaged_lines_stop_a_list_until_they_are_confirmed_or_skipped() {
+    let live = live();
+    let list = "name,value,clerk\nP-1,open,Ann\nP-2,#NAME?,Ann\n4.4E+16,shut,Ann\n3-Apr,open,Ann\n\
+                P-3,1.23457E+15,Ann\nP-4,Bob\nshut,P-5,Ann\nname,value,clerk\n合计,7,\n,,Northern district\n二、城西\n\
+                P-6,open,Ann\nP-7,open,Ann\nP-8,open,Ann\nP-9,open,Ann\nP-10,open,Ann\nP-11,open,Ann\n";
+    let (_, error) = put_list(&live, list, "--public", 1);
+    has_all(
+        &error,
+        &[
+            "10 bad lines",
+            "line 9: this repeats the header",
+            "line 10: this looks like a total",
+            "line 11: this looks like the title",
+            "line 12: this looks like the title",
+            "--confirm-lines 3,4,5,6,7,8\"",
+            "--skip-lines 9,10,11,12",
+        ],
+    );
+    let (_, error) = put_list(&live, list, "--public --leave-out line-checks", 1);
+    has_all(
+        &error,
+        &["2 bad lines", "it cannot be put", "--skip-lines 11,12"],
+    );
+    assert_eq!(live.kinds(), []);
+    let flags = "--public --confirm-lines 5,10 --skip-lines 3,4,6,7,8,9,11,12";
+    let (result, warning) = put_list(&live, list, flags, 0);
+    assert_eq!(
+        column(&result, "name"),
+        "P-1 3-Apr 合计 P-6 P-7 P-8 P-9 P-10 P-11"
+    );
+    has_all(
+        &warning,
+        &["line 10: this looks like a total", "skipped as decided"],
+    );
+}
+
+#[test]
+fn ordinary_names_values_and_headings_need_no_confirmation() {
+    let live = live();
+    let list = "name,value,District,Restrictions,Conversion date,Public house,公开日期,Secretary\n"
+        .to_owned()
+        + &[
+            "licence/1,cancelled",
+            "licence/2,作废",
+            "licence/3,0",
+            "licence/4,2026-03-12",
+            "licence/5,why?",
+            "licence/6,total",
+            "licence/7,1.2E+5",
+            "licence/8,#1001",
+            "licence/food/20,N/A",
+            "batch/2026/0412,-",
+            "note/17,valid",
+            "Total Fitness,valid",
+            "甲、乙联合体,valid",
+        ]
+        .map(|row| format!("{row},North,none,2026-03-01,no,,Ann\n"))
+        .concat();
+    let (result, warnings) = put_list(&live, list, "--public --quiet", 0);
+    assert_eq!(json!([result["recorded"], warnings]), json!([13, ""]));
+    let mostly_short = "name,value,remark\na,1\nb,2,seen\nc,3\n";
+    put_list(&live, mostly_short, "--public", 0);
+}
+
+#[test]
+fn a_heading_that_chooses_readers_stops_a_list_unless_a_flag_names_it() {
+    let live = live();
+    for heading in [
+        "Public/Private",
+        "isPublic",
+        "Confidential?",
+        "private_flag",
+        "是否公开",
+        "保密级别",
+        "版本号",
+    ] {
+        let list = format!("name,value,{heading}\na,1,yes\n");
+        has_all(
+            &put_list(&live, &list, "--public", 1).1,
+            &["would not count"],
+        );
+        put_list(
+            &live,
+            &list,
+            &format!("--public --dry-run --value-column {heading}"),
+            0,
+        );
+    }
+}
+
+#[test]
+fn names_that_look_like_others_are_named_and_stay_as_they_are() {
+    let live = live();
+    let names = ["XY\u{3000}7", "XY 8", "样本（甲）", "XY-9\u{fe0f}"];
+    let list = format!(
+        "name,value\n{}",
+        names.map(|name| format!("{name},shut\n")).concat()
+    );
+    let (result, warning) = put_list(&live, list, "--public", 0);
+    assert_eq!(column(&result, "name"), names.join(" "));
+    has_all(&warning, &["line 2: ", "U+3000", "line 4: ", "line 5: "]);
+    assert!(!warning.contains("line 3"), "{warning}");
+}
+
+#[test]
+fn the_question_about_an_encoding_shows_values_that_depend_on_it() {
+    let list = b"name,value\na,1\nb,2\nc,3\nd,4\ne,\xd3\xd0\xd0\xa7\n";
+    has_all(
+        &put_list(&live(), list, "--public", 1).1,
+        &["有效", "--encoding gb18030"],
+    );
+}
+
+#[test]
+fn the_name_comes_first_and_a_dash_is_standard_input_only_as_a_file() {
+    let live = live();
+    has_all(&table(&live, "kv put --help", 0), &["<NAME VALUE|"]);
+    let line = put_line(&live, &format!("{NAME} --file - --public"));
+    cairn(&live.args(&words(&line)))
+        .write_stdin("piped\n")
+        .assert()
+        .success();
+    let (_, hint) = printed(&live, &put_line(&live, &format!("{NAME} - --public")), 0);
+    has_all(&hint, &["--file -"]);
+    assert_eq!(shown(&live.run(&words(&read_line("history")))), "piped\n -");
+}
+
+#[test]
+fn a_profile_for_other_commands_changes_no_list() {
+    let live = live();
+    let profile = live.write("profile.toml", "dry-run = true\nskip-lines = [2]\n");
+    let flags = format!("--public --profile {profile}");
+    assert_eq!(
+        put_list(&live, "name,value\na,1\nb,2\n", &flags, 0).0["recorded"],
+        2
+    );
 }

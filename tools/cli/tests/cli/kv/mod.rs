@@ -1,5 +1,7 @@
 //! A register of licences: versions, repeated commands, races, privacy, and nodes that hide something.
 
+mod editions;
+mod listings;
 mod lists;
 mod readers;
 mod writers;
@@ -70,6 +72,17 @@ fn record_by(ledger: &mut Ledger, author: u8, value: &'static str, version: u64)
         .unwrap();
     let body: v1::NamedValue = cairn_ledger::canonical::decode(&made.body).unwrap();
     ledger.submit(EntryKind::NamedValue, &[author], &made.subject, &body);
+}
+
+fn erase_all(ledger: &mut Ledger) {
+    let erasure = v1::BodyErasure {
+        legal_basis: "article 47".to_owned(),
+        kind: EntryKind::NamedValue.into(),
+        through_height: ledger.header().height,
+        before_ms: ledger.now + 1,
+        ..Default::default()
+    };
+    ledger.submit(EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
 }
 
 #[test]
@@ -174,16 +187,7 @@ fn a_restricted_value_is_withheld_or_erased_and_never_absent() {
         "{error}"
     );
 
-    live.node.change(|ledger| {
-        let erasure = v1::BodyErasure {
-            legal_basis: "article 47".to_owned(),
-            kind: EntryKind::NamedValue.into(),
-            through_height: ledger.header().height,
-            before_ms: ledger.now + 1,
-            ..Default::default()
-        };
-        ledger.submit(EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
-    });
+    live.node.change(erase_all);
     assert_eq!(for_auditors("get"), "erased");
     assert_eq!(put(&live, &secret), json!([1, false]));
     let again = format!("{secret} --if-version 1");

@@ -9,7 +9,7 @@ use crate::fake::genesis::OFFICES;
 
 const NAMESAKE: u8 = 160;
 
-fn revoke(ledger: &mut Ledger, author: u8) {
+pub fn revoke(ledger: &mut Ledger, author: u8) {
     let author = public(author);
     let body = v1::AuthorRevoke { author };
     ledger.submit(EntryKind::AuthorRevoke, &OFFICES, &body.author, &body);

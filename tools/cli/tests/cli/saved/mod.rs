@@ -129,6 +129,13 @@ pub fn workbooks(rows: &[Vec<String>]) -> Vec<Book> {
     books
 }
 
+/// A workbook with one sheet, whose cells are texts.
+pub fn of_texts(rows: &[Vec<String>]) -> Vec<u8> {
+    let mut sheet = Sheet::named("名单");
+    (0..).zip(rows).for_each(|(at, row)| sheet.write(at, row));
+    xml::xlsx(&[sheet])
+}
+
 /// A workbook as offices make them: a title, and a header of two rows whose outer columns are merged.
 pub fn with_merged_header(rows: &[[&'static str; 4]]) -> Vec<u8> {
     let head = [

@@ -163,14 +163,14 @@ impl Walk {
     }
 
     /// The same for a list, also as a workbook of each kind.
-    fn list(&self, flag: &str, line: &str, csv: &str, keys: &[&str]) {
+    fn saved_list(&self, flag: &str, line: &str, csv: &str, keys: &[&str]) -> (i32, Value) {
         let expected = self.text(flag, line, csv, keys);
         assert_eq!(expected.0, 0, "{flag}: {expected:?}");
         let fields = |line: &str| line.split(',').map(str::to_owned).collect();
-        let sheet = if flag.ends_with("--units") {
-            "--units-sheet"
-        } else {
-            "--sheet"
+        let sheet = match flag.rsplit(' ').next() {
+            Some("--units") => "--units-sheet",
+            Some("--previous") => "--previous-sheet",
+            _ => "--sheet",
         };
         for book in workbooks(&csv.lines().map(fields).collect::<Vec<_>>()) {
             let name = &book.name;
@@ -187,6 +187,12 @@ impl Walk {
             }
             assert_eq!(self.run(line, &flags, keys), expected, "{flag}, {name}");
         }
+        expected
+    }
+
+    /// The same for a list whose damaged lines stop the command.
+    fn list(&self, flag: &str, line: &str, csv: &str, keys: &[&str]) {
+        let expected = self.saved_list(flag, line, csv, keys);
         self.damaged(flag, line, csv, keys, &expected);
     }
 
@@ -201,7 +207,13 @@ impl Walk {
         };
         let main = usize::from(header.starts_with("姓名"));
         let mut two: Vec<String> = first.split(',').map(str::to_owned).collect();
-        two[main] = format!("{}、{}", two[main], second.split(',').nth(main).unwrap());
+        let (one, other) = (&two[main], second.split(',').nth(main).unwrap());
+        // The name in a register can have any separator but a line break.
+        two[main] = if flag.starts_with("kv") {
+            format!("\"{one}\n{other}\"")
+        } else {
+            format!("{one}、{other}")
+        };
         let swallowing = format!("{first},\"late\n{second},has \"proof\"");
         // The remark has what another row would have.
         let wide = format!("{first},,{second},\n{second},");
@@ -221,7 +233,13 @@ impl Walk {
             "{first},\"Called twice\nShe will come, she says, on Monday\"\n{second},"
         ));
         assert_eq!(self.run(line, &[], keys), *expected, "{flag}, a remark");
-        with_remarks(&format!("{first},,\n{second}"));
+        // A short row is harmless only if no column in use follows the main one.
+        let end = if header.split(',').count() > main + 1 {
+            ","
+        } else {
+            ""
+        };
+        with_remarks(&format!("{first},,\n{second}{end}"));
         assert_eq!(self.run(line, &[], keys), *expected, "{flag}, untidy");
     }
 
@@ -437,6 +455,14 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     walk.live.write("input", values);
     walk.run(line, &[], &[]);
     walk.list("kv put --from", line, values, &["values"]);
+    walk.live.write("next", "name,value\n许可/17,吊销\n");
+    let line = "kv put --key health.key --public --from next --previous input --dry-run";
+    walk.saved_list(
+        "kv put --previous",
+        line,
+        values,
+        &["values", "not_in_list"],
+    );
     walk.has_walked("list", &CODES);
 }
 

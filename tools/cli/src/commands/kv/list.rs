@@ -1,0 +1,229 @@
+//! `cairn kv list`: an author's present names, values and versions, also as a file that `put` takes back.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use cairn_client::kv::{self, ListOptions, Listing, RestsOn, Version};
+use cairn_client::session::{self, Session};
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::facts::AUTHOR_REVOKED;
+use cairn_office::kv::{ListingFile, why_unlisted};
+use cairn_office::lottery::announce::sms::page_address;
+use serde_json::{Value, json};
+
+use super::whose::{Whose, never_absent};
+use crate::age::{OTHER_NODE, as_of};
+use crate::exit::Failure;
+use crate::global::{Format, Global};
+use crate::output::{self, count, line, many};
+use crate::{progress, result_file, versions};
+
+/// A table shows so many values.
+const MAX_ROWS: usize = 1_000;
+
+/// `cairn kv list`
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    whose: Whose,
+    /// Only names that begin with this
+    #[arg(long, value_name = "TEXT")]
+    prefix: Option<String>,
+    /// Read the whole log, which proves that no name is missing, instead of relying on the nodes' indexes
+    #[arg(long)]
+    no_index: bool,
+    /// Write the public values to this CSV file, or to standard output with -
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Write the restricted values to this CSV file, which only you can read. Needs --read-own, or an auditor listener
+    #[arg(long, value_name = "FILE")]
+    restricted_out: Option<PathBuf>,
+    /// Add the link to each value on the page for browsers at this address, such as https://notary.example:7401
+    #[arg(long, value_name = "URL")]
+    page: Option<String>,
+}
+
+type Values = BTreeMap<String, Version>;
+/// The link to a name's value, if links are asked for.
+type Link<'a> = Option<&'a dyn Fn(&str) -> String>;
+
+impl Args {
+    /// Prints the values, or writes them to files.
+    pub async fn run(self, global: &Global) -> Result<(), Failure> {
+        let page = self.page.as_deref().map(page_address).transpose()?;
+        if (self.restricted_out.as_ref())
+            .is_some_and(|path| is_stdout(path) || Some(path) == self.out.as_ref())
+        {
+            let message = "restricted values need a file of their own; name another one with --restricted-out";
+            return Err(Failure::Usage(message.to_owned()));
+        }
+        let session = session::connect(&global.settings()?).await?;
+        let mut listing = self.list(global, &session).await.map_err(never_absent)?;
+        // From here on, the listing has nothing that must not be printed.
+        let all = std::mem::take(&mut listing.values).into_iter();
+        let (public, restricted): (Values, Values) = all.partition(|(_, latest)| latest.is_public);
+        listing.values = public;
+        let link = page.map(|page| {
+            let author = listing.author.clone();
+            let chain_id = session.chain.id;
+            move |name: &str| kv::link(page, &chain_id, &author, name)
+        });
+        let link: Link<'_> = link.as_ref().map(|link| link as _);
+
+        let mut lines = self.summary(&listing, restricted.len() as u64);
+        let mut left_out = Vec::new();
+        if let Some(path) = &self.restricted_out {
+            if listing.withheld > 0 {
+                return Err(Failure::Failed(format!(
+                    "no file was written, because the node withholds {}; add --read-own and --key, or ask an auditor listener",
+                    many(listing.withheld, "restricted value")
+                )));
+            }
+            result_file::write(path, &csv(&restricted, false, link, &mut left_out)?, true)?;
+            lines.push(line("restricted file", path.display()));
+        }
+        if let Some(path) = &self.out {
+            let content = csv(&listing.values, true, link, &mut left_out)?;
+            if is_stdout(path) {
+                output::note_table(&lines);
+                output::bytes(&content);
+                return Ok(());
+            }
+            result_file::write(path, &content, false)?;
+            lines.push(line("file", path.display()));
+        }
+
+        let mut view = cairn_client::json::kv::listing(&listing);
+        view["restricted"] = restricted.len().into();
+        view["left_out"] = left_out.into();
+        if let Some((link, values)) = link.zip(view["values"].as_array_mut()) {
+            for (value, name) in values.iter_mut().zip(listing.values.keys()) {
+                value["link"] = link(name).into();
+            }
+        }
+        output::print(global, &view, |_| lines);
+        if global.output == Format::Table && self.out.is_none() && !listing.values.is_empty() {
+            print_values(global, &listing.values, link);
+        }
+        Ok(())
+    }
+
+    async fn list(&self, global: &Global, session: &Session) -> Result<Listing, Failure> {
+        let key = self.whose.own_key()?;
+        let mut options = ListOptions::default();
+        options.prefix = self.prefix.as_deref().unwrap_or_default();
+        options.without_index = self.no_index;
+        options.own_key = key.as_ref().map(|key| key as &dyn Signer);
+        let author = self.whose.author(global, session, options.own_key).await?;
+
+        // A listing may take longer than --max-age, so the age counts from its start.
+        let since_ms = self.whose.since_ms();
+        let is_recent = |newest: &CertifiedCheckpoint| newest.latest_as_of_ms() >= since_ms;
+        let newest = session.first_where(|| Box::pin(session.checkpoint()), is_recent);
+        self.whose.check_age(newest.await?.latest_as_of_ms())?;
+        let bar = progress::bar(global, 0, "entries");
+        let listing = kv::list(session, &author, options, &bar).await;
+        bar.finish();
+        let listing = listing?;
+        if listing.latest_as_of_ms < since_ms {
+            self.whose.check_age(listing.latest_as_of_ms)?;
+        }
+        Ok(listing)
+    }
+
+    /// Whatever puts the values in doubt comes first.
+    fn summary(&self, listing: &Listing, restricted: u64) -> Vec<(String, String)> {
+        let mut lines = Vec::from_iter(as_of(listing.latest_as_of_ms, OTHER_NODE));
+        lines.extend(
+            listing
+                .author_revoked
+                .then(|| line("warning", AUTHOR_REVOKED)),
+        );
+        let id = hex::encode(&listing.author);
+        lines.push(line("author", format!("{} ({id})", listing.author_name)));
+        lines.extend(self.prefix.as_ref().map(|prefix| line("prefix", prefix)));
+        lines.push(line("public values", count(listing.values.len() as u64)));
+        let any_prefix = self.prefix.as_ref().map_or("", |_| " with any prefix");
+        for (what, names, remark) in [
+            (
+                "restricted",
+                restricted,
+                ": only --restricted-out writes their values".to_owned(),
+            ),
+            (
+                "withheld",
+                listing.withheld,
+                format!("{any_prefix}: their author can use --read-own and --restricted-out"),
+            ),
+            ("erased", listing.erased, any_prefix.to_owned()),
+        ] {
+            lines.extend((names > 0).then(|| line(what, many(names, "name") + &remark)));
+        }
+        let remedy = match listing.rests_on {
+            RestsOn::OneIndex => "; add a node of another institution to --node, or add --no-index",
+            _ => "",
+        };
+        lines.push(line("complete", listing.completeness() + remedy));
+        lines
+    }
+}
+
+fn is_stdout(path: &Path) -> bool {
+    path == Path::new("-")
+}
+
+/// The content of a file. Values that would not come back from it are named, and added to `left_out`.
+fn csv(
+    values: &Values,
+    is_public: bool,
+    link: Link<'_>,
+    left_out: &mut Vec<Value>,
+) -> Result<Vec<u8>, Failure> {
+    let failed = |error: io::Error| Failure::Failed(format!("the list was not written: {error}"));
+    let mut file = ListingFile::new(is_public, link.is_some()).map_err(failed)?;
+    for (name, latest) in values {
+        let value = latest.content.value().map_or(&[][..], |value| value);
+        if let Some(why) = why_unlisted(value) {
+            output::note(format_args!(
+                "warning: the value of \"{name}\" is left out of the file, because {why}; read it with cairn kv get"
+            ));
+            left_out.push(json!({ "name": name, "why": why }));
+            continue;
+        }
+        let link = link.map(|link| link(name));
+        let text = String::from_utf8_lossy(value);
+        let added = file.add(name, &text, latest.state.version, link.as_deref());
+        added.map_err(failed)?;
+    }
+    file.finish().map_err(failed)
+}
+
+fn print_values(global: &Global, values: &Values, link: Link<'_>) {
+    let row = |(name, latest): (&String, &Version)| {
+        let mut cells = vec![name.clone(), latest.state.version.to_string()];
+        cells.extend(link.map(|link| link(name)));
+        // It comes last, because one long value would widen its whole column.
+        cells.push(versions::value(&latest.content));
+        cells
+    };
+    let rows = Vec::from_iter(values.iter().take(MAX_ROWS).map(row));
+    let header = [
+        Some("name"),
+        Some("version"),
+        link.map(|_| "link"),
+        Some("value"),
+    ];
+    output::text("");
+    output::rows(
+        global,
+        &rows,
+        &Vec::from_iter(header.into_iter().flatten()),
+        Vec::clone,
+    );
+    if values.len() > MAX_ROWS {
+        let more = count((values.len() - MAX_ROWS) as u64);
+        output::text(&format!("and {more} more; --out FILE and -o json have all"));
+    }
+}

@@ -1,0 +1,322 @@
+//! Shows what `cairn kv put` has done with each value, or would do.
+
+use bytes::Bytes;
+use cairn_client::kv::{self, Basis, Content, Listing, Outcome, Row, Write};
+use cairn_ledger::visible;
+use cairn_office::kv::List;
+use serde_json::{Map, Value, json};
+
+use crate::exit::Failure;
+use crate::global::Global;
+use crate::output::{self, count, line, many};
+use crate::versions;
+
+/// Each outcome, and how many of its rows a table names. A few new ones show whether the columns are right.
+const OUTCOMES: [(Outcome, usize); 8] = [
+    (Outcome::New, 5),
+    (Outcome::Changed, MAX_NAMED),
+    (Outcome::Unchanged, 0),
+    (Outcome::Superseded, MAX_NAMED),
+    (Outcome::Erased, MAX_NAMED),
+    (Outcome::Skipped, MAX_NAMED),
+    (Outcome::Conflicting, MAX_NAMED),
+    (Outcome::Restricted, MAX_NAMED),
+];
+const MAX_NAMED: usize = 50;
+
+/// The names that a list no longer has.
+pub enum Gone {
+    /// Those of the previous list.
+    Previous(Vec<String>),
+    /// Those of this listing of the register.
+    Register(Vec<String>, Box<Listing>),
+    /// Why the register could not be listed.
+    Unknown(String),
+}
+
+impl Gone {
+    fn names(&self) -> Option<&[String]> {
+        match self {
+            Gone::Previous(names) | Gone::Register(names, _) => Some(names),
+            Gone::Unknown(_) => None,
+        }
+    }
+
+    /// What the list was compared with, and what could not be seen.
+    fn remark(&self) -> String {
+        let listing = match self {
+            Gone::Previous(_) => return "the previous list".to_owned(),
+            Gone::Unknown(why) => {
+                return format!("nothing, because the register was not listed: {why}");
+            }
+            Gone::Register(_, listing) => listing,
+        };
+        let mut parts = vec![format!("the register: {}", listing.completeness())];
+        if listing.withheld > 0 {
+            let names = many(listing.withheld, "restricted name");
+            parts.push(format!("{names} cannot be seen without --read-own"));
+        }
+        if listing.erased > 0 {
+            parts.push(format!(
+                "{} cannot be seen",
+                many(listing.erased, "erased name")
+            ));
+        }
+        parts.join("; ")
+    }
+}
+
+/// The outcomes of one command.
+pub struct Outcomes<'a> {
+    list: &'a List,
+    rows: &'a [Row],
+    gone: Option<Gone>,
+    is_dry_run: bool,
+}
+
+impl<'a> Outcomes<'a> {
+    /// `rows` has the outcome of each value in the list.
+    pub fn new(list: &'a List, rows: &'a [Row], gone: Option<Gone>, is_dry_run: bool) -> Self {
+        Outcomes {
+            list,
+            rows,
+            gone,
+            is_dry_run,
+        }
+    }
+
+    /// Prints the outcomes of a list.
+    pub fn print_list(&self, global: &Global) {
+        let mut view = json!({
+            "is_plan": self.is_plan(),
+            "recorded": self.recorded(),
+            "left_out_columns": self.list.left_out,
+            "not_in_list": self.gone.as_ref().and_then(Gone::names),
+            "compared_with": self.gone.as_ref().map(Gone::remark),
+        });
+        for (outcome, _) in OUTCOMES {
+            view[outcome.key()] = self.with(outcome).count().into();
+        }
+        view["values"] = self
+            .all()
+            .map(|(write, row)| self.json(write, row))
+            .collect();
+        output::print(global, &view, |_| self.table());
+    }
+
+    /// Prints the outcome of the only value. If that was refused, the error says all.
+    pub fn print_single(&self, global: &Global) {
+        let write = &self.list.writes[0];
+        let row = &self.rows[0];
+        let mut view = self.json(write, row);
+        view["is_plan"] = self.is_dry_run.into();
+        if self.is_dry_run {
+            return output::print(global, &view, |_| self.table());
+        }
+        let Some(written) = &row.written else {
+            return;
+        };
+        let (outcome, remark) = match row.decision.outcome {
+            Outcome::Erased => ("not recorded", ", which is erased"),
+            Outcome::Superseded => ("recorded before", ", which a later one has replaced"),
+            Outcome::Unchanged => ("recorded before", ""),
+            _ => ("recorded", ""),
+        };
+        let mut lines = vec![line(outcome, &write.put.name)];
+        let warning = row.decision.remark.as_ref().filter(|_| !written.is_new);
+        lines.extend(warning.map(|warning| line("warning", warning)));
+        lines.extend([
+            line("version", format!("{}{remark}", written.version)),
+            line("entry", written.entry_id),
+            line("leaf", written.leaf_index),
+        ]);
+        output::print(global, &view, |_| lines);
+    }
+
+    /// Fails if a value was refused, or would be.
+    pub fn check(&self) -> Result<(), Failure> {
+        let Err(failure) = kv::check_rows(self.rows) else {
+            return Ok(());
+        };
+        if !self.is_dry_run {
+            return Err(failure);
+        }
+        // The real run's message would say that the other values are recorded.
+        let key = failure.cause_key();
+        let message = if self.with(Outcome::Restricted).next().is_some() {
+            "the real run would put nothing, because it would publish restricted values; put them with --restricted, \
+             or name their latest versions as if_version"
+        } else {
+            "the real run would not put the conflicting values; read their latest values, and decide again"
+        };
+        let refused = Failure::Refused {
+            reason: key.to_owned(),
+            message: message.to_owned(),
+        };
+        Err(refused.with_key(key))
+    }
+
+    fn all(&self) -> impl Iterator<Item = (&'a Write, &'a Row)> + use<'a> {
+        self.list.writes.iter().zip(self.rows)
+    }
+
+    fn with(&self, outcome: Outcome) -> impl Iterator<Item = (&'a Write, &'a Row)> + use<'a> {
+        (self.all()).filter(move |(_, row)| row.decision.outcome == outcome)
+    }
+
+    /// Whether nothing was submitted, whatever the outcomes are.
+    fn is_plan(&self) -> bool {
+        self.is_dry_run || self.with(Outcome::Restricted).next().is_some()
+    }
+
+    fn recorded(&self) -> u64 {
+        let written = self.rows.iter().filter_map(|row| row.written.as_ref());
+        written.filter(|written| written.is_new).count() as u64
+    }
+
+    fn json(&self, write: &Write, row: &Row) -> Value {
+        let outcome = row.decision.outcome;
+        let written = row.written.as_ref();
+        let mut view = json!({
+            "name": write.put.name,
+            "outcome": outcome.key(),
+            "remark": row.decision.remark,
+            "version": row.decision.version,
+            "entry_id": written.map(|written| written.entry_id.to_string()),
+            "leaf_index": written.map(|written| written.leaf_index),
+            "is_new": written.is_some_and(|written| written.is_new),
+            "is_replaced": outcome == Outcome::Superseded,
+            "is_erased": outcome == Outcome::Erased,
+        });
+        if self.is_dry_run {
+            let old = old_content(write, row);
+            let old_value = old.as_ref().and_then(Content::value);
+            view["text"] = str::from_utf8(&write.put.value).ok().into();
+            view["old_state"] = old.as_ref().map_or("absent", Content::key).into();
+            view["old_text"] = old_value
+                .and_then(|value| str::from_utf8(value).ok())
+                .into();
+        }
+        view
+    }
+
+    fn table(&self) -> Vec<(String, String)> {
+        let mut lines = vec![if self.is_dry_run {
+            line(
+                "dry run",
+                "nothing was put; this is what the real run would do",
+            )
+        } else if self.is_plan() {
+            line(
+                "recorded",
+                "0, because of the restricted rows; the others would be as follows",
+            )
+        } else {
+            line("recorded", count(self.recorded()))
+        }];
+        for (outcome, most) in OUTCOMES {
+            let total = self.with(outcome).count();
+            let is_usual = outcome.is_written() || outcome == Outcome::Unchanged;
+            let is_counted_only = outcome == Outcome::New && !self.is_dry_run;
+            let named = self
+                .with(outcome)
+                .take(if is_counted_only { 0 } else { most });
+            let named = named.map(|(write, row)| self.described(write, row));
+            if total > 0 || is_usual && self.rows.len() > 1 {
+                lines.push(line(outcome.key(), counted(total, "", named.collect())));
+            }
+        }
+        if !self.list.left_out.is_empty() {
+            let headings = Vec::from_iter(self.list.left_out.iter().map(|heading| quoted(heading)));
+            lines.push(line("columns left out", headings.join(", ")));
+        }
+        if let Some(gone) = &self.gone {
+            if let Some(names) = gone.names() {
+                let named = names.iter().take(MAX_NAMED).map(|name| quoted(name));
+                let advice = "; each keeps its value until you put one that ends it";
+                let advice = if names.is_empty() { "" } else { advice };
+                lines.push(line(
+                    "not in the list",
+                    counted(names.len(), advice, named.collect()),
+                ));
+            }
+            lines.push(line("compared with", gone.remark()));
+        }
+        lines
+    }
+
+    /// A row with its remark, and in a dry run with its values.
+    fn described(&self, write: &Write, row: &Row) -> String {
+        let remark = row.decision.remark.clone();
+        let what = remark.unwrap_or_else(|| quoted(&write.put.name));
+        if !self.is_dry_run {
+            return what;
+        }
+        let new = &write.put.value;
+        let values = match old_content(write, row) {
+            None => shown(new),
+            Some(old) if !row.decision.outcome.is_written() => {
+                difference(&old, new, " in the register, ") + " in the list"
+            }
+            Some(old) => difference(&old, new, " -> "),
+        };
+        format!("{what}: {values}")
+    }
+}
+
+/// What is known of the latest value. A restricted one may be known from its commitment.
+fn old_content(write: &Write, row: &Row) -> Option<Content> {
+    let content = &row.latest.as_ref()?.content;
+    Some(match (content, row.decision.outcome, &write.basis) {
+        (Content::Withheld, Outcome::Unchanged, _) => Content::Present(write.put.value.clone()),
+        (Content::Withheld, Outcome::Changed, Basis::Previous(Some(value)))
+            if write.put.if_version.is_none() =>
+        {
+            Content::Present(value.clone())
+        }
+        _ => content.clone(),
+    })
+}
+
+/// Both values, or of two JSON objects the fields that differ.
+fn difference(old: &Content, new: &Bytes, between: &str) -> String {
+    let object = |value: &Bytes| serde_json::from_slice::<Map<String, Value>>(value).ok();
+    let mut fields = Vec::new();
+    if let Some((old, new)) = old.value().and_then(object).zip(object(new)) {
+        let added = new.keys().filter(|key| !old.contains_key(*key));
+        for key in old
+            .keys()
+            .chain(added)
+            .filter(|key| old.get(*key) != new.get(*key))
+        {
+            let [old, new] = [&old, &new]
+                .map(|object| object.get(key).map_or("none".to_owned(), Value::to_string));
+            fields.push(visible::escape(&format!("{key} {old}{between}{new}")).into_owned());
+        }
+    }
+    if !fields.is_empty() {
+        return fields.join("; ");
+    }
+    let old = old
+        .value()
+        .map_or_else(|| format!("({})", old.key()), shown);
+    format!("{old}{between}{}", shown(new))
+}
+
+fn shown(value: &Bytes) -> String {
+    versions::value(&Content::Present(value.clone()))
+}
+
+fn quoted(text: &str) -> String {
+    format!("\"{}\"", visible::escape(text))
+}
+
+/// A number, and below it the first of what it counts.
+fn counted(total: usize, remark: &str, mut named: Vec<String>) -> String {
+    if (1..total).contains(&named.len()) {
+        let more = count((total - named.len()) as u64);
+        named.push(format!("and {more} more; -o json has all"));
+    }
+    named.insert(0, format!("{}{remark}", count(total as u64)));
+    named.join("\n")
+}
