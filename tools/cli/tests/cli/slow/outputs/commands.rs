@@ -271,6 +271,13 @@ pub const RUNS: &[Run] = &[
     // This ledger has an earlier edition, and so no values.
     run("kv get", "absent", "licence/17 --author Authority"),
     run("kv history", "absent", "licence/17 --author Authority"),
+    // Otherwise it names the indexes that have answered, which depend on the nodes.
+    run("kv list", "empty", "--author Authority --no-index"),
+    run(
+        "kv link",
+        "absent",
+        "licence/17 --author Authority --page https://notary.example",
+    ),
     run("proof get entry", "", "{document} --out entry.proof"),
     run(
         "proof get entry",

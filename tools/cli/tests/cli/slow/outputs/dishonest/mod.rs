@@ -21,6 +21,11 @@ use crate::fake::{Dishonest, Lie, Node};
 /// The RPCs that no job here uses, and why.
 const NOT_WALKED: &[(&str, &str)] = &[
     (
+        "BatchGetOwnBodies",
+        "these nodes show restricted values without it: see kv/readers.rs",
+    ),
+    ("BatchGetVersions", "clients ask BatchGetValues instead"),
+    (
         "GetLottery",
         "clients ask for the same proof with GetMapProof",
     ),

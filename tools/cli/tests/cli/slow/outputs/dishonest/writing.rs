@@ -18,7 +18,7 @@ use crate::scene::Scene;
 
 /// The RPCs that only these jobs use.
 pub const RPCS: [&str; 6] = [
-    "BatchGetVersions",
+    "BatchGetValues",
     "SubmitEntry",
     "SubmitEntries",
     "SendMessage",
@@ -57,6 +57,7 @@ pub fn jobs() -> Vec<Job<'static>> {
 pub fn play(script: Script, lie: Option<(&str, Lie)>) -> (Outcome, Cluster) {
     let mut scene = Scene::with_document();
     let honest = Node::for_auditors(&scene.ledger);
+    honest.renews();
     let (cluster, mut all) = (Cluster::start(&honest, lie), Outcome::default());
     for line in script(&mut scene) {
         let mut outcome = cluster.run(Path::new(&scene.path("")), &Vec::from_iter(line.split(' ')));
