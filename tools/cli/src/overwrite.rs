@@ -20,7 +20,7 @@ pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
         files.collect::<Vec<_>>()
     };
     let is_protected = |id: &&str| PROTECTED.contains(id) || id.ends_with("key");
-    for flag in ["out", "restricted_out"] {
+    for flag in ["out", "restricted_out", "value_out"] {
         let Some(out) = files(flag).pop() else {
             continue;
         };
