@@ -6,8 +6,8 @@ import { t } from "./words.js";
 
 /** The number of an ID card or a phone, or a pass. */
 const PERSONAL = /\d{11}|cairn1:/i;
-/** The number of a food licence. No ID card or phone has 14 digits. */
-const LICENCE = /^[a-z]{2}\d{14}$/i;
+/** Two letters and digits, as on a food licence. They are too few for an ID card, and no mobile number. */
+const LICENCE = /^[a-z]{2}(?!(86)?1[3-9]\d{9}$)\d{11,14}$/i;
 
 export function isPersonal(typed: string): boolean {
   const plain = typed.normalize("NFKC").replace(/[\s+-]/g, "");

@@ -84,6 +84,7 @@ export const cause = {
   "stream-idle": ["连接闲置太久。请再试一次。", "The connection was idle for too long. Try again."],
   "tier-not-found": ["这次摇号没有这个组别。", "The lottery has no such tier."],
   "tier-numbers": ["名单用数字表示组别。请说明每个数字的含义。", "The list gives tiers by numbers. Say what they mean."],
+  "tls-required": ["不公开的内容只通过加密连接（TLS）发送。请改用以 https:// 开头的节点地址。", "Restricted values are sent only over TLS. Name a node whose address begins with https://."],
   "too-few-members-run": ["这项成员变更之后，在运行的成员机构太少。请先启动没有运行的节点，或先准备这项变更。", "After this change of members, too few of them would run. Start those that are away, or prepare the change first."],
   "uncertified-tail-too-long": ["等待成员机构认证的记录太多。请稍后再试，并联系运维人员。", "Too much waits for the members' certificate. Try again later, and tell your operator."],
   "undecided": ["已经提交，但还不知道结果。请再试一次：同一条记录不会记两次。", "It was submitted, but the result is not known yet. Try again: the same entry is not recorded twice."],

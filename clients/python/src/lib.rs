@@ -3,7 +3,7 @@
 //! It passes calls on to `cairn-client` and `cairn-json`. Results are JSON text or bytes; the types that
 //! people use are in `clients/python/python/cairn`.
 //!
-//! - What Python calls: `ledger` (a session with nodes), `offline` (what needs no node), `passes`, `key`.
+//! - What Python calls: `ledger` (a session with nodes), `kv` (its registers), `offline` (what needs no node), `passes`, `key`.
 //! - Below them: `runtime` runs asynchronous calls, and turns failures into exceptions.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]

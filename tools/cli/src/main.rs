@@ -15,9 +15,11 @@
 //!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
 //!   `overwrite` refuses an `--out` that names an input.
 //!   `period` has the flags for a period, and `held` reads a checkpoint from an earlier visit.
+//!   `author` finds the author that a flag names.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
 //!   bars, `certificate` formats certificates, `fields` bodies and values, `restart` restarts, `review` changes of
 //!   members, `versions` values under names, `disclosure` what becomes public, and `age` warns of old answers.
+//!   `result_file` writes a result to a file, which is private if the result is restricted.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]

@@ -6,6 +6,7 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_ledger::visible;
 use cairn_office::audit::values::ValueNow;
 
+use crate::age;
 use crate::output::{count, ledger_time, line, many, timestamp};
 
 /// Tables show so many characters of a value.
@@ -20,12 +21,22 @@ pub fn receipt_warning(entry: &VerifiedEntry) -> Option<String> {
     Some(format!("{standing}; {ASK}"))
 }
 
+/// What stands above the proof file of a name, which may be of any age.
+pub fn file_warning(name: &VerifiedName) -> String {
+    let as_of = timestamp(name.checkpoint.latest_as_of_ms());
+    format!("this file is as of {as_of}, and a later version may exist by now; {ASK}")
+}
+
 /// The lines that stand above a recorded entry with a value.
 pub fn standing(now: &ValueNow) -> Vec<(String, String)> {
     let Some(standing) = now.standing else {
         return Vec::new();
     };
-    let mut lines = match &now.latest {
+    let old = now
+        .as_of_ms()
+        .and_then(|as_of_ms| age::as_of(as_of_ms, age::OTHER_NODE));
+    let mut lines = Vec::from_iter(old);
+    lines.extend(match &now.latest {
         None => vec![line("warning", format!("{standing}; {ASK}"))],
         Some((_, as_of_ms)) if standing == ValueStanding::Latest => {
             vec![line(
@@ -39,7 +50,7 @@ pub fn standing(now: &ValueNow) -> Vec<(String, String)> {
             let latest = format!("{version}, as of {as_of}\n{said}");
             vec![line("warning", standing), line("now", latest)]
         }
-    };
+    });
     lines.extend(now.author_revoked.then(|| line("warning", AUTHOR_REVOKED)));
     lines
 }

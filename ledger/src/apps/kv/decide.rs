@@ -252,6 +252,12 @@ impl Write {
             Basis::Previous(Some(value)) if *value == put.value && is_same.is_none() => {
                 Outcome::Skipped
             }
+            // No version has had the value, so that list was not put.
+            Basis::Previous(Some(value))
+                if *value == put.value && latest.version == 1 && is_same == Some(false) =>
+            {
+                Outcome::Conflicting
+            }
             Basis::Previous(Some(value)) if *value == put.value => Outcome::Superseded,
             Basis::Previous(Some(value))
                 if writer.is_value_of(latest, &put.name, value)? == Some(true) =>
@@ -274,6 +280,9 @@ impl Write {
         let remark = match (outcome, self.expected_version()) {
             (Outcome::Changed, _) if was_restricted && self.put.is_public => {
                 format!("was restricted in version {number}, and its next value is public for ever")
+            }
+            (Outcome::Superseded, None) => {
+                format!("is as in the previous list, and keeps the other value of version {number}")
             }
             (Outcome::Superseded, _) => format!("keeps the later value of version {number}"),
             (Outcome::Erased, _) => {

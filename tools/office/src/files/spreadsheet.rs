@@ -58,7 +58,11 @@ pub fn corruption_of_text(text: &str) -> Option<Text> {
     if exponent(text).is_some_and(is_large) {
         return Some(ROUNDED);
     }
-    is_error(text).then_some(ERROR)
+    // LibreOffice numbers the errors that have no name.
+    let number = text.strip_prefix("Err:").or(text.strip_prefix("错误:"));
+    let is_numbered =
+        number.is_some_and(|number| number.len() == 3 && number.parse::<u16>().is_ok());
+    (is_error(text) || is_numbered).then_some(ERROR)
 }
 
 /// The exponent of a number such as 4.2E+17.

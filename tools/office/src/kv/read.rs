@@ -196,8 +196,8 @@ impl<'a> Reader<'a> {
         let nobody = doubts::nobody(rows, row, self.columns).map(doubts::described);
         if let Some(what) = nobody.filter(|_| !is_confirmed || write.is_err()) {
             let remedy = match write {
-                Ok(_) => "skip the line, or confirm it if this is a name",
-                Err(_) => "it cannot be put, so skip the line",
+                Ok(_) => format!("skip the line, or add --confirm-lines {line} if this is a name"),
+                Err(_) => "it cannot be put, so skip the line".to_owned(),
             };
             self.to_skip.insert(line);
             return self.problems.add(line, format_args!("{what}; {remedy}"));

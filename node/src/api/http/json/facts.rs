@@ -12,14 +12,13 @@ use cairn_ledger::facts::CodeFacts;
 use cairn_ledger::lottery::check::check_applicant;
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_ledger::{map, signers};
-use cairn_proto::schema::{Described, Schema};
 use cairn_proto::v1;
-use prost::Message;
+use prost::Message as _;
 use serde_json::{Value, json};
 use tonic::Status;
 
-use super::named_values;
 use super::request::RoutedRequest;
+use super::{named_values, read};
 use crate::api::errors::unreadable;
 use crate::backend::{Backend, Views as _};
 
@@ -198,11 +197,6 @@ pub(super) fn public_body(backend: &Backend, receipt: &v1::Receipt) -> Option<By
     let view = backend.view()?;
     let entry = apply::read_entry(&*view, leaf, Bodies::Public).ok()??;
     Some(entry.entry?.body)
-}
-
-/// Decodes the message if `schema` describes the type `M`.
-pub(super) fn read<M: Message + Default + Described>(schema: &Schema, message: &[u8]) -> Option<M> {
-    std::ptr::eq(schema, M::schema()).then(|| M::decode(message).unwrap_or_default())
 }
 
 /// The value in a proof. The map has no empty values.

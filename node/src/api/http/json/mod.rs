@@ -14,6 +14,14 @@ mod named_values;
 mod request;
 mod response;
 
+use cairn_proto::schema::{Described, Schema};
+use prost::Message;
+
 pub use answer::HttpApi;
 pub use request::{RoutedRequest, is_call};
 pub use response::{error_response, without_content};
+
+/// Decodes the message if `schema` describes the type `M`.
+fn read<M: Message + Default + Described>(schema: &Schema, message: &[u8]) -> Option<M> {
+    std::ptr::eq(schema, M::schema()).then(|| M::decode(message).unwrap_or_default())
+}

@@ -7,7 +7,7 @@ use cairn_proto::schema::Schema;
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;
 
-use super::facts::read;
+use super::read;
 
 /// Adds the facts to an answer with entries, or with a block. A block has them in its outcomes, so that its signed
 /// entries can still be submitted as they are.

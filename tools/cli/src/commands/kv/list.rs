@@ -53,9 +53,8 @@ impl Args {
     /// Prints the values, or writes them to files.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let page = self.page.as_deref().map(page_address).transpose()?;
-        if (self.restricted_out.as_ref())
-            .is_some_and(|path| is_stdout(path) || Some(path) == self.out.as_ref())
-        {
+        let is_out = |path: &Path| self.out.as_deref().map(resolved) == Some(resolved(path));
+        if (self.restricted_out.as_ref()).is_some_and(|path| is_stdout(path) || is_out(path)) {
             let message = "restricted values need a file of their own; name another one with --restricted-out";
             return Err(Failure::Usage(message.to_owned()));
         }
@@ -168,6 +167,14 @@ impl Args {
         lines.push(line("complete", listing.completeness() + remedy));
         lines
     }
+}
+
+/// One spelling of a file that need not exist.
+fn resolved(path: &Path) -> PathBuf {
+    let folder = cairn_client::file::folder_of(path).canonicalize();
+    let in_folder = || folder.map(|folder| folder.join(path.file_name().unwrap_or_default()));
+    let found = path.canonicalize().or_else(|_| in_folder());
+    found.unwrap_or_else(|_| path.to_owned())
 }
 
 fn is_stdout(path: &Path) -> bool {

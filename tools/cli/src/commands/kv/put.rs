@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use cairn_client::kv::{self, Call, Content, ListOptions, Outcome, Put, Row, Write};
+use cairn_client::kv::{self, Basis, Call, Content, ListOptions, Outcome, Put, Row, Write};
 use cairn_client::session::Session;
 use cairn_client::{file, session};
 use cairn_ledger::entry::Signer;
@@ -119,6 +119,9 @@ impl Args {
             outcomes.print_single(global);
         }
         kv::warnings(&rows).for_each(|remark| output::note(format_args!("warning: {remark}")));
+        if self.from.is_some() {
+            advise_previous(&list.writes, &rows);
+        }
         if !self.read_own {
             advise_reading(&rows, &key);
         }
@@ -220,6 +223,21 @@ async fn gone_from_register(
             Gone::Register(names, Box::new(listing))
         }
         Err(failure) => Gone::Unknown(failure.to_string()),
+    }
+}
+
+/// Names `--previous` if a list replaces values that were changed before, perhaps by somebody else.
+fn advise_previous(writes: &[Write], rows: &[Row]) {
+    let is_blind = |(write, row): &(&Write, &Row)| {
+        (write.put.if_version.is_none() && write.basis == Basis::Any)
+            && (row.decision.outcome == Outcome::Changed && row.decision.version > 2)
+    };
+    let changed = writes.iter().zip(rows).filter(is_blind).count() as u64;
+    if changed > 0 {
+        output::note(format_args!(
+            "warning: the list changes {} that had been changed before; without --previous, that can undo a revocation",
+            many(changed, "name")
+        ));
     }
 }
 

@@ -101,7 +101,7 @@ impl Whose {
         }
         let message = format!(
             "what holds now is unknown: the newest answer is as of {}, which is {:.1} s from this machine's clock, and \
-             more than --max-age; name another node, or ask again later",
+             more than --max-age",
             timestamp(as_of_ms),
             age_ms as f64 / 1000.0
         );

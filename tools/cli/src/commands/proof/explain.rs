@@ -281,14 +281,11 @@ pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
         proven.push("there was no other version".to_owned());
     }
     let not_shown = not_shown::of_name(&name);
-    Ok(Explanation::new(
-        "kv",
-        chain,
-        &name.checkpoint,
-        proven,
-        &not_shown,
-        proof::name(&name),
-    ))
+    let facts = proof::name(&name);
+    Ok(Explanation {
+        warning: Some(versions::file_warning(&name)),
+        ..Explanation::new("kv", chain, &name.checkpoint, proven, &not_shown, facts)
+    })
 }
 
 fn absence(verified: &VerifiedValue) -> String {

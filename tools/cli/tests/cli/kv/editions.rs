@@ -29,7 +29,7 @@ fn the_next_list_undoes_no_revocation_and_its_dry_run_ends_like_the_real_one() {
         &preview,
         &[
             "\"c\": ends \"May\" -> \"June\"\n",
-            "\"a\" keeps the later",
+            "\"a\" is as in the previous list, and keeps the other",
             "\"clerk\"",
             "\"e\"",
         ],

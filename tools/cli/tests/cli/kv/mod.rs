@@ -206,6 +206,25 @@ fn without_a_new_certificate_a_value_is_not_recorded_before() {
 }
 
 #[test]
+fn a_previous_list_that_was_never_put_does_not_hide_a_revocation() {
+    let live = live();
+    put(&live, &format!("{NAME} valid --public"));
+    let list = live.write("list.csv", format!("name,value\n{NAME},revoked\n"));
+    let line = put_line(&live, &format!("--from {list} --previous {list} --public"));
+    let done = cairn(&live.args(&words(&line))).assert().code(1);
+    assert!(stderr_of(&done).contains("VERSION_CONFLICT"));
+
+    let line = put_line(&live, &format!("--from {list} --public"));
+    for (value, is_warned) in [("revoked", false), ("valid", true)] {
+        live.write("list.csv", format!("name,value\n{NAME},{value}\n"));
+        let done = cairn(&live.args(&words(&line))).assert().success();
+        assert_eq!(stderr_of(&done).contains("without --previous"), is_warned);
+    }
+    live.write("list.csv", format!("name,value\n{NAME},Err:502\n"));
+    assert!(fails(&live.args(&words(&line)), 1).contains("error message"));
+}
+
+#[test]
 fn a_node_of_the_last_release_takes_values() {
     let live = live();
     (live.node).hook(|_, _: v1::BatchGetValuesRequest| Err(tonic::Status::unimplemented("")));
