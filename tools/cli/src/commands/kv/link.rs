@@ -25,6 +25,7 @@ pub struct Args {
     author: AuthorKey,
     /// The address of the page for browsers, such as https://notary.example:7401
     #[arg(long, value_name = "URL")]
+    #[allow(rustdoc::bare_urls, reason = "the comment is the text of --help")]
     page: String,
     /// Write the QR code to this PNG file
     #[arg(long, value_name = "FILE")]

@@ -42,6 +42,7 @@ pub struct Args {
     restricted_out: Option<PathBuf>,
     /// Add the link to each value on the page for browsers at this address, such as https://notary.example:7401
     #[arg(long, value_name = "URL")]
+    #[allow(rustdoc::bare_urls, reason = "the comment is the text of --help")]
     page: Option<String>,
 }
 
