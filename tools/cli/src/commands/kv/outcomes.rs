@@ -97,6 +97,19 @@ impl<'a> Outcomes<'a> {
         for (outcome, _) in OUTCOMES {
             view[outcome.key()] = self.with(outcome).count().into();
         }
+        // Scripts for 0.1.3 rely on `unchanged` to count every row that needed no entry.
+        let passed_over = [
+            Outcome::Unchanged,
+            Outcome::Superseded,
+            Outcome::Erased,
+            Outcome::Skipped,
+        ];
+        view["unchanged"] = passed_over
+            .iter()
+            .flat_map(|it| self.with(*it))
+            .count()
+            .into();
+        view["equal"] = self.with(Outcome::Unchanged).count().into();
         view["values"] = self
             .all()
             .map(|(write, row)| self.json(write, row))

@@ -43,10 +43,11 @@ fn the_next_list_undoes_no_revocation_and_its_dry_run_ends_like_the_real_one() {
     assert_eq!(
         json!([
             result["recorded"],
+            result["equal"],
             result["unchanged"],
             result["not_in_list"]
         ]),
-        json!([2, 1, ["e"]])
+        json!([2, 1, 2, ["e"]])
     );
     has_all(&error, &["VERSION_CONFLICT"]);
     assert_eq!(live.kinds().len(), 9);
@@ -93,8 +94,8 @@ fn a_restricted_list_is_not_published_and_an_erased_value_is_not_put_again() {
     let (result, _) = put_list(&live, list, "--restricted", 0);
     assert_eq!(outcomes(&result), "erased new");
     assert_eq!(
-        json!([result["erased"], result["unchanged"]]),
-        json!([1, 0])
+        json!([result["erased"], result["equal"], result["unchanged"]]),
+        json!([1, 0, 1])
     );
     let single = table(&live, &put_line(&live, "a positive --restricted"), 0);
     has_all(&single, &["not recorded", "was erased"]);
