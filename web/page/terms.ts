@@ -277,7 +277,7 @@ export const rejectReason = {
   "lottery-wrong-office": ["规则规定这一步由另一家单位完成。", "Only the author that the lottery's rules name for this task may submit the entry."],
   "lottery-wrong-stage": ["摇号目前所处的阶段不能做这一步。", "The lottery's stage does not allow this entry."],
   "mandate-unknown": ["该部门在这个地区没有有效的授权。", "This authority has no mandate in force for this region."],
-  "mandate-wrong-granter": ["该单位不能发出授权。", "The genesis does not name the author as a granter of mandates."],
+  "mandate-wrong-granter": ["该单位不能发出授权。", "The author is not a granter of mandates."],
   "membership-address": ["有节点地址无法连接，或两家成员机构用了同一地址。", "A new address cannot be dialled, or two members have the same one."],
   "membership-key-taken": ["有密钥已被其他成员机构或单位用过。", "A cosigning or governance key was used by another member or author before."],
   "membership-no-restart": ["重启账本不能作为记录提交。新成员从备份启动时才会执行。", "A restart cannot be submitted as an entry. New members apply it when they start from a backup."],

@@ -14,7 +14,7 @@
 use cairn_proto::v1;
 
 /// The newest edition that this program knows.
-pub(crate) const NEWEST: u32 = 8;
+pub(crate) const NEWEST: u32 = 9;
 
 // Edition 2
 
@@ -125,6 +125,11 @@ pub const CHECK_INS_AFTER_EXPIRY: Feature = Feature::since(8);
 pub const PROTECTED_APPEALS: Feature = Feature::since(8);
 /// Only a mandate that could have made a rejection or a recognition can end or replace it.
 pub const ENDS_NEED_MANDATE: Feature = Feature::since(8);
+
+// Edition 9
+
+/// Granters that the genesis names as its members' offices follow the members ([`crate::code::granters`]).
+pub const MEMBERS_GRANT: Feature = Feature::since(9);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

@@ -480,7 +480,7 @@ pub enum RejectReason {
     CodeStaleSequence = 57,
     /// The health code belongs to another region.
     CodeOtherRegion = 58,
-    /// The genesis does not name the author as a granter of mandates.
+    /// The author is not a granter of mandates.
     MandateWrongGranter = 59,
     /// This authority has no mandate in force for this region.
     MandateUnknown = 60,
@@ -831,7 +831,9 @@ impl RejectReason {
         }
     }
 }
-/// Who may grant and revoke mandates, set regions' rules and erase bodies.
+/// Who may grant and revoke mandates, set regions' rules and erase bodies. If these are exactly the offices of all
+/// founding members, and `required` is their threshold, then from edition 9 on the present members' offices and threshold
+/// take their place.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MandatePolicy {
     /// 32 bytes each, ascending: ids of the granters, authors of another role than authority.

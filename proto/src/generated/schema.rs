@@ -117,7 +117,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 56, name: "ORDER_MISMATCH", doc: doc!("The chunks do not add up to the order's count or root."), label: NO_LABEL, since: 1 },
     Value { number: 57, name: "CODE_STALE_SEQUENCE", doc: doc!("A health code has another sequence than the order expects: it was changed in the meantime."), label: NO_LABEL, since: 1 },
     Value { number: 58, name: "CODE_OTHER_REGION", doc: doc!("The health code belongs to another region."), label: NO_LABEL, since: 1 },
-    Value { number: 59, name: "MANDATE_WRONG_GRANTER", doc: doc!("The genesis does not name the author as a granter of mandates."), label: NO_LABEL, since: 1 },
+    Value { number: 59, name: "MANDATE_WRONG_GRANTER", doc: doc!("The author is not a granter of mandates."), label: NO_LABEL, since: 1 },
     Value { number: 60, name: "MANDATE_UNKNOWN", doc: doc!("This authority has no mandate in force for this region."), label: NO_LABEL, since: 1 },
     Value { number: 61, name: "CORRECTION_UNKNOWN", doc: doc!("The order to be corrected is unknown, or of another region."), label: NO_LABEL, since: 1 },
     Value { number: 62, name: "REGION_RULE_MISSING", doc: doc!("The region has no rule, or its rule does not provide for this."), label: NO_LABEL, since: 1 },
@@ -230,7 +230,7 @@ pub static ACT_KIND: Enum = Enum { values: &[
     Value { number: 9, name: "ORDER_REJECTED", doc: doc!("An order of another region or ledger was rejected. Since edition 7."), label: NO_LABEL, since: 7 },
     Value { number: 10, name: "REJECTION_REVOKED", doc: doc!("The rejection of an order was ended. Since edition 7."), label: NO_LABEL, since: 7 },
 ] };
-pub(crate) static MANDATE_POLICY: Schema = Schema { name: "MandatePolicy", doc: doc!("Who may grant and revoke mandates, set regions' rules and erase bodies."), label: NO_LABEL, fields: &[
+pub(crate) static MANDATE_POLICY: Schema = Schema { name: "MandatePolicy", doc: doc!("Who may grant and revoke mandates, set regions' rules and erase bodies. If these are exactly the offices of all founding members, and `required` is their threshold, then from edition 9 on the present members' offices and threshold take their place."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "granters", doc: doc!("32 bytes each, ascending: ids of the granters, authors of another role than authority."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "required", doc: doc!("Number of granters that must sign, the author included."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };

@@ -9,6 +9,8 @@
 pub mod acts;
 #[doc(hidden)]
 pub mod erasures;
+#[doc(hidden)]
+pub mod granters;
 pub mod history;
 pub mod rewrite;
 pub mod rules;

@@ -285,7 +285,7 @@ pub static REJECT_REASON: Group = Group(&[
     ("lottery-wrong-office", Text { zh: "规则规定这一步由另一家单位完成。", en: "Only the author that the lottery's rules name for this task may submit the entry." }),
     ("lottery-wrong-stage", Text { zh: "摇号目前所处的阶段不能做这一步。", en: "The lottery's stage does not allow this entry." }),
     ("mandate-unknown", Text { zh: "该部门在这个地区没有有效的授权。", en: "This authority has no mandate in force for this region." }),
-    ("mandate-wrong-granter", Text { zh: "该单位不能发出授权。", en: "The genesis does not name the author as a granter of mandates." }),
+    ("mandate-wrong-granter", Text { zh: "该单位不能发出授权。", en: "The author is not a granter of mandates." }),
     ("membership-address", Text { zh: "有节点地址无法连接，或两家成员机构用了同一地址。", en: "A new address cannot be dialled, or two members have the same one." }),
     ("membership-key-taken", Text { zh: "有密钥已被其他成员机构或单位用过。", en: "A cosigning or governance key was used by another member or author before." }),
     ("membership-no-restart", Text { zh: "重启账本不能作为记录提交。新成员从备份启动时才会执行。", en: "A restart cannot be submitted as an entry. New members apply it when they start from a backup." }),

@@ -1,13 +1,14 @@
-//! Rules for granting, changing and revoking mandates, which the granters named in the genesis do
-//! together.
+//! Rules for granting, changing and revoking mandates, which the granters do together.
 
 use cairn_proto::v1::{self, ActKind, CodeStatus, RejectReason, Role};
 
 use super::{RuleError, in_force, require, require_field};
+use crate::apps::health_codes::code::granters::{Authors, Granters};
 use crate::apps::health_codes::code::{MANDATE_NAMESPACE, acts, mandate_key};
+use crate::data::state::StateError;
 use crate::encoding::canonical;
+use crate::governance::members;
 use crate::runtime::ctx::{Awaited, Ctx};
-use crate::runtime::rejection::Decided;
 use crate::runtime::rule::AuthenticatedEntry;
 
 /// Longest region and reason of a mandate, in bytes.
@@ -34,20 +35,34 @@ pub(crate) fn problem(mandate: &v1::Mandate) -> Option<(&'static str, &'static s
     None
 }
 
-/// Checks that the author and all co-signers are granters, and that they are as many as the genesis
-/// requires. More are permitted.
-pub(super) fn signed_by_granters(ctx: &mut Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>) -> Decided {
-    let policy = ctx.chain.genesis.mandate_policy.as_ref();
-    let policy = policy.ok_or(RejectReason::MandateWrongGranter)?;
-    let granter = policy.granters.contains(&entry.author);
+/// The granters for the current entry. Like the members' own decisions, they follow a change of members before its
+/// certificate: nothing later is certified without that one.
+fn granters(ctx: &Ctx<'_, '_>) -> Result<Granters, StateError> {
+    let members = members::current_set(ctx)?;
+    let mut offices = Authors::new();
+    for id in members.members.iter().map(|member| &member.office_key) {
+        offices.extend(ctx.author(id)?.map(|author| (id.clone(), author)));
+    }
+    let genesis = &ctx.chain.genesis;
+    Ok(Granters::of(genesis, ctx.edition, &members, &offices))
+}
+
+/// Checks that the author and all co-signers are granters, and that they are as many as required. More are
+/// permitted.
+pub(super) fn signed_by_granters(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<(), RuleError> {
+    let Granters { ids, required } = granters(ctx)?;
+    let granter = ids.contains(&entry.author);
     require(granter, RejectReason::MandateWrongGranter)?;
     for approver in &entry.approvals {
-        let another = policy.granters.contains(approver) && *approver != entry.author;
+        let another = ids.contains(approver) && *approver != entry.author;
         require(another, RejectReason::ApprovalUnexpected)?;
     }
-    let (signers, required) = (1 + entry.approvals.len(), policy.required);
+    let signers = 1 + entry.approvals.len();
     if (signers as u64) < u64::from(required) {
-        let others = policy.granters.iter();
+        let others = ids.iter();
         let others = others.filter(|id| **id != entry.author && !entry.approvals.contains(id));
         let approval = Awaited {
             whose: format!("{required} granters of mandates, of whom {signers} signed"),

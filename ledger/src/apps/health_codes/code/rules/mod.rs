@@ -93,7 +93,7 @@ pub(crate) fn authorise(
     let has_body = !entry.body.is_empty();
     match entry.envelope.kind() {
         EntryKind::StatusChunk => return orders::authorise_chunk(ctx, entry),
-        EntryKind::BodyErasure => return Ok(mandates::signed_by_granters(ctx, entry)?),
+        EntryKind::BodyErasure => return mandates::signed_by_granters(ctx, entry),
         EntryKind::CodeIssue if has_body => {
             let issue: v1::CodeIssue = decode_body(ctx, entry)?;
             mandate(ctx, entry, &issue.region)?;
