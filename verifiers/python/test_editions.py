@@ -1,4 +1,4 @@
-"""The program knows the editions that the ledger knows, and what the editions 5, 7 and 8 add to proofs."""
+"""The program knows the editions that the ledger knows, and what the editions 5 and 7 to 9 add to proofs."""
 
 from __future__ import annotations
 
@@ -64,6 +64,16 @@ class EditionsTest(unittest.TestCase):
         for edition in (0, max(RULES_VERSIONS) + 1):
             with self.subTest(edition=edition), self.assertRaisesRegex(InvalidProof, "unknown rules version"):
                 verify_preparation(edition)
+
+
+class Edition9Test(unittest.TestCase):
+    def test_the_receipt_of_a_rule_that_later_members_have_set(self) -> None:
+        published = vectors("granters-9.json")
+        file, chain_id = open_file(published["receipt"].encode()), bytes.fromhex(published["chain_id"])
+        header = decode("Header", file.receipt.checkpoint.header)
+        self.assertEqual((header.rules_version, header.height), (9, published["blocks"][-1]["height"]))
+        facts = cairn_verify.find_facts(file, chain_id, None, lambda *_: None, 0)
+        self.assertEqual(facts["entry_kind"], "region-rule")
 
 
 class Edition8Test(unittest.TestCase):

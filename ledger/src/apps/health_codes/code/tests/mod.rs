@@ -6,6 +6,7 @@
 mod appeals;
 mod check_ins;
 mod edition_8;
+mod edition_9;
 mod editions;
 mod effects;
 mod erasure;
