@@ -25,7 +25,7 @@
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
 //! | | `inbox` | drafts and tags that travel through the nodes |
 //! | | `draft_state` | what a draft waits for |
-//! | | `admin` | creating a ledger, changes of members, restarts, new rules, erasures |
+//! | | `admin` | creating a ledger, changes of members, restarts, new rules, granters, erasures |
 //! | checks | `audit` | replaying the ledger, and the acts of authorities |
 //! | | `transparency` | the log for other tools, proofs of equivocation |
 //! | input and output | `keys` | key files, USB tokens, cards |
@@ -58,7 +58,7 @@ mod transparency;
 mod wait;
 
 #[doc(hidden)]
-pub use admin::erasure;
+pub use admin::{erasure, granters};
 pub use admin::{genesis, members, rules};
 #[doc(hidden)]
 pub use files::csv_writer::CsvWriter;

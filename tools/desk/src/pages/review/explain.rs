@@ -12,9 +12,10 @@ use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::{canonical, kinds};
 use cairn_office::gate_needs;
+use cairn_office::language::Both;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::members::old_keys;
-use cairn_office::{erasure, evidence, terms};
+use cairn_office::{erasure, evidence, granters, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
@@ -126,6 +127,13 @@ pub async fn explain(
     }
     if explanation.consequences.is_empty() {
         explanation.consequences.push(effects::effect(msg, kind));
+    }
+    if leaf.is_none() {
+        let review = granters::review::of_draft(session, entry).await?;
+        let told = |note: &Both| note.told(msg.0).to_owned();
+        let consequences = &mut explanation.consequences;
+        consequences.splice(0..0, review.warning.iter().map(told));
+        consequences.extend(review.changes.iter().map(told));
     }
     let gates = gate_needs::of_draft(entry).filter(|_| leaf.is_none());
     let gates = gates.map(|needs| needs.told(msg.0).to_owned());
@@ -452,7 +460,9 @@ impl Explainer<'_> {
             return self.other(entry, kind).await;
         };
         let changes: Vec<&str> = review.changes.iter().map(|one| one.told(msg.0)).collect();
-        let warning = review.warning.iter().map(|one| one.told(msg.0).to_owned());
+        let notes = review.warning.iter().chain(&review.risk);
+        let calls = review.calls.iter();
+        let warning = notes.chain(calls).map(|one| one.told(msg.0).to_owned());
         let is_final = kind == EntryKind::MembershipChange;
         Ok(Explanation {
             title: msg.changes_members(changes.join(&msg.comma())),

@@ -14,6 +14,7 @@ use cairn_proto::v1::{self, EntryKind};
 
 use super::proposal::history;
 use super::{in_force, proposed};
+use crate::admin::granters::Situation;
 use crate::text::language::Both;
 
 /// What the keys can still do that a draft replaces or drops. Empty for other drafts, and for an outdated one.
@@ -53,7 +54,7 @@ pub(super) async fn of_change(
             !key(member).is_empty() && next.members.iter().all(|it| key(it) != key(member))
         };
         if is_dropped(|it| &it.office_key) {
-            notes.extend(of_office(session, member).await?);
+            notes.extend(of_office(session, member, next).await?);
         }
         if is_dropped(|it| &it.seed_key) {
             let author = session.map_value(signers::SEED_KEY_NAMESPACE, &member.seed_key);
@@ -90,28 +91,43 @@ pub async fn of_former_offices(
     let former: Vec<_> = former.collect();
     let mut notes = Vec::new();
     for member in &former {
-        notes.extend(of_office(session, member).await?);
+        notes.extend(of_office(session, member, in_force).await?);
     }
     Ok(notes)
 }
 
-/// What the office of a member can do without its vote. None if it is revoked.
-async fn of_office(session: &Session, member: &v1::Member) -> Result<Option<Both>, Failure> {
+/// The offices of all members up to those `in_force`.
+pub(crate) fn offices_so_far(session: &Session, in_force: &v1::MemberSet) -> BTreeSet<Bytes> {
+    history(session, in_force).map(|it| it.office_key).collect()
+}
+
+/// What the office of a member can do under the `members`, who lack it. None if it is revoked.
+async fn of_office(
+    session: &Session,
+    member: &v1::Member,
+    members: &v1::MemberSet,
+) -> Result<Option<Both>, Failure> {
+    if authors::of_id(session, &member.office_key).await?.is_none() {
+        return Ok(None);
+    }
+    let present = Situation::present(session).await?;
+    let then = present.with_members(session, members.clone()).await?;
     let (name, id) = (&member.institution, hex::encode(&member.office_key));
-    let (zh, en) = match is_granter(session, &member.office_key) {
+    let (zh, en) = match then.granters().ids.contains(&member.office_key) {
         true => (
             "，参与授权和清除",
             ", grants mandates and erases bodies with other granters",
         ),
         false => ("", ""),
     };
-    let author = authors::of_id(session, &member.office_key).await?;
-    Ok(author.map(|_| {
-        Both::of(
-            format!("{name}原来的机构签名密钥不能再变更成员，但仍能以它的名义记入记录{zh}，并保留它在摇号中的职责。要终止它，请注销这个单位，或为它更换密钥。"),
-            format!("the old office key of {name} changes no members, but still records entries in its name{en}, and keeps its parts in lotteries; end it with author-revoke or author-rekey, for the author {id}"),
-        )
-    }))
+    Ok(Some(Both::of(
+        format!(
+            "{name}原来的机构签名密钥不能再变更成员，但仍能以它的名义记入记录{zh}，并保留它在摇号中的职责。要终止它，请注销这个单位，或为它更换密钥。"
+        ),
+        format!(
+            "the old office key of {name} changes no members, but still records entries in its name{en}, and keeps its parts in lotteries; end it with author-revoke or author-rekey, for the author {id}"
+        ),
+    )))
 }
 
 async fn of_rekey(session: &Session, rekey: &v1::AuthorRekey) -> Result<Vec<Both>, Failure> {
@@ -134,9 +150,4 @@ async fn of_rekey(session: &Session, rekey: &v1::AuthorRekey) -> Result<Vec<Both
         ));
     }
     Ok(notes)
-}
-
-fn is_granter(session: &Session, id: &Bytes) -> bool {
-    let policy = session.chain.genesis.mandate_policy.as_ref();
-    policy.is_some_and(|policy| policy.granters.contains(id))
 }

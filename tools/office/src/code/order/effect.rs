@@ -5,16 +5,17 @@
 
 use std::collections::BTreeMap;
 
-use cairn_client::authors;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::text::{count, ledger_time, many};
+use cairn_ledger::code::granters::Granters;
 use cairn_ledger::code::rules::{Easing, eases};
 use cairn_ledger::code::{changes_root, effective_status};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, Role};
 
 use super::changes::{Change, Code, current_changes};
+use crate::admin::granters::Situation;
 use crate::code::codes_file::{List, Listed};
 use crate::code::mandate::region_rule;
 use crate::text::language::Both;
@@ -162,28 +163,19 @@ pub async fn without_appeal(
     if rule.appeals_role() != Role::Unspecified {
         return Ok(None);
     }
-    let (zh, en) = match &session.chain.genesis.mandate_policy {
-        None => (
+    let present = Situation::present(session).await?;
+    let Granters { ids, required } = present.granters();
+    let (zh, en) = match present.names(&ids) {
+        _ if ids.is_empty() => (
             "这个账本没有授权单位，所以无法补上。".to_owned(),
             "This ledger has no granters who could give it one".to_owned(),
         ),
-        Some(policy) => {
-            let mut names = Vec::new();
-            for granter in &policy.granters {
-                names.push(authors::name(session, granter).await?);
-            }
-            let required = policy.required;
-            (
-                format!(
-                    "须由以下授权单位中的 {required} 家签署地区规则，写明由谁处理申诉：{}。",
-                    names.join("、")
-                ),
-                format!(
-                    "{required} of the granters have to sign a region-rule that says who decides appeals: {}",
-                    names.join(", ")
-                ),
-            )
-        }
+        Both { zh, en } => (
+            format!("须由以下授权单位中的 {required} 家签署地区规则，写明由谁处理申诉：{zh}。"),
+            format!(
+                "{required} of the granters have to sign a region-rule that says who decides appeals: {en}"
+            ),
+        ),
     };
     Ok(Some(Both::of(
         format!("现在没有人能申诉：地区“{region}”没有规定由谁处理申诉。{zh}"),
