@@ -1,6 +1,6 @@
 // Lets test_answers.py ask the JavaScript package. Questions come as JSON on stdin, and the answers go to stdout.
 import { readFileSync } from "node:fs";
-import { cairn } from "./testnet.mjs";
+import { cairn } from "./package.mjs";
 
 /** Each question gets a new connection, so that it goes to the first node. */
 const connect = () => cairn.connect(undefined, undefined, { maxAgeMs: 20_000 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "../../web/tests/time-limit.mjs";
 import { serve } from "./servers.mjs";
-import { cairn, request } from "./testnet.mjs";
+import { cairn, request } from "./package.mjs";
 
 const { hashDocument, Refused, Unknown } = cairn;
 
@@ -52,7 +52,7 @@ export function dishonest(world) {
       for await (const part of question) parts.push(part);
       const honest = async () => {
         const body = parts.length > 0 ? Buffer.concat(parts) : undefined;
-        const from = await request(world.net.nodes[0] + question.url, { method: question.method, body });
+        const from = await request(world.net.nodes()[0] + question.url, { method: question.method, body });
         return [from.status, Buffer.from(await from.arrayBuffer())];
       };
       asked.push(question.url);
@@ -71,11 +71,11 @@ export function dishonest(world) {
     const { url, asked } = await liar(t, QUESTIONS[question], LIES[name], () => current.entryId);
     const takesTime = ["stall", "endless"].includes(name);
     try {
-      const ledger = await cairn.connect([url, ...net.nodes.slice(1, 3)], net.chainId, takesTime ? { timeoutMs: 4_500 } : {});
+      const ledger = await cairn.connect([url, ...net.nodes().slice(1, 3)], net.chain, takesTime ? { timeoutMs: 4_500 } : {});
       assert.deepEqual(await ledger.check(entry), []);
       const { state, leaf_index } = await ledger.submit(entry);
       assert.deepEqual([state, (await world.ledger.receipt(entry.entryId)).facts.leaf_index], ["certified", leaf_index]);
-      await net.settle();
+      await net.settled();
       assert.equal((await ledger.status(entry.entryId)).state, "certified");
       assert.equal((await ledger.document(hash)).value.leaf_index, leaf_index);
       assert.equal((await ledger.entries(leaf_index).next()).value.entry_id, entry.entryId);
@@ -107,14 +107,14 @@ export function dishonest(world) {
       await Promise.all(questions.map((question) => work(t, question, name)));
     }
     assert.deepEqual(
-      named().filter((node) => world.net.nodes.includes(node)),
+      named().filter((node) => world.net.nodes().includes(node)),
       [],
     );
   });
 
   test("a bare absence of a value is no proven one", async (t) => {
     const { url } = await liar(t, QUESTIONS.map, LIES.absence, () => "");
-    const ledger = await cairn.connect([url], world.net.chainId);
+    const ledger = await cairn.connect([url], world.net.chain);
     await assert.rejects(ledger.code(hashDocument("a code")), { name: "Unknown", cause: "WRONG_ANSWER" });
   });
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "../../web/tests/time-limit.mjs";
 import { behind, between, serve } from "./servers.mjs";
-import { cairn } from "./testnet.mjs";
+import { cairn } from "./package.mjs";
 
 const { hashDocument, InvalidProof, NotFound, Outdated, Unknown } = cairn;
 /** As long as an equal entry is the same one. */
@@ -42,7 +42,7 @@ export function failover(world) {
   ]) {
     test(`if the first address ${what}, the next one is asked`, async (t) => {
       const wrong = await serve(t, answer);
-      const [node] = world.net.nodes;
+      const [node] = world.net.nodes();
       const ledger = await world.net.connect([wrong, node], { timeoutMs: 10_000 });
       assert.equal(ledger.node, node);
       assert.equal((await ledger.receipt(0)).facts.leaf_index, 0);
@@ -57,7 +57,7 @@ export function failover(world) {
 
   test("what a node that is behind does not know, or knows no more, comes from the newest one", async (t) => {
     const { net, ledger } = world;
-    const old = await behind(t, net.nodes[0]);
+    const old = await behind(t, net.nodes()[0]);
     const anyAge = { maxAgeMs: Number.POSITIVE_INFINITY };
     const [only, both] = [await net.connect([old], anyAge), await net.connect([old, newest()], anyAge)];
     const recent = await net.connect([old]);
@@ -87,7 +87,7 @@ export function failover(world) {
     const { net } = world;
     const { entry_id, leaf_index } = await document("a true document");
     let place;
-    const wrong = await between(t, net.nodes[0], (answer, path) => {
+    const wrong = await between(t, net.nodes()[0], (answer, path) => {
       // Who gets a wrong genesis asks this node nothing else.
       if (!path.endsWith("/genesis")) answer[Math.floor(answer.length * place)] ^= 1;
       return answer;
@@ -108,7 +108,7 @@ export function failover(world) {
       { hash: hashDocument("a listed document"), title: "Permit 17" },
       net.key("author-1"),
     );
-    const wrong = await between(t, net.nodes[0], (answer) => String(answer).replace("Permit 17", "Permit 18"));
+    const wrong = await between(t, net.nodes()[0], (answer) => String(answer).replace("Permit 17", "Permit 18"));
     const first = async (nodes) => (await (await net.connect(nodes)).entries(leaf_index).next()).value;
     await assert.rejects(first([wrong]), { name: "InvalidProof", message: /not proven/ });
     assert.equal((await first([wrong, newest()])).body.title, "Permit 17");
@@ -117,11 +117,11 @@ export function failover(world) {
   test("an entry is recorded once if the answer to its submission is lost", async (t) => {
     const { net, ledger } = world;
     let lost = 0;
-    const losing = await between(t, net.nodes[0], (answer, path) => {
+    const losing = await between(t, net.nodes()[0], (answer, path) => {
       if (!path.includes("wait_for")) return answer;
       lost += 1;
     });
-    const { entry_id } = await rule(await net.connect([losing, net.nodes[1]]), "shore");
+    const { entry_id } = await rule(await net.connect([losing, net.nodes()[1]]), "shore");
     assert.equal(lost, 1);
     assert.deepEqual(await rules("shore"), [entry_id]);
 
@@ -139,7 +139,7 @@ export function failover(world) {
       ledger.record("region-rule", { region }, net.key("author-1"), { approvers: [net.key("author-2")], idempotencyKey });
     const together = await Promise.all([1, 2, 3].map(() => record("marsh", "case 17")));
     const [first, ...others] = together.sort((one, other) => other.is_new - one.is_new);
-    const anyAge = await net.connect(net.nodes, { maxAgeMs: Number.POSITIVE_INFINITY });
+    const anyAge = await net.connect(net.nodes(), { maxAgeMs: Number.POSITIVE_INFINITY });
     const again = { approvers: [net.key("author-2")], idempotencyKey: "case 17" };
     const repeat = () => anyAge.record("region-rule", { region: "marsh" }, net.key("author-1"), again);
     others.push(await later(3 * FIVE_MINUTES, repeat));
@@ -154,7 +154,7 @@ export function failover(world) {
   test("all steps of a call together take no longer than its timeout", async (t) => {
     const { net } = world;
     let pause = 0;
-    const slow = await between(t, net.nodes[0], async (answer) => {
+    const slow = await between(t, net.nodes()[0], async (answer) => {
       await new Promise((resume) => setTimeout(resume, pause));
       return answer;
     });

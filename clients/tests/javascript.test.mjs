@@ -8,7 +8,7 @@ import { dishonest } from "./dishonest.mjs";
 import { failover } from "./failover.mjs";
 import { page } from "./page.mjs";
 import { behind, serve } from "./servers.mjs";
-import { cairn, request, Testnet } from "./testnet.mjs";
+import { cairn, PackageTestnet, request } from "./package.mjs";
 import { types } from "./types.mjs";
 import { versions } from "./versions.mjs";
 
@@ -22,15 +22,16 @@ const LARGE_VERSIONS = 18;
 const world = {};
 
 before(async () => {
-  world.net = new Testnet();
-  await world.net.settle();
+  world.net = new PackageTestnet();
+  await world.net.manage("up");
+  await world.net.settled();
   world.ledger = await world.net.connect();
 });
 
 test("a document is recorded once and proven", async () => {
   const { net } = world;
   // Without the harness's wait: a connection reads its own writes.
-  const ledger = await cairn.connect(net.nodes, net.chainId);
+  const ledger = await cairn.connect(net.nodes(), net.chain);
   const [hash, key] = [hashDocument("a permit"), net.key("author-1")];
   assert.equal((await ledger.document(hash)).value, null);
   const calls = [1, 2, 3].map(() => ledger.record("evidence", { hash, title: "Permit" }, key));
@@ -52,15 +53,15 @@ test("a proof file is verified without a node, and refused if it was altered or 
   const { entry_id } = await ledger.record("evidence", { hash: hashDocument("a file") }, net.key("author-1"));
   const { file, facts } = await ledger.receipt(entry_id);
   for (const content of [file, Buffer.from(file), new TextEncoder().encode(file).buffer]) {
-    assert.deepEqual(verify(content, net.chainId).facts, facts);
+    assert.deepEqual(verify(content, net.chain).facts, facts);
   }
   const lines = file.split("\n");
   const middle = lines.length >> 1;
   lines[middle] = lines[middle].replace(/^./, (letter) => (letter === "A" ? "B" : "A"));
-  assert.throws(() => verify(lines.join("\n"), net.chainId), InvalidProof);
+  assert.throws(() => verify(lines.join("\n"), net.chain), InvalidProof);
   assert.throws(() => verify(file, NOTHING), { name: "InvalidProof", message: /you pinned 0000/ });
   // Whoever expects the row of a person must not get a proof of something else.
-  assert.throws(() => verify(file, net.chainId, { salt: "", identity: "somebody" }), Usage);
+  assert.throws(() => verify(file, net.chain, { salt: "", identity: "somebody" }), Usage);
 });
 
 test("the status of a health code is proven, or that it was never issued", async () => {
@@ -74,7 +75,7 @@ test("the status of a health code is proven, or that it was never issued", async
 
 test("a name gets one version for each change, and a loser is told", async () => {
   const { net } = world;
-  const [ledger, key, name] = [await cairn.connect(net.nodes, net.chainId), net.key("author-1"), "许可/17?a=b"];
+  const [ledger, key, name] = [await cairn.connect(net.nodes(), net.chain), net.key("author-1"), "许可/17?a=b"];
   const put = (value, ifVersion) => ledger.put(name, value, key, { public: true, ifVersion });
   const absent = await ledger.get(key.publicKey, name);
   assert.deepEqual([absent.version, absent.state, absent.value], [0, "absent", null]);
@@ -88,7 +89,7 @@ test("a name gets one version for each change, and a loser is told", async () =>
 
   const racers = await Promise.allSettled([..."abc"].map((value) => put(value, 3)));
   assert.deepEqual(racers.map(({ reason }) => reason?.reason).sort(), ["VERSION_CONFLICT", "VERSION_CONFLICT", undefined]);
-  const history = verify((await ledger.history(key.publicKey, name)).file, net.chainId);
+  const history = verify((await ledger.history(key.publicKey, name)).file, net.chain);
   assert.deepEqual(
     history.versions.map(({ text }) => text),
     ["valid", "suspended", "valid", "abc"[racers.findIndex(({ value }) => value)]],
@@ -98,12 +99,12 @@ test("a name gets one version for each change, and a loser is told", async () =>
 
 test("a node that is behind neither causes a conflict nor swallows a value", async (t) => {
   const { net } = world;
-  const [old, key, name] = [await behind(t, net.nodes[0]), net.key("author-1"), "licence/behind"];
+  const [old, key, name] = [await behind(t, net.nodes()[0]), net.key("author-1"), "licence/behind"];
   const put = (ledger, value, ifVersion) => ledger.put(name, value, key, { public: true, ifVersion });
-  const [ledger, alone] = [await cairn.connect(net.nodes, net.chainId), await cairn.connect([old], net.chainId, { maxAgeMs: Number.POSITIVE_INFINITY })];
+  const [ledger, alone] = [await cairn.connect(net.nodes(), net.chain), await cairn.connect([old], net.chain, { maxAgeMs: Number.POSITIVE_INFINITY })];
   await put(ledger, "revoked");
   // The node has the version before its answer is frozen.
-  await (await cairn.connect([net.nodes[0]], net.chainId)).put(name, "revoked", key, { public: true, ifVersion: 0 });
+  await (await cairn.connect([net.nodes()[0]], net.chain)).put(name, "revoked", key, { public: true, ifVersion: 0 });
   assert.equal((await alone.get(key.publicKey, name)).version, 1);
   await put(ledger, "valid");
 
@@ -112,12 +113,12 @@ test("a node that is behind neither causes a conflict nor swallows a value", asy
   await assert.rejects(put(alone, "revoked"), Unknown);
   later.mock.restore();
   await put(ledger, "revoked");
-  assert.equal((await put(await cairn.connect([old, ledger.node], net.chainId), "revoked", 2)).version, 3);
+  assert.equal((await put(await cairn.connect([old, ledger.node], net.chain), "revoked", 2)).version, 3);
 });
 
 test("an author lists its values, and does not publish a restricted one", async (t) => {
   const { net } = world;
-  const [ledger, key] = [await cairn.connect(net.nodes, net.chainId), net.key("registrar")];
+  const [ledger, key] = [await cairn.connect(net.nodes(), net.chain), net.key("registrar")];
   const items = (values) => Object.entries(values).map(([name, value]) => ({ name, value }));
   await ledger.putMany(items({ "shop/1": "valid", "shop/2": "valid", other: "x" }), key, { public: true });
   await ledger.put("shop/1", "revoked", key, { public: true });
@@ -125,11 +126,11 @@ test("an author lists its values, and does not publish a restricted one", async 
   const disclosing = ledger.putMany(items({ "shop/3": "suspected", "shop/4": "valid" }), key, { public: true });
   await assert.rejects(disclosing, { reason: "VALUE_RESTRICTED", names: ["shop/3"] });
 
-  await net.settle();
+  await net.settled();
   const shown = ({ values }) => values.map(({ name, version, text }) => `${name} ${version} ${text}`);
   const listing = await ledger.listValues(key.publicKey, { prefix: "shop/" });
   assert.deepEqual([shown(listing), listing.withheld, listing.rests_on], [["shop/1 2 revoked", "shop/2 1 valid"], 1, "two-indexes"]);
-  const alone = await cairn.connect([net.nodes[0]], net.chainId);
+  const alone = await cairn.connect([net.nodes()[0]], net.chain);
   const own = await alone.listValues(key.publicKey, { prefix: "shop/3", ownKey: key });
   assert.deepEqual([shown(own), own.withheld, own.rests_on], [["shop/3 1 suspected"], 0, "one-index"]);
   assert.equal((await alone.history(key.publicKey, "shop/3", { ownKey: key })).text, "suspected");
@@ -140,17 +141,17 @@ test("an author lists its values, and does not publish a restricted one", async 
 });
 
 test("a history of several pages is complete", async () => {
-  const [ledger, key] = [await cairn.connect(world.net.nodes, world.net.chainId), world.net.key("author-1")];
+  const [ledger, key] = [await cairn.connect(world.net.nodes(), world.net.chain), world.net.key("author-1")];
   for (let version = 1; version <= LARGE_VERSIONS; version++) {
     await ledger.put("large", new Uint8Array(65_536).fill(version), key, { public: true });
   }
-  const first = await (await request(`${world.net.nodes[0]}/api/v1/kv/${key.publicKey}/versions?name=large`)).json();
+  const first = await (await request(`${world.net.nodes()[0]}/api/v1/kv/${key.publicKey}/versions?name=large`)).json();
   assert.ok(first.next_from_version > 0);
   assert.equal((await ledger.history(key.publicKey, "large")).versions.length, LARGE_VERSIONS);
 });
 
 test("a restricted value is recognised when it is put again, and never taken for absent", async () => {
-  const [ledger, key] = [await cairn.connect(world.net.nodes, world.net.chainId), world.net.key("author-1")];
+  const [ledger, key] = [await cairn.connect(world.net.nodes(), world.net.chain), world.net.key("author-1")];
   const values = ["batch/1", "batch/2"].map((name) => ({ name, value: "passed" }));
   for (const isNew of [true, false]) {
     for (const { version, is_new } of await ledger.putMany(values, key, { public: false })) assert.deepEqual([version, is_new], [1, isNew]);
@@ -167,7 +168,7 @@ test("a restricted value is recognised when it is put again, and never taken for
 
 test("a lottery is proven, and who asks for a row that is not there learns what is missing", async () => {
   const { ledger, net } = world;
-  const { genesis } = await (await request(`${net.nodes[0]}/api/v1/genesis`)).json();
+  const { genesis } = await (await request(`${net.nodes()[0]}/api/v1/genesis`)).json();
   const rules = {
     title: "Housing",
     notary: net.key("author-1").publicKey,
@@ -201,21 +202,21 @@ test("a pass is made from a code's proof, and a gate verifies it by its policy",
   const validUntil = Date.now() + 600_000;
   await ledger.record("code-issue", { region: "lakeside", codes: code, valid_until_ms: validUntil }, net.key("authority"));
   const proof = await ledger.code(code);
-  assert.equal(verify(proof.file, net.chainId, undefined, validUntil).effectiveStatus, "expired");
+  assert.equal(verify(proof.file, net.chain, undefined, validUntil).effectiveStatus, "expired");
   const [pass, trust] = [makePass(proof, { paper: true }), await ledger.trustFile()];
-  const gate = new Gate(Buffer.from(trust), net.chainId);
+  const gate = new Gate(Buffer.from(trust), net.chain);
   const { accepted, facts } = gate.verify(pass.text);
   assert.deepEqual([accepted, facts.code, facts.effective_status, facts.paper], [true, code, "green", true]);
   const late = gate.verify(pass.text, { nowMs: validUntil + 600_000 });
   assert.deepEqual([late.accepted, late.facts.effective_status], [false, "expired"]);
   const recognised = [{ chain_id: NOTHING, until: new Date() }];
-  assert.equal(new Gate(trust, net.chainId, { accept: ["red"], recognised }).verify(pass.text).accepted, false);
+  assert.equal(new Gate(trust, net.chain, { accept: ["red"], recognised }).verify(pass.text).accepted, false);
 
   const absent = await ledger.code(NOTHING);
   assert.throws(() => makePass(absent), NotFound);
   assert.throws(() => makePass(ledger.code(code)), { name: "Usage", message: /await/ });
   assert.throws(() => new Gate(trust, NOTHING), { name: "InvalidProof", message: /^the trust file is of/ });
-  assert.throws(() => new Gate(trust, net.chainId, { maxAge: 5 }), { name: "Usage", message: /unknown field/ });
+  assert.throws(() => new Gate(trust, net.chain, { maxAge: 5 }), { name: "Usage", message: /unknown field/ });
   assert.throws(() => gate.verify(pass.text, { idCard: 17 }), Usage);
 });
 
@@ -241,7 +242,7 @@ test("a second key approves a draft", async () => {
   const received = new SignedEntry(Buffer.from(draft.file));
   assert.equal(received.fields.body.region, "hillside");
   assert.throws(() => received.approve(net.key("author-2"), NOTHING), { name: "Usage", message: /another ledger/ });
-  const approved = received.approve(net.key("author-2"), net.chainId);
+  const approved = received.approve(net.key("author-2"), net.chain);
   assert.deepEqual(await ledger.check(approved), []);
   const { entry_id } = await ledger.submit(approved);
   assert.equal(entry_id, draft.entryId);
@@ -276,18 +277,18 @@ test("each error has a class and says what to do", async (t) => {
     [() => record({ hash, title: "Again" }), Refused, /EVIDENCE_EXISTS/],
     [() => record({ hash: hashDocument("new") }, Key.create()), Refused, /author-register/],
     [() => ledger.receipt(NOTHING), NotFound, /not covered by the newest certified checkpoint/],
-    [() => cairn.connect(net.nodes, NOTHING), InvalidProof, /you pinned 0000/],
+    [() => cairn.connect(net.nodes(), NOTHING), InvalidProof, /you pinned 0000/],
     [() => cairn.connect(silent, NOTHING, { timeoutMs: 100 }), Unknown, /no result within 0.1 s; http.*: no answer/],
     [() => record({ hush: hash }), Usage, /the fields are hash,/],
     [() => record({ hash: 1n }), Usage, /BigInt/],
     [() => ledger.record("evidense", {}, key), Usage, /kinds of entries are/],
     [() => ledger.receipt(entry_id.slice(1)), Usage, /64 hex digits/],
     [() => ledger.value("author", "5c0"), Usage, /hex digits/],
-    [() => cairn.connect(net.nodes, "5c0f"), Usage, /the chain id must be 64 hex digits/],
+    [() => cairn.connect(net.nodes(), "5c0f"), Usage, /the chain id must be 64 hex digits/],
     [() => cairn.connect([], NOTHING), Usage, /no node/],
     [() => cairn.connect("7401", NOTHING), Usage, /write HOST:PORT/],
     [() => cairn.connect("unix:/run/cairn.sock", NOTHING), Usage, /write HOST:PORT/],
-    [() => cairn.connect(net.nodes, NOTHING, { timeoutMs: 0 }), Usage, /timeoutMs/],
+    [() => cairn.connect(net.nodes(), NOTHING, { timeoutMs: 0 }), Usage, /timeoutMs/],
     [async () => Key.parse("cairn-seed-key-v1 00"), Usage, /no author key/],
     [async () => new SignedEntry("a draft"), Usage, /CAIRN DRAFT/],
     // Without an error, these would be hashes of an empty document.

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "../../web/tests/time-limit.mjs";
 import { fileURLToPath } from "node:url";
 import { serve } from "./servers.mjs";
-import { cairn, NODE_MODULES } from "./testnet.mjs";
+import { cairn, NODE_MODULES } from "./package.mjs";
 
 const BUNDLE = join(NODE_MODULES, "cairn-ledger/clients/javascript/dist/index.js");
 const PLAYWRIGHT = fileURLToPath(new URL("../../web/node_modules/playwright-core/index.mjs", import.meta.url));
@@ -45,7 +45,7 @@ export function page(world) {
       });
     });
     const { net } = world;
-    const given = { nodes: net.nodes, chainId: net.chainId, key: net.key("author-1").text };
+    const given = { nodes: net.nodes(), chainId: net.chain, key: net.key("author-1").text };
     const { hash, file, facts } = await tab.evaluate(async ({ nodes, chainId, key }) => {
       const { connect, hashDocument, Key, verify } = await import("/cairn.js");
       const hash = hashDocument(new TextEncoder().encode("a page's permit").buffer);
@@ -56,6 +56,6 @@ export function page(world) {
     }, given);
     assert.equal(hash, cairn.hashDocument("a page's permit"));
     assert.equal(facts.envelope.subject, hash);
-    assert.deepEqual(cairn.verify(file, net.chainId).facts, facts);
+    assert.deepEqual(cairn.verify(file, net.chain).facts, facts);
   });
 }

@@ -1,6 +1,6 @@
 // Lets tests in Python use the JavaScript package: node record.mjs record|sign, with entries as JSON on stdin.
 import { readFileSync } from "node:fs";
-import { cairn } from "./testnet.mjs";
+import { cairn } from "./package.mjs";
 
 const ledger = await cairn.connect();
 const read = (path) => cairn.Key.parse(readFileSync(path));

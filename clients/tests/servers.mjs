@@ -1,6 +1,6 @@
 // Web servers that clients take for nodes.
 import { createServer } from "node:http";
-import { request } from "./testnet.mjs";
+import { request } from "./package.mjs";
 
 /** Starts a server on a free port. It stops with the test. */
 export async function serve(test, answer) {

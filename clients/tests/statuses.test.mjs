@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { test } from "../../web/tests/time-limit.mjs";
 import { serve } from "./servers.mjs";
-import { cairn } from "./testnet.mjs";
+import { cairn } from "./package.mjs";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const CHAIN_ID = "1".repeat(64);

@@ -128,7 +128,7 @@ class ProxyTest(LedgerTest):
             self.assertEqual(watcher.wait(), 0)
         variables = ["env", f"CAIRN_NODE={both[1]}", f"SSL_CERT_FILE={self.ca}", f"NODE_EXTRA_CA_CERTS={self.ca}"]
         self.run_program(*variables, "python3", "-c", "import cairn; cairn.connect()")
-        script = f'const {{ cairn }} = await import("{ROOT}/clients/tests/testnet.mjs"); await cairn.connect();'
+        script = f'const {{ cairn }} = await import("{ROOT}/clients/tests/package.mjs"); await cairn.connect();'
         self.run_program(*variables, "node", "--input-type=module", "--eval", script)
         done = self.ask_in_vain("checkpoint", "show", "--node", url, "-o", "json", **trusted)
         error = json.loads(done.stderr.splitlines()[-1])["error"]
@@ -196,7 +196,7 @@ class Haproxy(ProxyTest):
         python = f"""import cairn
 try: cairn.connect(timeout=3).record("evidence", {fields}, cairn.Key.read({key}))
 except cairn.CairnError as error: print(error)"""
-        javascript = f"""const {{ cairn }} = await import("{ROOT}/clients/tests/testnet.mjs");
+        javascript = f"""const {{ cairn }} = await import("{ROOT}/clients/tests/package.mjs");
             const key = cairn.Key.parse((await import("node:fs")).readFileSync({key}, "utf8"));
             const ledger = await cairn.connect(undefined, undefined, {{ timeoutMs: 3000 }});
             await ledger.record("evidence", {fields}, key).catch((error) => console.log(error.message));"""

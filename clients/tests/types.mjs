@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "../../web/tests/time-limit.mjs";
 import { fileURLToPath } from "node:url";
-import { NODE_MODULES } from "./testnet.mjs";
+import { NODE_MODULES } from "./package.mjs";
 
 const TSC = fileURLToPath(new URL("../../web/node_modules/typescript/bin/tsc", import.meta.url));
 const PROGRAM = `

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { test } from "../../web/tests/time-limit.mjs";
 import { between, serve } from "./servers.mjs";
-import { cairn, NODE_MODULES } from "./testnet.mjs";
+import { cairn, NODE_MODULES } from "./package.mjs";
 
 const DIST = join(NODE_MODULES, "cairn-ledger/clients/javascript/dist");
 
@@ -19,7 +19,7 @@ export function versions(world) {
   for (const status of [400, 413]) {
     test(`a page that is refused with status ${status} as too large is read in smaller ones`, async (t) => {
       const { net, ledger } = world;
-      const passing = await between(t, net.nodes[0], (answer) => answer);
+      const passing = await between(t, net.nodes()[0], (answer) => answer);
       const strict = await serve(t, (asked, answer) => {
         const size = new URL(asked.url, passing).searchParams.get("page_size");
         if (Number(size) <= 3) return answer.writeHead(307, { location: passing + asked.url }).end();
@@ -37,7 +37,7 @@ export function versions(world) {
     ["field", (text) => text.replaceAll('"title":"Permit"', '"subtitle":"Permit"')],
   ]) {
     test(`an entry with an unknown ${what} is newer than the package, and no invalid proof`, async (t) => {
-      const newer = await between(t, world.net.nodes[0], (answer) => change(String(answer)));
+      const newer = await between(t, world.net.nodes()[0], (answer) => change(String(answer)));
       await assert.rejects(ids(await world.net.connect([newer])), (error) => {
         assert.ok(error instanceof cairn.Outdated && !(error instanceof cairn.InvalidProof), error.stack);
         assert.match(error.message, /newer than this package.*(admission|subtitle)/);
@@ -47,7 +47,7 @@ export function versions(world) {
   }
 
   test("a field that a later node adds to its answers changes nothing", async (t) => {
-    const later = await between(t, world.net.nodes[0], (answer) => JSON.stringify({ ...JSON.parse(answer), added: 1 }));
+    const later = await between(t, world.net.nodes()[0], (answer) => JSON.stringify({ ...JSON.parse(answer), added: 1 }));
     assert.deepEqual(await ids(await world.net.connect([later])), await ids(world.ledger));
   });
 

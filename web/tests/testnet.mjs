@@ -1,15 +1,17 @@
-// A testnet of its own, and what the offices of its lottery hand out.
+// A testnet for the tests of pages and packages, and what the offices of its lottery hand out.
 import { execFile, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { MINUTE, until } from "./wait.mjs";
 
 /** Whether tests have the sizes of a campaign. */
 export const FULL = process.env.CAIRN_TEST_FULL === "1";
 
-const programs = resolve("../target/debug");
+const inWeb = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
+const programs = process.env.CAIRN_PROGRAMS ?? inWeb("../target/debug");
 const run = promisify(execFile);
 const launcher = join(programs, "cairn-testnet");
 
@@ -49,7 +51,7 @@ export class Testnet {
     this.folder = join(this.data, name);
     const clock = JSON.parse(execFileSync(launcher, ["--data", this.data, "clock", "new"]));
     /** For all of its nodes, commands and desks. */
-    this.env = { ...process.env, ...clock, CAIRN_TESTNET_DATA: this.data, CAIRN_WEB: resolve("dist") };
+    this.env = { ...process.env, ...clock, CAIRN_TESTNET_DATA: this.data, CAIRN_WEB: inWeb("dist") };
   }
 
   /** What a `cairn-testnet` command prints. */
@@ -220,7 +222,12 @@ export class Testnet {
     for (const office of this.offices) await office.kill();
     this.demo?.kill("SIGINT");
     await this.done?.catch(() => undefined);
-    if (existsSync(join(this.folder, "cluster.json"))) await this.manage("down", this.name);
+    this.destroy();
+  }
+
+  /** Stops its nodes, and deletes its folder. It does not return before that, so an ending process can call it. */
+  destroy() {
+    if (existsSync(join(this.folder, "cluster.json"))) execFileSync(launcher, ["down", this.name], { env: this.env, stdio: "pipe" });
     if (process.env.CAIRN_TEST_KEEP !== "1") rmSync(this.data, { recursive: true, force: true });
   }
 }
