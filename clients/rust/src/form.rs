@@ -10,6 +10,7 @@ use bytes::Bytes;
 use cairn_json::words::{all as enum_values, word};
 use cairn_ledger::canonical;
 use cairn_ledger::kinds::Kind as EntryRow;
+use cairn_platform::text_file::parse_toml;
 use cairn_proto::schema::{Field, Kind, Schema};
 use prost::encoding::decode_varint;
 use toml::{Table, Value};
@@ -105,7 +106,7 @@ fn comment(text: &mut String, doc: &str) {
 
 /// Parses a form to the kind and the encoded body.
 pub fn read(text: &str) -> Result<(&'static EntryRow, Bytes), String> {
-    let mut table: Table = text.parse().map_err(|error| format!("{error}"))?;
+    let mut table: Table = parse_toml(text).map_err(|mistake| mistake.to_string())?;
     let kind = match table.remove(KIND) {
         Some(Value::String(kind)) => parse_kind(&kind)?,
         _ => {

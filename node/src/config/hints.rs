@@ -2,6 +2,8 @@
 //!
 //! They cover keys that are in the wrong table.
 
+use cairn_platform::text_file::parse_toml;
+
 use super::File;
 
 /// Keys of tables, and their tables.
@@ -39,6 +41,6 @@ pub fn above_tables(key: &str) -> String {
 
 /// Whether this is a setting outside of all tables. The parser lists them for a key that it does not know.
 pub fn is_top_level(key: &str) -> bool {
-    let listed = toml::from_str::<File>("\"\" = 0").err();
-    listed.is_some_and(|error| error.message().contains(&format!("`{key}`")))
+    let listed = parse_toml::<File>("\"\" = 0").err();
+    listed.is_some_and(|error| error.what.contains(&format!("`{key}`")))
 }

@@ -66,7 +66,7 @@ pub enum ConfigError {
     Parse {
         path: PathBuf,
         /// Names the line and the key.
-        error: Box<toml::de::Error>,
+        error: text_file::Mistake,
         /// A hint at the likely cause, or an empty string.
         hint: String,
     },
@@ -428,10 +428,10 @@ impl Config {
             text_file::Error::Io(path, error) => ConfigError::Read { path, error },
             text_file::Error::Text(path, flaw) => ConfigError::Text { path, flaw },
         })?;
-        let file: File = toml::from_str(&text).map_err(|error| ConfigError::Parse {
+        let file: File = text_file::parse_toml(&text).map_err(|error| ConfigError::Parse {
             path: path.clone(),
-            hint: hints::hint(error.message()).unwrap_or_default(),
-            error: Box::new(error),
+            hint: hints::hint(&error.what).map_or_else(String::new, |hint| format!("; {hint}")),
+            error,
         })?;
         resolve::resolve(flags, file, &path)
     }

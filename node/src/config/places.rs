@@ -28,7 +28,7 @@ pub fn path_in(settings: &Path, key: &str) -> Option<PathBuf> {
     };
     let mut lines = text
         .lines()
-        .filter_map(|line| line.parse::<toml::Table>().ok());
+        .filter_map(|line| text_file::parse_toml::<toml::Table>(line).ok());
     let path = lines.find_map(|line| Some(PathBuf::from(line.get(key)?.as_str()?)))?;
     Some(settings.parent()?.join(path))
 }

@@ -150,14 +150,9 @@ fn needs_restart(
     (new != old).then(|| changed.map(|(key, _)| *key).collect())
 }
 
-/// An error in the file as a line of the log: without the excerpt, whose line number is named.
+/// An error in the file as a line of the log.
 fn one_line(error: &str) -> String {
-    let is_excerpt = |line: &str| {
-        let behind_number = line.trim_start_matches(|c: char| c.is_ascii_digit());
-        behind_number.trim_start().starts_with('|')
-    };
-    let lines = error.lines().map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty() && !is_excerpt(line));
+    let lines = error.lines().map(str::trim).filter(|line| !line.is_empty());
     lines.collect::<Vec<_>>().join(": ")
 }
 
@@ -191,17 +186,6 @@ mod tests {
         );
         let port = testing::config("metrics = \"127.0.0.1:7009\"");
         assert_ne!(port.restart_settings(), old.restart_settings());
-    }
-
-    #[test]
-    fn the_log_names_a_mistake_in_one_line_without_its_picture() {
-        let error = "node.toml: TOML parse error at line 12, column 11\n   |\n12 | proxies = [\"x\"]\n   |           \
-                     ^^^\n\"x\" is no IP address\n\n  what to do";
-        assert_eq!(
-            one_line(error),
-            "node.toml: TOML parse error at line 12, column 11: \"x\" is no IP address: what to do"
-        );
-        assert_eq!(one_line("cannot read x"), "cannot read x");
     }
 
     #[test]

@@ -20,6 +20,7 @@ mod process;
 mod rejections;
 mod replicas;
 mod restricted;
+mod secrets;
 mod stolen_key;
 mod streams;
 mod tlog;

@@ -50,6 +50,7 @@ mod versions;
 use std::process::ExitCode;
 use std::sync::{Mutex, PoisonError};
 
+use cairn_client::file::text_file::refuse_key_in_arguments;
 use cairn_client::nodes;
 use cairn_office::key_file;
 use clap::FromArgMatches as _;
@@ -65,7 +66,7 @@ static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 fn main() -> ExitCode {
     let mut args = std::env::args_os().collect();
     let mut command = cli::command();
-    let defaults = profile::complete(&command, &mut args);
+    let defaults = refuse_keys(&command).and_then(|()| profile::complete(&command, &mut args));
     let defaults = defaults.unwrap_or_else(|error| {
         let kind = clap::error::ErrorKind::ValueValidation;
         command.error(kind, error).exit()
@@ -124,6 +125,13 @@ fn main() -> ExitCode {
             ExitCode::from(exit::code(&failure))
         }
     }
+}
+
+/// Fails if the command line, or a variable that stands for a flag, has a secret key.
+fn refuse_keys(command: &clap::Command) -> Result<(), String> {
+    let variables = command.get_arguments().filter_map(clap::Arg::get_env);
+    let given = std::env::args_os().chain(variables.filter_map(std::env::var_os));
+    Ok(refuse_key_in_arguments(&Vec::from_iter(given))?)
 }
 
 /// Runs a command, and says if the answers that it used were old.

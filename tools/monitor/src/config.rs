@@ -157,7 +157,7 @@ impl Config {
 
     /// Relative paths begin in `folder`.
     fn parse(text: &str, folder: &Path) -> Result<Config, String> {
-        let given: ConfigFile = toml::from_str(text).map_err(|error| syntax_error(text, &error))?;
+        let given: ConfigFile = file::text_file::parse_toml(text).map_err(|it| it.to_string())?;
         let silence = given.silence.as_deref().map(|text| {
             let ms = duration::parse(text).filter(|ms| *ms > 0);
             ms.ok_or_else(|| format!("silence: {text:?} is not a duration such as \"2 minutes\""))
@@ -186,23 +186,6 @@ impl Config {
                 .map(|it| u64::from(it.overdue_days) * DAY_MS),
             outputs: outputs(given, folder)?,
         })
-    }
-}
-
-/// Says where and what the mistake is. The library's own text quotes the line, which may have a secret URL.
-fn syntax_error(text: &str, error: &toml::de::Error) -> String {
-    let words = error.message().split(' ');
-    let words = words.map(|word| {
-        if word.contains("://") {
-            "(a URL)"
-        } else {
-            word
-        }
-    });
-    let message = words.collect::<Vec<_>>().join(" ");
-    match error.span().and_then(|span| text.get(..span.start)) {
-        Some(before) => format!("line {}: {message}", before.split('\n').count()),
-        None => message,
     }
 }
 

@@ -5,16 +5,24 @@
 //!
 //! - `encoding`: encodings, byte order marks and line endings.
 //! - `pasted`: invisible characters, and those that only look like the marks of TOML.
+//! - `mistake`: the TOML parser, whose errors quote no line.
+//! - `secret`: keys in files that should be something else.
 
 mod encoding;
+mod mistake;
 mod pasted;
+mod secret;
 
 use std::fmt;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 pub use self::encoding::{Charset, as_shown, decode, decode_as, detect};
+#[doc(hidden)]
+pub use self::mistake::{Mistake, parse_toml};
 pub use self::pasted::{pem, toml};
+#[doc(hidden)]
+pub use self::secret::{SEARCHED_FOR_KEYS, line_with_key, refuse_key_in_arguments};
 
 /// Maximum size of a file, in bytes. A larger one was named by mistake, and might fill the memory.
 const MAX_BYTES: u64 = 64 << 20;
@@ -39,9 +47,21 @@ pub enum Flaw {
         /// The character of TOML.
         meant: char,
     },
+    /// It has a secret key, and should be something else.
+    #[doc(hidden)]
+    SecretKey {
+        /// Its line, counted from 1.
+        line: usize,
+    },
 }
 
 impl Flaw {
+    /// Fails if these bytes have a secret key.
+    #[doc(hidden)]
+    pub fn refuse_key(bytes: &[u8]) -> Result<(), Flaw> {
+        line_with_key(bytes).map_or(Ok(()), |line| Err(Flaw::SecretKey { line }))
+    }
+
     /// The message in Chinese.
     pub fn in_chinese(&self) -> String {
         match self {
@@ -51,6 +71,11 @@ impl Flaw {
             }
             Flaw::Lookalike { line, found, meant } => {
                 format!("第 {line} 行的 {found} 只是看起来像 {meant}；请用英文输入法重新输入")
+            }
+            Flaw::SecretKey { line } => {
+                format!(
+                    "第 {line} 行是密钥，这里需要的不是密钥；请改用正确的文件，不要把密钥交给任何人"
+                )
             }
         }
     }
@@ -68,6 +93,11 @@ impl fmt::Display for Flaw {
             Flaw::Lookalike { line, found, meant } => write!(
                 f,
                 "line {line}: the character {found:?} only looks like {meant:?}: type the latter"
+            ),
+            Flaw::SecretKey { line } => write!(
+                f,
+                "line {line} has a secret key, which does not belong here: name the right file, and \
+                 give the key to nobody"
             ),
         }
     }
@@ -113,9 +143,11 @@ pub fn read(path: &Path) -> Result<String, Error> {
     decode(&bytes).map_err(|flaw| Error::Text(path.to_owned(), flaw))
 }
 
-/// Reads a text for a TOML parser, as [`decode`] and [`toml`] do.
+/// Reads a text for a TOML parser, as [`decode`] and [`toml()`] do. Refuses a file with a secret key.
 pub fn read_toml(path: &Path) -> Result<String, Error> {
-    toml(&read(path)?).map_err(|flaw| Error::Text(path.to_owned(), flaw))
+    let text = read(path)?;
+    let seen = Flaw::refuse_key(text.as_bytes()).and_then(|()| toml(&text));
+    seen.map_err(|flaw| Error::Text(path.to_owned(), flaw))
 }
 
 /// Reads certificates or a key for a PEM parser, as [`pem`] does.

@@ -58,7 +58,7 @@ pub fn complete(command: &Command, args: &mut Vec<OsString>) -> Result<Defaults,
     let name = path.display();
     let text = text_file::read_toml(path)
         .map_err(|error| format!("{error}; this profile is named by --profile or {VARIABLE}"))?;
-    let table: Table = text.parse().map_err(|error| format!("{name}: {error}"))?;
+    let table: Table = text_file::parse_toml(&text).map_err(|error| format!("{name}: {error}"))?;
     add(command, &matches, args, &table, path).map_err(|what| format!("{name}: {what}"))
 }
 

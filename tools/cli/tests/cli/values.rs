@@ -338,6 +338,14 @@ fn an_author_that_is_chosen_by_name_comes_with_its_namesakes() {
         assert!(node.requests::<v1::StreamBlocksRequest>().is_empty());
         stderr_of(&done)
     };
+    // An institution's authors of other roles have its name, too.
+    let colleague = v1::Author {
+        public_key: public(NAMESAKE + 1),
+        role: v1::Role::Health.into(),
+        ..second.clone()
+    };
+    let subject = &colleague.public_key;
+    ledger.submit(EntryKind::AuthorRegister, &OFFICES, subject, &colleague);
     assert!(!warning(&ledger).contains("other authors"));
     second.public_key = public(NAMESAKE);
     ledger.submit(

@@ -20,6 +20,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use cairn_client::failure::Failure;
+use cairn_client::file::text_file::parse_toml;
 use cairn_client::file::{read_toml, sync_folder};
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
@@ -137,7 +138,7 @@ impl Folder {
         if path.try_exists().is_ok_and(|exists| !exists) {
             return Ok(Settings::default());
         }
-        toml::from_str(&read_toml(&path)?).map_err(|error| file_error(&path, &error))
+        parse_toml(&read_toml(&path)?).map_err(|error| file_error(&path, &error))
     }
 
     /// Writes the settings.

@@ -50,7 +50,7 @@ pub fn receive_card(folder: &Folder, file: &Upload) -> Result<bool, DeskError> {
     };
     let Some(CardFile {
         lottery_office: card,
-    }) = toml::from_str::<CardFile>(&text).ok()
+    }) = text_file::parse_toml::<CardFile>(&text).ok()
     else {
         return Ok(false);
     };
@@ -72,7 +72,11 @@ pub fn cards(folder: &Folder) -> Vec<Card> {
         .flatten();
     let cards = files.filter_map(|file| {
         let text = text_file::read_toml(&file.path()).ok()?;
-        Some(toml::from_str::<CardFile>(&text).ok()?.lottery_office)
+        Some(
+            text_file::parse_toml::<CardFile>(&text)
+                .ok()?
+                .lottery_office,
+        )
     });
     let mut cards: Vec<Card> = cards.collect();
     cards.sort_by(|a, b| a.name.cmp(&b.name));

@@ -10,6 +10,7 @@ use cairn_client::failure::Failure;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_office::table::Reading;
+use cairn_platform::text_file::{SEARCHED_FOR_KEYS, line_with_key};
 use tokio::fs::File;
 use tokio::io::AsyncWriteExt as _;
 
@@ -106,6 +107,8 @@ impl Form {
             at_ms: system::now_ms(),
             ..Form::default()
         };
+        // A browser shows no answer unless the whole form was read.
+        let mut key = None;
         while let Some(mut part) = parts.next_field().await.map_err(incomplete)? {
             let name = part.name().unwrap_or_default().to_owned();
             let Some(file) = part.file_name().map(sanitize_name) else {
@@ -132,11 +135,16 @@ impl Form {
             let dir = folder.uploads().join(hex::encode(system::random::<8>()));
             let path = dir.join(&file);
             let written = write(&dir, &path, &mut part).await;
-            written.map_err(|error| file_error(Path::new(&file), &error))?;
+            let beginning = written.map_err(|error| file_error(Path::new(&file), &error))?;
+            if line_with_key(&beginning).is_some() {
+                let _ = tokio::fs::remove_dir_all(&dir).await;
+                key = Some(file);
+                continue;
+            }
             let upload = Upload::new(file, path);
             form.files.entry(name).or_default().push(upload);
         }
-        Ok(form)
+        key.map_or(Ok(form), |file| Err(refusal_of_key(folder, &file)))
     }
 
     /// The value of a field, or an empty text.
@@ -244,19 +252,34 @@ fn is_secret(field: &str) -> bool {
     field.contains("passphrase")
 }
 
+fn refusal_of_key(folder: &Folder, file: &str) -> Failure {
+    let keys = folder.keys();
+    let keys = keys.display();
+    Failure::Usage(format!(
+        "{file} is a secret key. Keys do not pass through the browser: if the desk needs this one, put it into \
+         {keys} yourself."
+    ))
+    .in_chinese(format!(
+        "{file} 是密钥。密钥不经过浏览器；如果需要使用它，请用文件管理器把它放到 {keys}。"
+    ))
+}
+
+/// Writes an uploaded file, and returns its beginning.
 async fn write(
     dir: &Path,
     path: &Path,
     part: &mut axum::extract::multipart::Field<'_>,
-) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+) -> Result<Vec<u8>, Box<dyn std::error::Error + Send + Sync>> {
     tokio::fs::create_dir(dir).await?;
     #[expect(clippy::disallowed_methods, reason = "only creates a new file")]
     let mut file = File::from_std(cairn_platform::private_file().open(path)?);
+    let mut beginning = Vec::new();
     while let Some(chunk) = part.chunk().await? {
+        beginning.extend(chunk.iter().take(SEARCHED_FOR_KEYS - beginning.len()));
         file.write_all(&chunk).await?;
     }
     file.flush().await?;
-    Ok(())
+    Ok(beginning)
 }
 
 /// The last part of a path, without characters that no file name has.

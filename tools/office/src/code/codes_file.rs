@@ -211,7 +211,8 @@ pub fn column_of_identities(list: &ListSource) -> Result<String, Failure> {
     if let [column] = found[..] {
         return Ok(column.clone());
     }
-    let all = table.header().join(", ");
+    let all = table.headings();
+    let all = all.map_err(|error| error.failure(&list.path))?;
     let unclear = format_args!("name the column with the identity numbers, one of: {all}");
     Err(file_error(&list.path, unclear).in_chinese(format!(
         "看不出证件号码在哪一列。请填写其中一列的名称：{all}"

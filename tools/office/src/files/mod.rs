@@ -6,7 +6,7 @@
 //!   do to values), `shape` (several values in one) and [`totals`] (rows that name nobody); [`holders`] (numbers
 //!   of identity documents).
 //! - Their errors: [`problems`] collects invalid lines, `identity_problem` describes invalid identities.
-//! - Other input: [`scanner`], `toml_file`.
+//! - Other input: [`scanner`], `toml_file`, `json_file`.
 //! - Output: [`private_file`], `csv_writer`, and `beside` (columns that match an output with a list).
 //!
 //! All text is decoded in `cairn_platform::text_file`.
@@ -17,6 +17,7 @@ pub mod encoding;
 pub mod entered;
 pub mod holders;
 pub(super) mod identity_problem;
+pub(super) mod json_file;
 pub mod private_file;
 pub mod problems;
 pub(super) mod reading;

@@ -11,8 +11,8 @@ use serde::{Deserialize, Deserializer};
 /// Reads a file.
 pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
     let name = path.display();
-    toml::from_str(&file::read_toml(path)?).map_err(|error| {
-        Failure::Failed(format!("{name}: {}", error.to_string().trim_end()))
+    file::text_file::parse_toml(&file::read_toml(path)?).map_err(|mistake| {
+        Failure::Failed(format!("{name}: {mistake}"))
             .in_chinese("这个文件的格式不对，或不是所需要的名片。请向对方重新索取。")
     })
 }
@@ -20,12 +20,6 @@ pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
 pub(crate) fn hex_bytes<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {
     let text = String::deserialize(from)?;
     bytes_of(&text).map_err(D::Error::custom)
-}
-
-pub(crate) fn hex_list<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Bytes>, D::Error> {
-    let texts = Vec::<String>::deserialize(from)?;
-    let all = texts.iter().map(|text| bytes_of(text));
-    all.collect::<Result<_, _>>().map_err(D::Error::custom)
 }
 
 fn bytes_of(text: &str) -> Result<Bytes, &'static str> {

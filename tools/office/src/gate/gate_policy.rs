@@ -9,20 +9,18 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::json::gate_policy::PolicyFile;
 use cairn_ledger::pass::gate::GatePolicy;
+use cairn_platform::text_file::{Mistake, parse_toml};
 use toml::value::Datetime;
 
 /// Reads the policy in the file `path`.
 pub fn read(path: &Path) -> Result<GatePolicy, Failure> {
     let name = path.display();
     let policy = parse(&file::read_toml(path)?);
-    policy.map_err(|error| {
-        let error = error.to_string();
-        Failure::Usage(format!("the policy {name}: {}", error.trim_end()))
-    })
+    policy.map_err(|mistake| Failure::Usage(format!("the policy {name}: {mistake}")))
 }
 
-fn parse(text: &str) -> Result<GatePolicy, toml::de::Error> {
-    toml::from_str::<PolicyFile<Datetime>>(text).map(GatePolicy::from)
+fn parse(text: &str) -> Result<GatePolicy, Mistake> {
+    parse_toml::<PolicyFile<Datetime>>(text).map(GatePolicy::from)
 }
 
 #[cfg(test)]

@@ -1,14 +1,17 @@
 //! `cairn kv put`: puts a value, or a list of values, under the author's names.
 
 use std::collections::BTreeSet;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
+use cairn_client::file::text_file::Flaw;
 use cairn_client::kv::{self, Basis, Call, Content, ListOptions, Outcome, Put, Row, Write};
 use cairn_client::session::Session;
 use cairn_client::{file, session};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::kv::{Headings, List, Previous};
+use cairn_office::lottery::receipt_file::ReceiptFile;
 use cairn_office::{key_file, scanner};
 use clap::ArgGroup;
 
@@ -175,7 +178,7 @@ impl Args {
         let value = match &self.file {
             Some(path) if path == Path::new("-") => scanner::read(path)
                 .map_err(|error| Failure::Failed(format!("standard input: {error}")))?,
-            Some(path) => file::read(path)?,
+            Some(path) => without_secret(path)?,
             None => self.value.clone().unwrap_or_default().into_bytes(),
         };
         let put = Put {
@@ -193,6 +196,19 @@ impl Args {
             left_out: Vec::new(),
             notes: Vec::from_iter(is_dash.then(|| hint.to_owned())),
         })
+    }
+}
+
+/// The content of a file, unless that is a key or an applicant's receipt. The operators of all nodes can read even
+/// a restricted value.
+fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
+    let (name, bytes) = (path.display(), file::read(path)?);
+    let refused = |what: &dyn Display| Failure::Failed(format!("{name}: {what}; nothing was put"));
+    Flaw::refuse_key(&bytes).map_err(|flaw| refused(&flaw))?;
+    // A pipe can be read only once.
+    match path.is_file() && ReceiptFile::read(path).is_ok() {
+        true => Err(refused(&"this is an applicant's receipt, which is secret")),
+        false => Ok(bytes),
     }
 }
 

@@ -11,7 +11,7 @@ use crate::scene::codes::GRANTERS;
 use crate::scene::live::Live;
 use crate::values::{assert_in_order, put, revoke};
 
-fn page_of(desk: &Desk, entry: &v1::SignedEntry) -> String {
+pub(super) fn page_of(desk: &Desk, entry: &v1::SignedEntry) -> String {
     let file = write_draft(entry);
     let address = desk.post_bytes("/", &[], &[("files", "a.draft", &file)]);
     text(&desk.settled(&address.unwrap()))

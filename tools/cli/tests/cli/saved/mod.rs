@@ -3,10 +3,12 @@
 //! - Writing them: this file, `sheet`, `xml`, `binary`.
 //! - Tests: `slow::walk` gives them to every command, `random` reads random sheets, `values` has lists with rows
 //!   that name nobody, and `limits` has large and damaged files.
+//! - Files with secrets: `secrets` has them, and `slow::secrets` gives them to every command.
 
 mod binary;
 mod limits;
 mod random;
+pub mod secrets;
 mod sheet;
 mod slow;
 mod values;

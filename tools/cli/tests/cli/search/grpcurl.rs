@@ -25,7 +25,7 @@ fn path(hashes: &[bytes::Bytes]) -> Vec<String> {
     hashes.iter().map(|hash| base64(hash)).collect()
 }
 
-fn checkpoint(checkpoint: &v1::Checkpoint) -> Value {
+pub fn checkpoint(checkpoint: &v1::Checkpoint) -> Value {
     let cosignatures = checkpoint.cosignatures.iter().map(|it| {
         json!({
             "publicKey": base64(&it.public_key),

@@ -1,7 +1,7 @@
 //! What auditors ask: `lists` of entries and authors, `reports`, and proofs as `grpcurl` prints them. `lies`
 //! has nodes that hide something, and `indexes` the searches that skip blocks.
 
-mod grpcurl;
+pub mod grpcurl;
 pub mod indexes;
 mod lies;
 mod lists;

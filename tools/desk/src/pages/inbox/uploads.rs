@@ -1,7 +1,5 @@
 //! Files from other offices: drafts, tags, cards and documents. Each is put where it belongs.
 
-use std::io::Read as _;
-use std::path::Path as FilePath;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
@@ -125,17 +123,6 @@ pub async fn confirmations(
 
 /// Puts a file where it belongs.
 async fn store_upload(desk: &Desk, file: &Upload) -> Result<Added, DeskError> {
-    if is_key(&file.path) {
-        let _ = std::fs::remove_file(&file.path);
-        let dir = desk.folder.keys();
-        let dir = dir.display();
-        return Err(DeskError::message(
-            format!("这是密钥。密钥不经过浏览器，请用文件管理器把它放到 {dir}。"),
-            format!(
-                "This is a key. Keys do not pass through the browser: put it into {dir} yourself."
-            ),
-        ));
-    }
     if let Some(tags) = tag_files::announced(&file.path) {
         lottery::receive_tags(desk, &tags, file)?;
         return Ok(Added::Tags(tags.lottery_id));
@@ -144,7 +131,7 @@ async fn store_upload(desk: &Desk, file: &Upload) -> Result<Added, DeskError> {
     let card = is_short
         .then(|| text_file::read_toml(&file.path).ok())
         .flatten();
-    if let Some(Ok(card)) = card.map(|text| toml::from_str::<CardFile>(&text))
+    if let Some(Ok(card)) = card.map(|text| text_file::parse_toml::<CardFile>(&text))
         && offices::receive_card(&desk.folder, file)?
     {
         return Ok(Added::Card(parse_id(&card.lottery_office.author)?));
@@ -173,14 +160,6 @@ async fn store_upload(desk: &Desk, file: &Upload) -> Result<Added, DeskError> {
     }
     let hash = documents::save(&desk.folder, file)?.hash;
     Ok(Added::Document(hash))
-}
-
-/// Whether the file holds a key.
-fn is_key(path: &FilePath) -> bool {
-    let mut prefix = Vec::new();
-    let read = own_file::open(path).and_then(|file| file.take(64).read_to_end(&mut prefix));
-    let prefix = String::from_utf8_lossy(&prefix);
-    read.is_ok() && prefix.starts_with("cairn-") && prefix.contains("-key-v")
 }
 
 /// A document that the office has, and the draft that refers to it.

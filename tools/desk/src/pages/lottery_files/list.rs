@@ -16,7 +16,7 @@ use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::register::differences;
 use cairn_office::lottery::state::Proven;
 use cairn_office::problems::MAX_SHOWN;
-use cairn_office::table::{ListSource, Reading, Table, TableError};
+use cairn_office::table::{ListSource, Reading, Table, TableError, may_be_secret};
 use cairn_office::totals::is_total;
 use cairn_platform::own_file;
 use cairn_proto::v1;
@@ -143,9 +143,11 @@ impl Preview {
     fn of(table: &Table) -> Result<Preview, TableError> {
         let mut first = StringRecord::new();
         table.body()?.next_row(&mut first)?;
+        // The file may have codes or links instead of applicants.
+        let shown = |cell| if may_be_secret(cell) { "…" } else { cell };
         Ok(Preview {
             columns: table.header().to_vec(),
-            example: first.iter().map(str::to_owned).collect(),
+            example: first.iter().map(shown).map(str::to_owned).collect(),
         })
     }
 }
@@ -206,8 +208,11 @@ impl List {
             ..List::default()
         };
         // Before the list is replaced, so that one that cannot be read changes nothing.
-        list.preview =
-            Preview::of(&table).map_err(|error| error.failure(Path::new(&upload.name)))?;
+        let failed = |error: TableError| error.failure(Path::new(&upload.name));
+        if list.identity.is_empty() {
+            table.headings().map_err(failed)?;
+        }
+        list.preview = Preview::of(&table).map_err(failed)?;
         drop(table);
         files.move_in(upload, LIST)?;
         files.remove(&[INNER, RETURNED, PROBLEMS, PREVIEW]);

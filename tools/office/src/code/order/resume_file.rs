@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use super::changes::Change;
 use super::outcome::Outcome;
-use crate::files::private_file;
+use crate::files::{json_file, private_file};
 
 /// Identifies the file format.
 const FORMAT: &str = "cairn-order-v1";
@@ -90,7 +90,7 @@ impl SignedOrder {
     }
 
     fn parse(text: &[u8]) -> Result<SignedOrder, String> {
-        let fields: Fields = serde_json::from_slice(text).map_err(|error| error.to_string())?;
+        let fields: Fields = json_file::parse(text)?;
         if fields.format != FORMAT {
             return Err(format!("its format is {}", fields.format));
         }

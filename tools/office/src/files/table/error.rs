@@ -4,6 +4,7 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_platform::text_file::Flaw;
 
 use crate::files::encoding::{Encoding, NoText};
 use crate::files::reading::ListSource;
@@ -62,7 +63,27 @@ pub enum TableError {
 #[error("line {0} is longer than 4 MiB; check that the file is a list, with one line for each row")]
 struct LongLine(usize);
 
+/// A message in both languages. The released enum cannot get further variants.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", .0.en)]
+struct WrongFile(Both);
+
 impl TableError {
+    /// The error for a file with a secret key.
+    pub(super) fn flawed(flaw: Flaw) -> TableError {
+        std::io::Error::other(WrongFile(Both::of(flaw.in_chinese(), flaw.to_string()))).into()
+    }
+
+    /// The error for a text that lacks a column, and whose lines must not be shown.
+    pub(super) fn no_list() -> TableError {
+        let told = Both::of(
+            "这不是名单，或者缺少所需的列；名单应有一行写明各列的名称，下面每行一条记录",
+            "this is not a list with the column that is needed; a list has a line that names the columns, \
+             and rows below it",
+        );
+        std::io::Error::other(WrongFile(told)).into()
+    }
+
     /// The error for a line with too many bytes.
     pub(super) fn too_long(line: usize) -> TableError {
         std::io::Error::new(std::io::ErrorKind::FileTooLarge, LongLine(line)).into()
@@ -88,7 +109,10 @@ impl TableError {
                     }
                 }
             }
-            TableError::Io(error) => format!("无法读取这个文件（{error}）"),
+            TableError::Io(error) => match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+                Some(WrongFile(told)) => told.zh.clone(),
+                None => format!("无法读取这个文件（{error}）"),
+            },
             TableError::NoText(NoText::WebPage) => {
                 "这个文件其实是网页；请用表格软件打开，把各列设为“文本”，再另存为“CSV UTF-8”"
                     .to_owned()

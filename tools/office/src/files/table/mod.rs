@@ -8,6 +8,7 @@
 //!
 //! - Sources: `text`, and `sheet` with `hidden`, which asks the questions.
 //! - For both: `header`, `rows`, `error`, and `doubts`, whose lines `confirming` lets people confirm.
+//! - For secret files that were named by mistake: `secrets`.
 //! - For comparisons with other programs: `cells`.
 
 mod cells;
@@ -17,6 +18,7 @@ mod error;
 mod header;
 mod hidden;
 mod rows;
+mod secrets;
 mod sheet;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
@@ -42,6 +44,8 @@ pub use self::cells::cells_as_json;
 pub use self::error::TableError;
 pub use self::hidden::{Asked, Question};
 pub use self::rows::Rows;
+#[doc(hidden)]
+pub use self::secrets::may_be_secret;
 #[doc(hidden)]
 pub use crate::files::reading::ListSource;
 pub use crate::files::reading::{Part, Reading};
@@ -327,7 +331,7 @@ impl Table {
                 } else {
                     ""
                 },
-                present: self.header().join(", "),
+                present: self.headings()?,
             },
         })
     }

@@ -3,6 +3,7 @@
 use std::io::{self, Read as _};
 use std::path::Path;
 
+use cairn_platform::text_file::Flaw;
 use csv::StringRecord;
 
 use super::error::TableError;
@@ -46,6 +47,7 @@ impl Text {
         {
             return Err(TableError::too_large());
         }
+        Flaw::refuse_key(&bytes).map_err(TableError::flawed)?;
         let (text, is_guessed) = decode(bytes, named)?;
         let first_line = text.trim_start_matches('\n').lines().next();
         let first_line = first_line.ok_or(TableError::Empty)?;

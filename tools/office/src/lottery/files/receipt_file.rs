@@ -22,7 +22,7 @@ use ed25519_dalek::SigningKey;
 use serde::{Deserialize, Serialize};
 
 use super::receipts::Receipt;
-use crate::files::private_file;
+use crate::files::{json_file, private_file};
 
 /// Identifies the file format.
 const FORMAT: &str = "cairn-receipt-v1";
@@ -95,7 +95,7 @@ impl ReceiptFile {
 
     fn parse(text: &[u8]) -> Result<ReceiptFile, String> {
         let text = text_file::decode(text).map_err(|flaw| flaw.to_string())?;
-        let fields: Fields = serde_json::from_str(&text).map_err(|error| error.to_string())?;
+        let fields: Fields = json_file::parse(text.as_bytes())?;
         if fields.format != FORMAT {
             return Err(format!("its format is {}", fields.format));
         }

@@ -5,6 +5,7 @@
 
 use cairn_client::json::lottery_rules::{self, RulesFile};
 use cairn_ledger::lottery::rules::RulesError::{Other, Range};
+use cairn_platform::text_file::{Mistake, parse_toml};
 use cairn_proto::schema::{Described as _, Field};
 use cairn_proto::v1;
 
@@ -13,7 +14,7 @@ use cairn_proto::v1;
 pub enum RulesError {
     /// The file is not valid TOML, or a key is unknown, missing or malformed.
     #[error("{0}")]
-    Toml(#[from] toml::de::Error),
+    Toml(#[from] Mistake),
     /// The ledger would not accept the rules.
     #[error(transparent)]
     Rules(#[from] lottery_rules::RulesError),
@@ -47,7 +48,7 @@ pub fn parse_with(
     text: &str,
     read_units: &mut dyn FnMut(&str) -> Result<Vec<String>, String>,
 ) -> Result<v1::LotteryOpen, RulesError> {
-    let mut file: RulesFile = toml::from_str(text)?;
+    let mut file: RulesFile = parse_toml(text)?;
     file.read_units(read_units)?;
     Ok(file.into_rules(beacons, edition)?)
 }

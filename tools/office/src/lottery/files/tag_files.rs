@@ -282,7 +282,7 @@ impl<'a> Reader<'a> {
     fn head(&mut self, format: &str, of: &Of) -> Result<usize, TagFileError> {
         self.next_line()?;
         let fields: Vec<&str> = self.text.split(',').collect();
-        let [is, chain, lottery, rows] = fields[..] else {
+        let [is @ (INNER | OUTER), chain, lottery, rows] = fields[..] else {
             return Err(self.malformed(format_args!("this is not a file in the format {format}")));
         };
         if is != format {

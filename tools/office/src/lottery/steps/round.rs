@@ -15,6 +15,7 @@ use cairn_ledger::lottery::beacon;
 use cairn_net::http;
 use serde::Deserialize;
 
+use crate::files::json_file;
 use crate::lottery::state::Proven;
 
 /// Timeout for one answer of a relay.
@@ -152,7 +153,7 @@ fn read_round(path: &Path) -> Result<Round, Failure> {
 }
 
 fn parse_round(text: &str) -> Result<Round, String> {
-    let file: RoundFile = serde_json::from_str(text)
+    let file: RoundFile = json_file::parse(text.as_bytes())
         .map_err(|e| format!("expected {{\"round\": N, \"signature\": \"HEX\"}}: {e}"))?;
     let mut signature = [0; 48];
     hex::decode_to_slice(&file.signature, &mut signature)

@@ -1,5 +1,5 @@
 //! Every form that takes a file gets it as people save it: in each encoding and, if it is a list, as each kind of
-//! workbook.
+//! workbook. It also gets each kind of secret file, and must show no secret.
 
 use std::fs;
 use std::path::Path;
@@ -12,9 +12,9 @@ use cairn_proto::v1::{ChoiceResult, CodeStatus};
 use crate::desk::html::forms;
 use crate::desk::lotteries::{self, FLATS, borrowed, choose, flats, rules_form, undrawn};
 use crate::desk::{Desk, facts};
-use crate::fake::Ledger;
 use crate::fake::genesis::{REGION, REGISTRAR};
-use crate::saved::{texts, workbooks};
+use crate::fake::{Ledger, dead_url};
+use crate::saved::{secrets, texts, workbooks};
 use crate::scene::codes::{DAY, code, issue};
 use crate::scene::live::Live;
 use crate::scene::lottery::Lottery;
@@ -97,8 +97,22 @@ impl<'a> Upload<'a> {
         self.desk.post_bytes(self.action, self.fields, &files)
     }
 
+    /// Sends each kind of secret file, and searches the page that refuses it or to which it leads.
+    fn secrets(&self) {
+        for secret in secrets::all(&dead_url()) {
+            let (sent, kind) = (self.send("input", &secret.content), &secret.kind);
+            let page = sent.map_or_else(|page| page, |address| self.desk.settled(&address));
+            assert!(!secret.is_in(&page), "{}, {kind}: {page}", self.action);
+            if secret.is_key {
+                shows(&page, "input is a secret key", kind);
+            }
+        }
+    }
+
     /// Sends a text in each encoding. `check` gets the name of that, and the address to which the form leads.
     fn texts(&self, name: &str, text: &str, check: impl Fn(&str, &str)) {
+        // The same form then takes the right file, so it has got as far as the secret ones.
+        self.secrets();
         for (how, bytes, must_be_read) in texts(text) {
             match self.send(name, &bytes) {
                 Ok(address) => check(how, &address),
@@ -110,6 +124,7 @@ impl<'a> Upload<'a> {
     /// Sends a list in each encoding and as each workbook, and leaves out whatever that hides. Then confirms
     /// a line that is too wide.
     fn lists(&self, csv: &str, check: impl Fn(&str, &str)) {
+        self.secrets();
         for (how, bytes, _) in texts(csv) {
             let sent = self.send("list.csv", &bytes);
             check(how, &sent.unwrap_or_else(|page| panic!("{how}: {page}")));
@@ -194,6 +209,24 @@ fn the_list_of_applicants_is_registered_and_compared() {
         others: &[("receipts", "receipts.csv", &receipts)],
         ..Upload::at(&desk, &action, "list")
     };
+    for secret in secrets::all(&dead_url()) {
+        let files = [
+            ("list", "list.csv", LIST.as_bytes()),
+            ("receipts", "input", &secret.content),
+        ];
+        let page = desk.post_bytes(&action, &[], &files);
+        let page = page.map_or_else(|page| page, |_| step("compare"));
+        assert!(!secret.is_in(&page), "{}: {page}", secret.kind);
+        shows(
+            &page,
+            if secret.is_key {
+                "is a secret key"
+            } else {
+                "receipts"
+            },
+            &secret.kind,
+        );
+    }
     compared.lists(LIST, |how, _| {
         shows(&step("compare"), "Every row agrees", how);
     });
@@ -428,6 +461,36 @@ fn the_card_of_a_new_member() {
     members.texts("member.card", &card, |how, draft| {
         shows(&desk.get(draft), "新单位", how);
     });
+}
+
+#[test]
+fn a_genesis_and_a_document() {
+    let (lottery, order) = flats();
+    let (page, live) = (format!("/lottery/{}", lottery.id), Live::of(lottery.ledger));
+    let desk = Desk::of(&live, "en", &["notary"]);
+    let genesis = Upload::at(&desk, "/settings", "genesis");
+    genesis.secrets();
+    shows(
+        &genesis.send("a", b"a").unwrap_err(),
+        "no genesis file",
+        "reached",
+    );
+
+    // All documents are kept by one function, which only hashes them.
+    let (action, choices) = (
+        format!("{page}/choose"),
+        format!("编号,房号\n{},1-101\n", order[0] + 1),
+    );
+    let document = Upload {
+        others: &[("choices", "choices.csv", choices.as_bytes())],
+        ..Upload::at(&desk, &action, "document")
+    };
+    document.secrets();
+    let kept = |folder: &str| fs::read_dir(live.path(folder)).unwrap().count();
+    let others = secrets::all(&dead_url())
+        .into_iter()
+        .filter(|it| !it.is_key);
+    assert_eq!(kept("desk/documents"), others.count());
 }
 
 #[test]

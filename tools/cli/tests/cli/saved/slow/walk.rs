@@ -22,7 +22,7 @@ use crate::scene::lottery::office::receipts;
 use crate::scene::lottery::{Lottery, ROWS, identity};
 
 /// The commands and flags of one kind in `flags.txt` whose commands begin with one of these words.
-fn listed(kind: &str, beginnings: &[&str]) -> BTreeSet<String> {
+pub fn listed(kind: &str, beginnings: &[&str]) -> BTreeSet<String> {
     let lines = include_str!("../flags.txt").lines();
     let flags = lines
         .filter_map(|line| line.strip_prefix(kind))
@@ -248,7 +248,7 @@ impl Walk {
     }
 }
 
-fn applicants(people: u8) -> String {
+pub fn applicants(people: u8) -> String {
     let line = |n| format!("甲{n},{},{}\n", identity(n), n + 1);
     format!(
         "姓名,id,tickets\n{}",

@@ -110,7 +110,8 @@ fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
     if table.has(typed) {
         return Ok(typed.to_owned());
     }
-    let all = table.header().join(", ");
+    let all = table.headings();
+    let all = all.map_err(|error| error.failure(Path::new(&people.name)))?;
     Err(DeskError::message(
         format!("名单里没有“{typed}”这一列。请填写其中一列的名称：{all}"),
         format!("The list has no column \"{typed}\". Enter one of these: {all}"),

@@ -1,0 +1,45 @@
+//! Keeps the content of a secret file, which somebody has named in place of a list, out of messages.
+//!
+//! Keys are recognised, and refused. A passphrase or a token looks like any heading, so headings are shown only if
+//! the file reads like a list.
+
+use super::{Source, Table, TableError};
+
+/// No heading has a word as long as this. Seeds, codes and links have.
+const LONG_WORD: usize = 40;
+
+/// Whether a text has a long word with digits, as a seed, a health code or a link has.
+#[doc(hidden)]
+pub fn may_be_secret(text: &str) -> bool {
+    let mut words = text.split(|c: char| !c.is_ascii_graphic());
+    words.any(|word| word.len() >= LONG_WORD && word.contains(|c: char| c.is_ascii_digit()))
+}
+
+/// The name, if a field begins like a setting: `NAME = VALUE`.
+fn setting(field: &str) -> Option<&str> {
+    let (name, _) = field.split_once('=')?;
+    let is_of_name = |c: char| c.is_alphanumeric() || " ._-/\\:".contains(c);
+    (!name.is_empty() && name.chars().all(is_of_name)).then_some(name)
+}
+
+impl Table {
+    /// The names of the columns, for a message. Fails for a text without rows, and for one that reads like
+    /// passphrases or credentials. Call it only when a column is missing: a valid list may look like that, too.
+    #[doc(hidden)]
+    pub fn headings(&self) -> Result<String, TableError> {
+        if let Source::Text(_) = self.source {
+            let rows = self.first_rows()?;
+            let firsts = rows.iter().filter_map(|row| row.fields.first());
+            let mut settings = firsts.filter_map(|field| setting(field));
+            let first = self.header().first().map_or("", String::as_str);
+            if rows.len() == 1
+                || settings.any(|name| name.to_lowercase().contains("key"))
+                || setting(first).is_some()
+                || may_be_secret(first)
+            {
+                return Err(TableError::no_list());
+            }
+        }
+        Ok(self.header().join(", "))
+    }
+}
