@@ -9,6 +9,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::code::granters::{Granters, follow_members};
 use cairn_ledger::code::rules::counted_status;
 use cairn_ledger::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, REGION_RULE_NAMESPACE,
@@ -89,6 +90,12 @@ pub struct CodeView {
     /// The role that decides appeals, such as "health"; empty if the ledger takes none.
     #[wasm_bindgen(readonly, js_name = appealsRole)]
     pub appeals_role: String,
+    /// The names of the granters, who set the rules of regions.
+    #[wasm_bindgen(readonly)]
+    pub granters: Vec<String>,
+    /// How many of them have to sign.
+    #[wasm_bindgen(readonly, js_name = grantersRequired)]
+    pub granters_required: u32,
     /// The newest appeal against the order: "none", "open", "granted" or "rejected"; empty if that
     /// is not known.
     #[wasm_bindgen(readonly)]
@@ -302,7 +309,10 @@ impl HeldCode {
             SetBy::Order(_) if appeal == "granted" => ("appeal", state.valid_from_ms),
             SetBy::Order(_) => ("order", state.valid_from_ms),
         };
+        let (granters, granters_required) = self.granters(edition).unwrap_or_default();
         Some(CodeView {
+            granters,
+            granters_required,
             status: facts.status.key().to_owned(),
             is_restricted: is_restricted(&facts),
             region: escape(&state.region),
@@ -360,6 +370,15 @@ impl HeldCode {
             keys.push(key);
             keys.extend(appeal.map(|id| (APPEAL_NAMESPACE, id)));
         }
+        // A holder who cannot appeal is told the granters. The role of an office says whether it is one.
+        let rule: Option<v1::RegionRuleState> = self.message(&rule_key(state));
+        let rule = rule.and_then(|state| state.rule).unwrap_or_default();
+        if !is_green(&facts) && rule.appeals_role == 0 && follow_members(&self.chain.genesis) {
+            let members = self.members().into_iter().flat_map(|set| &set.members);
+            let offices = members.map(|member| member.office_key.clone());
+            let later = offices.filter(|id| !id.is_empty() && self.first_author(id).is_none());
+            keys.extend(later.map(|id| (signers::NAMESPACE, id)));
+        }
         keys
     }
 
@@ -394,9 +413,40 @@ impl HeldCode {
     }
 
     fn name(&self, order: &v1::OrderState) -> Option<String> {
-        let later = || self.message(&(signers::NAMESPACE, order.authority.clone()));
-        let author = self.first_author(&order.authority).or_else(later)?;
-        Some(escape(&author.name))
+        Some(escape(&self.author(&order.authority)?.name))
+    }
+
+    /// The members that have certified the code's proof, which has all changes up to them.
+    fn members(&self) -> Option<&v1::MemberSet> {
+        let proof = self.proof(&self.code())?;
+        let Some(before) = proof.value.checkpoint.header().epoch.checked_sub(1) else {
+            return Some(&self.chain.members);
+        };
+        let change = proof.receipt.epoch_changes.get(before as usize)?;
+        change.next_members.as_ref()
+    }
+
+    /// The names of the granters as of the code's proof, and how many have to sign.
+    fn granters(&self, edition: u32) -> Option<(Vec<String>, u32)> {
+        let set = self.members()?;
+        let office = |it: &v1::Member| Some((it.office_key.clone(), self.author(&it.office_key)?));
+        let offices = set.members.iter().filter_map(office).collect();
+        let Granters { ids, required } = Granters::of(&self.chain.genesis, edition, set, &offices);
+        let name = |id: &Bytes| {
+            let member = set.members.iter().find(|member| member.office_key == id);
+            let name = member.map(|member| member.institution.clone());
+            escape(
+                &name
+                    .or_else(|| Some(self.author(id)?.name))
+                    .unwrap_or_default(),
+            )
+        };
+        Some((ids.iter().map(name).collect(), required))
+    }
+
+    fn author(&self, id: &Bytes) -> Option<v1::Author> {
+        let later = || self.message(&(signers::NAMESPACE, id.clone()));
+        self.first_author(id).or_else(later)
     }
 
     fn first_author(&self, id: &Bytes) -> Option<v1::Author> {

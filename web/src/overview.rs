@@ -31,12 +31,6 @@ pub struct Overview {
     /// The edition of the rules at the newest verified checkpoint.
     #[wasm_bindgen(readonly)]
     pub edition: Option<u32>,
-    /// The names of the authors that grant mandates and set the rules of regions.
-    #[wasm_bindgen(readonly)]
-    pub granters: Vec<String>,
-    /// How many of them have to sign.
-    #[wasm_bindgen(readonly, js_name = grantersRequired)]
-    pub granters_required: u32,
 }
 
 /// An author that the genesis names.
@@ -72,20 +66,12 @@ impl Ledger {
         let members = self.pinned.epochs().newest();
         let policy = members.policy.unwrap_or_default();
         let role = |member: &v1::Member| role_key(member.role());
-        let mandates = self
-            .chain
-            .genesis
-            .mandate_policy
-            .clone()
-            .unwrap_or_default();
         Overview {
             name: escape(&self.chain.genesis.name),
             created_at_ms: self.chain.genesis.created_at_ms as f64,
             roles: members.members.iter().map(role).collect(),
             threshold: policy.threshold,
             min_roles: policy.min_roles,
-            granters: mandates.granters.iter().map(|id| self.name(id)).collect(),
-            granters_required: mandates.required,
             changes: members.epoch as f64,
             edition: self.newest().map(|newest| newest.header().rules_version),
         }

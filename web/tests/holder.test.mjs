@@ -45,13 +45,13 @@ const key = (name) => join(net.folder, "keys", `${name}.key`);
 async function setRule(fields) {
   const [form, draft] = [net.write("rule.toml", `entry = "region-rule"\nregion = "${REGION}"\n${fields}`), join(net.data, `rule-${fields.length}.draft`)];
   await net.lines("entry", "draft", form, "--key", key("author-1"), "--out", draft, "--yes");
-  await net.lines("entry", "sign", draft, "--key", key("author-2"), "--yes");
+  for (const office of [2, 3]) await net.lines("entry", "sign", draft, "--key", key(`author-${office}`), "--yes");
   await net.lines("entry", "submit", draft);
 }
 
 before(async () => {
   net = new Testnet();
-  await net.up("--chinese", "--replicas", "1");
+  await net.up("--chinese", "--replicas", "1", "--granters", "3");
   replica = net.address(101, "grpc");
   const station = (await net.cairn("key", "show", key("station"))).public_key;
   // The region's day begins twelve hours from now, so that no test sees it change.
@@ -457,7 +457,7 @@ test("a holder reads who rejected an appeal, and who has to act where there are 
 
   await setRule("");
   await renew(page, '[data-appeal="impossible"]');
-  assert.match(await text(page, ".restriction"), /湖滨区现在不能受理申诉。须由.*公证处.*中的 2 家签署地区规则/);
+  assert.match(await text(page, ".restriction"), /湖滨区现在不能受理申诉。须由.*公证处.*中的 3 家签署地区规则/);
   await isUsable(page, "holder-no-appeals");
 });
 
@@ -576,4 +576,21 @@ test("a node with old answers does not keep a gate from renewing its trust file"
     await until(`the gate has renewed its trust file despite ${name}`, async () => (await end()) !== before);
   }
   assert.deepEqual(gate.errors, []);
+});
+
+test("a holder who cannot appeal reads the present granters, and not those of the genesis", async () => {
+  const { members } = await net.cairn("member", "show");
+  const { public_key } = await net.cairn("key", "new", "--purpose", "author", "--out", key("later-office"));
+  const plan = net.write("office.toml", `[policy]\nthreshold = 4\n[[rotate]]\nraft_id = 4\noffice_key = "${public_key}"`);
+  const draft = join(net.data, "office.draft");
+  await net.lines("member", "propose", "--plan", plan, "--key", key("author-1"), "--out", draft);
+  for (const office of [2, 3, 4]) await net.lines("entry", "sign", draft, "--key", key(`author-${office}`), "--yes");
+  await net.lines("entry", "submit", draft);
+  await net.cairn("evidence", "record", "--key", key("later-office"), "--file", net.write("office.txt", "新机构"));
+
+  const page = await open(await phone("zh-CN"), holders[2].link);
+  await shows(page, "red");
+  await renew(page, '[data-appeal="impossible"]');
+  const [, named] = (await text(page, ".restriction")).match(/须由(.*)中的 4 家签署地区规则/);
+  for (const { institution } of members) assert.equal(named.split(institution).length, 2, `${institution} in ${named}`);
 });

@@ -104,7 +104,7 @@ async fn grant(scene: &Scene, status: &str, more: &str) -> anyhow::Result<()> {
         "entry = \"mandate-grant\"\nauthority = \"{authority}\"\nregion = \"{REGION}\"\n\
          reasons = [\"{reason}\"]\nstatuses = [\"{status}\"]\n{more}\n"
     );
-    scene.granted("mandate", &form).await.map(drop)
+    scene.decide("mandate", &form).await.map(drop)
 }
 
 /// Records an order of the second authority for one code and its sequence. Returns the draft of its chunk.

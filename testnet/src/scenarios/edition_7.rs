@@ -69,7 +69,7 @@ pub async fn after(scene: &mut Scene, cluster: &Cluster, left: Left) -> anyhow::
     let (command, draft) = erase(scene).await?;
     scene.cairn.run(command).await?;
     let erasure = scene
-        .sign_and_submit(&draft, &scene.plan.nodes[1..2])
+        .sign_and_submit(&draft, &scene.plan.nodes[1..])
         .await?;
     for id in &left.documents {
         let shown = scene.cairn.run(args!["entry", "get", id]).await?;

@@ -11,10 +11,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::policy;
+use serde_json::Value;
 
-use super::{edition_6, edition_7};
+use super::{edition_6, edition_7, edition_9};
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
+use crate::harness::genesis::Overrides;
 use crate::harness::layout::Layout;
 use crate::harness::process;
 use crate::scene::{REJECTED, Scene};
@@ -61,8 +64,17 @@ impl Older {
     }
 
     /// The edition that the ledger begins with. The way back matters most for the older program's newest one.
-    pub fn first_edition(&self) -> u32 {
+    fn first_edition(&self) -> u32 {
         self.way_back.unwrap_or(1)
+    }
+
+    /// The genesis of so many members. Its granters are those of `--office-granters`, which edition 9 changes.
+    pub fn genesis(&self, members: usize) -> Overrides<'static> {
+        Overrides {
+            rules_version: Some(self.first_edition()),
+            granters: Some(policy::default_threshold(members)),
+            ..Overrides::default()
+        }
     }
 
     /// Call it before the nodes start.
@@ -226,9 +238,7 @@ async fn change_editions(
     let (began, ids) = (Instant::now(), cluster.ids());
     let rules = scene.cairn.run(args!["rules", "show"]).await?;
     Field(&rules, "rules_version").is(first)?;
-    if first == NEWEST_RULES {
-        return Ok(());
-    }
+    check_format(scene, &ids, first)?;
     for version in first + 1..=NEWEST_RULES {
         let under_way = match version == edition_6::EDITION {
             true => Some(edition_6::before(scene).await?),
@@ -238,7 +248,11 @@ async fn change_editions(
             true => Some(edition_7::before(scene).await?),
             false => None,
         };
-        agree_on_the_next(scene, &ids).await?;
+        let offices = match version == edition_9::EDITION {
+            true => Some(edition_9::before(scene).await?),
+            false => None,
+        };
+        let review = agree_on_the_next(scene, &ids).await?;
         if version == 2 {
             record(scene, document, BIDI_TITLE, 0).await?;
         }
@@ -250,34 +264,43 @@ async fn change_editions(
         if let Some(left) = left {
             edition_7::after(scene, cluster, left).await?;
         }
-        for &id in ids.iter().filter(|_| version <= THEIR_FORMAT.0) {
-            let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
-            ensure!(
-                format == THEIR_FORMAT.1,
-                "node {id} has the format {format} under edition {version}, so it cannot go back"
-            );
+        if let Some(offices) = offices {
+            edition_9::after(scene, offices, &review).await?;
         }
+        check_format(scene, &ids, version)?;
     }
     let what = format!("one edition after the other, from {first} to {NEWEST_RULES}");
     scene.steps.done_since("newest rules", what, began);
     Ok(())
 }
 
-/// All offices sign the change to the next version of the rules.
-async fn agree_on_the_next(scene: &Scene, ids: &[u64]) -> anyhow::Result<()> {
+/// Fails if a node could not go back to a release that knows this edition.
+fn check_format(scene: &Scene, ids: &[u64], edition: u32) -> anyhow::Result<()> {
+    for &id in ids.iter().filter(|_| edition <= THEIR_FORMAT.0) {
+        let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
+        ensure!(
+            format == THEIR_FORMAT.1,
+            "node {id} has the format {format} under edition {edition}, so it cannot go back"
+        );
+    }
+    Ok(())
+}
+
+/// All offices sign the change to the next version of the rules. Returns its review.
+async fn agree_on_the_next(scene: &Scene, ids: &[u64]) -> anyhow::Result<Value> {
     let rules = scene.cairn.run(args!["rules", "show"]).await?;
     let from = Field(&rules, "height").number()? + AHEAD;
     let draft = scene.layout.root().join(format!("rules-{from}.draft"));
     let office = |id: u64| scene.layout.author_key(id);
     let mut propose = args!["rules", "propose", "--from-height", from.to_string()];
     propose.extend(args!["--key", office(ids[0]), "--out", draft]);
-    scene.cairn.run(propose).await?;
+    let review = scene.cairn.run(propose).await?;
     for &id in &ids[1..] {
         let sign = args!["entry", "sign", draft, "--key", office(id), "--yes"];
         scene.cairn.run(sign).await?;
     }
     scene.cairn.run(args!["entry", "submit", draft]).await?;
-    Ok(())
+    Ok(review)
 }
 
 /// Records documents until the ledger goes by this version of the rules.

@@ -2,9 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::read_genesis;
 use cairn_ledger::epochs::{self, RestartBase};
 use cairn_ledger::policy;
 use cairn_monitor::Dropped;
+use cairn_office::granters::review::may_concern;
 use cairn_office::members::restart_review;
 use cairn_proto::v1;
 use serde::Serialize;
@@ -12,6 +14,7 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{count, entries, ledger_time, line, many};
+use crate::review::Granters;
 
 /// The flag that names a monitor's copy.
 #[derive(Debug, Default, clap::Args)]
@@ -25,6 +28,7 @@ pub struct MonitorCopy {
 #[derive(Debug, Clone)]
 pub struct Review {
     pub restart: v1::MembershipRestart,
+    pub granters: Granters,
     base: Option<RestartBase>,
     nodes: Vec<NodeView>,
     copy: Option<Dropped>,
@@ -69,15 +73,27 @@ impl Review {
         let read = |path| cairn_monitor::dropped_by(path, &pinned_chain_id(global)?, &restart);
         let copy = copy.copy.as_deref().map(read).transpose()?;
         let (mut base, mut nodes) = (restart_review::attached_base(&restart, path), Vec::new());
+        let chain = global.genesis.as_deref().map(read_genesis).transpose()?;
+        let mut granters = match may_concern(chain.as_ref().map(|it| &it.genesis), entry) {
+            true => {
+                Granters::unknown("name a node that ends with the block behind which it goes on")
+            }
+            false => Granters::default(),
+        };
         if asks_nodes {
-            for (node, answer) in restart_review::ask_nodes(&global.settings()?, &restart).await {
+            for (node, answer) in
+                restart_review::ask_nodes(&global.settings()?, entry, &restart).await
+            {
                 let left_behind = answer.as_ref().ok().map(|it| it.dropped);
                 nodes.push(NodeView { node, left_behind });
-                base = base.or(answer.ok().and_then(|it| it.base));
+                let Ok(answer) = answer else { continue };
+                base = base.or(answer.base);
+                granters = answer.granters.map_or(granters, Granters::of);
             }
         }
         Ok(Some(Review {
             restart,
+            granters,
             base,
             nodes,
             copy,

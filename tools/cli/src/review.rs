@@ -1,7 +1,8 @@
-//! Shows what a draft changes about the members, wherever people read or sign it.
+//! Shows what a draft changes about the members and the granters, wherever people read or sign it.
 
 use std::fmt::Display;
 
+use cairn_office::granters;
 use cairn_office::language::Both;
 use cairn_office::members::review::Review;
 use serde::Serialize;
@@ -23,6 +24,43 @@ impl OldKeys {
 
     pub fn table(&self) -> impl Iterator<Item = (String, String)> {
         self.old_keys.iter().map(|note| line("old key", note))
+    }
+}
+
+/// What an entry means for the granters, as it is printed.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Granters {
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    granters: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    granters_warning: Option<String>,
+}
+
+impl Granters {
+    pub fn of(review: granters::review::Review) -> Granters {
+        Granters {
+            granters: review.changes.into_iter().map(|it| it.en).collect(),
+            granters_warning: review.warning.map(|it| it.en),
+        }
+    }
+
+    /// For a draft that could not be compared with the present granters.
+    pub fn unknown(next_step: &str) -> Granters {
+        Granters {
+            granters: Vec::new(),
+            granters_warning: Some(format!(
+                "it is unknown what this means for the granters: {next_step}"
+            )),
+        }
+    }
+
+    pub fn table(&self) -> impl Iterator<Item = (String, String)> {
+        let changes = (!self.granters.is_empty()).then(|| self.granters.join("\n"));
+        let changes = changes.map(|changes| line("granters", changes));
+        let warning = self.granters_warning.as_ref();
+        changes
+            .into_iter()
+            .chain(warning.map(|it| line("warning", it)))
     }
 }
 
@@ -69,6 +107,11 @@ pub struct ReviewView {
     changes: Option<Vec<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<String>,
+    /// Unlike the warning, it does not make the leader refuse the change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    risk: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    newcomers: Vec<String>,
 }
 
 impl ReviewView {
@@ -77,6 +120,8 @@ impl ReviewView {
         ReviewView {
             changes: Some(changes.collect()),
             warning: review.warning.as_ref().map(|warning| warning.en.clone()),
+            risk: review.risk.as_ref().map(|risk| risk.en.clone()),
+            newcomers: review.calls.iter().map(|call| call.en.clone()).collect(),
         }
     }
 
@@ -87,6 +132,8 @@ impl ReviewView {
             warning: Some(format!(
                 "it is unknown what this changes about the members: {cause}"
             )),
+            risk: None,
+            newcomers: Vec::new(),
         }
     }
 
@@ -99,7 +146,9 @@ impl ReviewView {
             .changes
             .iter()
             .map(|changes| line("changes", changes.join("\n")));
-        let warning = self.warning.iter().map(|warning| line("warning", warning));
-        changes.chain(warning).collect()
+        let newcomers = self.newcomers.iter().map(|call| line("newcomer", call));
+        let warnings = self.warning.iter().chain(&self.risk);
+        let warnings = warnings.map(|warning| line("warning", warning));
+        changes.chain(newcomers).chain(warnings).collect()
     }
 }

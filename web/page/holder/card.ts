@@ -81,7 +81,7 @@ export class Card {
     this.draw(hasPass ? `${certificate.hash} ${certificate.asOfMs} ${this.withSalt.checked}` : "");
     this.below.show(
       view.status === "expired" && expired(view, renewal.offices),
-      view.isRestricted && restriction(view, isRunning, this.session.ledger.overview, renewal.offices),
+      view.isRestricted && restriction(view, isRunning, renewal.offices),
       released(view),
     );
     this.proof.show(cautions(this.session), signed(certificate));

@@ -1,6 +1,6 @@
 // Why a code is yellow or red, how its holder is released, and whom to ask; and what has made it green again.
 
-import type { CodeRelease, CodeView, Order, Overview } from "../../generated/cairn.js";
+import type { CodeRelease, CodeView, Order } from "../../generated/cairn.js";
 import { officeLink, officeLinks } from "../authors.js";
 import { type Child, h } from "../dom.js";
 import { busy, notice, terms } from "../parts.js";
@@ -12,7 +12,7 @@ import type { Offices } from "./offices.js";
 const TELEPHONE = /(\+?\d(?:[ -]?\d){4,})/;
 
 /** `isLoading`: what is missing may still come. */
-export function restriction(view: CodeView, isLoading: boolean, ledger: Overview, offices: Offices): Child {
+export function restriction(view: CodeView, isLoading: boolean, offices: Offices): Child {
   const { order } = view;
   const missing = () =>
     isLoading ? busy() : notice("unknown", h("p", null, t("这部分还不知道。请联网后更新。", "This is not known yet. Renew with a connection.")));
@@ -22,7 +22,7 @@ export function restriction(view: CodeView, isLoading: boolean, ledger: Overview
     h("section", null, h("h2", null, t("为什么？", "Why?")), order ? reasons(view, order) : missing()),
     h("section", null, h("h2", null, t("怎样解除？", "How am I released?")), release(view), !view.knowsRule && missing()),
     order &&
-      h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view, offices), howToAppeal(view, ledger)),
+      h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view, offices), howToAppeal(view)),
   );
 }
 
@@ -139,7 +139,7 @@ function appeal({ appeal, appealNumber: number, decisionLeaf = 0 }: CodeView, { 
 }
 
 /** What a holder does to appeal, also after a rejection; or who has to make that possible first. */
-function howToAppeal({ appeal, appealsRole, knowsRule, region }: CodeView, { granters, grantersRequired }: Overview): Child {
+function howToAppeal({ appeal, appealsRole, knowsRule, region, granters, grantersRequired }: CodeView): Child {
   if (!knowsRule || appeal === "granted") return null;
   if (appealsRole === "") {
     const who = listed(granters);

@@ -2,6 +2,7 @@
 
 mod docs;
 mod features;
+mod granters;
 mod layers;
 mod layout;
 mod references;

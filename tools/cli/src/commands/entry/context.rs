@@ -1,5 +1,5 @@
 //! What a draft does not say itself: the names behind its ids, warnings about a lottery's rules, what it
-//! changes about the members, and what it erases.
+//! changes about the members and the granters, and what it erases.
 //!
 //! The genesis names only the first authors. A node proves the names of later ones, and is asked only if
 //! the user named one, because drafts are also read and signed without a network.
@@ -13,6 +13,7 @@ use cairn_client::submit::entry_id;
 use cairn_client::{drafts, system};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
+use cairn_office::granters::review as granters;
 use cairn_office::language::Both;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{open, told};
@@ -24,7 +25,7 @@ use crate::exit::Failure;
 use crate::global::{DEFAULT_NODE, Global};
 use crate::output;
 use crate::restart::{MonitorCopy, Review};
-use crate::review::{OldKeys, ReviewView};
+use crate::review::{Granters, OldKeys, ReviewView};
 
 /// How long a command that needs no node waits for one.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -44,6 +45,8 @@ pub struct Context {
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.
     pub old_keys: OldKeys,
+    /// Who gains and loses the right to grant, and whether enough granters remain.
+    pub granters: Granters,
     /// What it drops, if it is a restart in a file.
     pub restart: Option<Review>,
 }
@@ -70,6 +73,7 @@ impl Context {
             review,
             restart: None,
             old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
+            granters: Granters::of(granters::of_draft(session, entry).await?),
             names: entries::names(session, entry).await?,
             unnamed: "no registered author",
             warnings,
@@ -84,15 +88,23 @@ impl Context {
         copy: &MonitorCopy,
     ) -> Result<Context, Failure> {
         let restart = Review::of(global, entry, path, copy, names_node(global)).await?;
+        let context = Context::available(global, entry).await?;
         Ok(Context {
+            granters: (restart.as_ref()).map_or(context.granters, |it| it.granters.clone()),
             restart,
-            ..Context::available(global, entry).await?
+            ..context
         })
     }
 
     /// The context that the genesis gives, and a node, if one is named and can add to it.
     async fn available(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
         let chain = global.genesis.as_deref().map(read_genesis).transpose()?;
+        // Drafts about members and restarts have reviews of their own, which ask a node.
+        let concerns_granters =
+            matches!(
+                drafts::envelope(entry)?.kind(),
+                EntryKind::AuthorRevoke | EntryKind::RulesChange
+            ) && granters::may_concern(chain.as_ref().map(|it| &it.genesis), entry);
         let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
         let erasure = erasure::of_draft(entry);
         let mut offline = Context {
@@ -101,6 +113,12 @@ impl Context {
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
             warnings: Vec::from_iter(for_approver(entry)),
             old_keys: OldKeys::default(),
+            granters: match concerns_granters {
+                true => {
+                    Granters::unknown("no node was asked; before you sign, run cairn entry check")
+                }
+                false => Granters::default(),
+            },
             restart: None,
             review: review::is_about_members(entry).then(|| {
                 ReviewView::unknown("no node was asked; before you sign, run cairn member diff")
@@ -111,6 +129,7 @@ impl Context {
         let mut all = signers.chain(mentioned.iter().map(|(_, id)| id));
         let is_lottery = opens_lottery(entry)?;
         let needs_node = is_lottery
+            || concerns_granters
             || erasure.is_some()
             || offline.review.is_some()
             || matches!(

@@ -27,7 +27,7 @@ use crate::exit::Failure;
 use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
 use crate::restart::{MonitorCopy, RestartView, Review};
-use crate::review::{Gates, Losses, OldKeys, ReviewView};
+use crate::review::{Gates, Granters, Losses, OldKeys, ReviewView};
 
 /// `cairn entry new`
 #[derive(Debug, Args)]
@@ -117,6 +117,8 @@ struct DraftView {
     #[serde(flatten)]
     old_keys: OldKeys,
     #[serde(flatten)]
+    granters: Granters,
+    #[serde(flatten)]
     losses: Losses,
     #[serde(flatten)]
     gates: Gates,
@@ -188,6 +190,7 @@ impl DraftView {
             awaits: None,
             review: context.review.clone(),
             old_keys: context.old_keys.clone(),
+            granters: context.granters.clone(),
             losses: Losses::of(losses::of_draft(entry)),
             gates: Gates::of(gate_needs::of_draft(entry)),
             restart: context.restart.as_ref().map(|it| it.view(entry)),
@@ -223,6 +226,7 @@ impl DraftView {
         lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(self.erases.iter().map(|note| line("erases", note)));
         lines.extend(self.old_keys.table());
+        lines.extend(self.granters.table());
         lines.extend(self.losses.line());
         lines.extend(self.gates.line());
         lines.extend(self.restart.iter().flat_map(RestartView::table));

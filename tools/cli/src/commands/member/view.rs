@@ -8,6 +8,7 @@ use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_office::gate_needs;
+use cairn_office::granters::review as granters;
 use cairn_office::language::Both;
 use cairn_office::members::prepared::Ended;
 use cairn_office::members::{self, losses, old_keys, review};
@@ -19,7 +20,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
 use crate::restart::{RestartView, Review};
-use crate::review::{Gates, Losses, OldKeys, ReviewView};
+use crate::review::{Gates, Granters, Losses, OldKeys, ReviewView};
 
 /// A membership change, as it is printed.
 #[derive(Debug, Serialize)]
@@ -29,6 +30,8 @@ struct ChangeView {
     review: ReviewView,
     #[serde(flatten)]
     old_keys: OldKeys,
+    #[serde(flatten)]
+    granters: Granters,
     #[serde(flatten)]
     losses: Losses,
     #[serde(flatten)]
@@ -49,10 +52,12 @@ pub(super) async fn print_change(
         gates: Gates::of(gate_needs::of_draft(entry)),
         review: ReviewView::of(&review::review(session, entry).await?),
         old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
+        granters: Granters::of(granters::of_draft(session, entry).await?),
     };
     output::print(global, &view, |view| {
         let mut lines = view.review.table();
         lines.extend(view.old_keys.table());
+        lines.extend(view.granters.table());
         lines.extend(view.losses.line());
         lines.extend(view.gates.line());
         lines.extend(view.next.table());
@@ -169,6 +174,8 @@ struct RestartDiff {
     review: RestartView,
     signed_by: usize,
     #[serde(flatten)]
+    granters: Granters,
+    #[serde(flatten)]
     losses: Losses,
     #[serde(flatten)]
     gates: Gates,
@@ -180,6 +187,7 @@ pub(super) fn print_restart(global: &Global, entry: &v1::SignedEntry, review: Re
     let view = RestartDiff {
         entry_id: entry_id(entry).to_string(),
         review: review.view(entry),
+        granters: review.granters.clone(),
         signed_by: keys.filter(|key| review.check_key(key).is_ok()).count(),
         losses: Losses::of(losses::of_draft(entry)),
         gates: Gates::of(gate_needs::of_draft(entry)),
@@ -187,6 +195,7 @@ pub(super) fn print_restart(global: &Global, entry: &v1::SignedEntry, review: Re
     };
     output::print(global, &view, |view| {
         let mut lines = view.review.table();
+        lines.extend(view.granters.table());
         lines.extend(view.losses.line());
         lines.extend(view.gates.line());
         lines.extend(view.next.table());

@@ -203,12 +203,18 @@ impl Ledger {
         let mut next = members::newest(&self.state).unwrap().unwrap();
         next.epoch += 1;
         edit(&mut next);
-        let cosigns = |n: &u8| next.members.iter().any(|it| it.cosign_key == public(*n));
-        let cosigners = (0..=u8::MAX).filter(cosigns).collect();
         let next_members = Some(next);
         let body = v1::MembershipChange { next_members };
-        self.submit(EntryKind::MembershipChange, &OFFICES, &[], &body);
-        self.cosigners = cosigners;
+        let draft = self.draft(EntryKind::MembershipChange, &[], &body);
+        self.record_change(self.sign(draft, &OFFICES));
+    }
+
+    /// The same for a change that is signed already.
+    pub fn record_change(&mut self, change: v1::SignedEntry) {
+        self.record(change);
+        let next = members::newest(&self.state).unwrap().unwrap();
+        let cosigns = |n: &u8| next.members.iter().any(|it| it.cosign_key == public(*n));
+        self.cosigners = (0..=u8::MAX).filter(cosigns).collect();
         self.block(Vec::new());
     }
 

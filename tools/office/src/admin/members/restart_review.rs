@@ -15,6 +15,7 @@ use futures::future::join_all;
 
 use super::in_force;
 use super::recovery::ANSWERS_WITHIN;
+use crate::admin::granters::review as granters;
 
 /// What one node shows.
 #[derive(Debug)]
@@ -23,11 +24,14 @@ pub struct AtNode {
     pub dropped: u64,
     /// Who may sign, if the base is its newest block.
     pub base: Option<RestartBase>,
+    /// What becomes of the granters, if the base is its newest block.
+    pub granters: Option<granters::Review>,
 }
 
-/// Asks each node and replica of the settings.
+/// Asks each node and replica of the settings about the `restart`, which is the body of `entry`.
 pub async fn ask_nodes(
     settings: &Settings,
+    entry: &v1::SignedEntry,
     restart: &v1::MembershipRestart,
 ) -> Vec<(String, Result<AtNode, Failure>)> {
     let ask = async |node| {
@@ -43,7 +47,12 @@ pub async fn ask_nodes(
         let base = prove_base(&session, restart)
             .await?
             .and_then(|proof| RestartBase::verify(restart, proof));
+        let granters = match base {
+            Some(_) => Some(granters::of_draft(&session, entry).await?),
+            None => None,
+        };
         Ok(AtNode {
+            granters,
             dropped: if follows { 0 } else { dropped },
             base,
         })
