@@ -12,6 +12,7 @@ use cairn_office::token::{self, Found};
 use clap::Subcommand;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use serde::Serialize;
+use serde_json::json;
 
 use crate::exit::Failure;
 use crate::global::Global;
@@ -91,10 +92,10 @@ pub enum Command {
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
-    /// Show the public part of a key file
-    #[command(after_help = "Example:\n  cairn key show notary.key")]
+    /// Show the public part of a key file, or the digits with which a card is compared by telephone
+    #[command(after_help = "Examples:\n  cairn key show notary.key\n  cairn key show member.card")]
     Show {
-        /// The key file
+        /// The key file or card
         #[arg(value_name = "FILE")]
         file: PathBuf,
     },
@@ -188,6 +189,14 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             let found = in_token(&module, public_key.as_ref())?;
             key_file::create_token(&out, &found.key)?;
             of_token(&found.key, &out)
+        }
+        Command::Show { file } if let Ok(card) = card::read(&file) => {
+            let (institution, digits) = (&card.member.institution, card::digits(&card.member));
+            let view = json!({"institution": institution, "card_spoken": digits});
+            output::print(global, &view, |_| {
+                vec![line("card of", institution), line("card's digits", &digits)]
+            });
+            return Ok(());
         }
         Command::Show { file } => match key_file::open(&file)? {
             KeyFile::Token(key) => of_token(&key, &file),

@@ -98,6 +98,12 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("entry list", "from", Valid),
     // `audit authority`.
     ("entry list", "to", NextTo(SEARCH)),
+    // `genesis new`, where it names the cards of all institutions.
+    ("genesis show", "card", Never),
+    // None. A person decides about each key.
+    ("genesis show", "accept", Never),
+    // `entry list` and others, where it is a name or an id.
+    ("member init", "author", Never),
     // `lottery register`.
     ("lottery open", "encoding", Requires(&["rules"])),
     // `audit authority`, where it is a time.

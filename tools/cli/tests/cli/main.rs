@@ -8,6 +8,7 @@
 mod announce;
 mod applicants;
 mod audits;
+mod cards;
 mod codes;
 mod command;
 mod control_characters;
@@ -20,6 +21,7 @@ mod facts;
 mod fake;
 mod gates;
 mod genesis;
+mod granters;
 mod housing;
 mod idempotence;
 mod inbox;

@@ -11,6 +11,7 @@ use cairn_proto::v1::{EntryKind, Role};
 use super::authors::{self, Registered};
 use super::filter::{Filter, is_same_name};
 use super::search::Search;
+use crate::keys::card::role_word;
 
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///
@@ -70,7 +71,7 @@ pub async fn choose(
     let AuthorKey::Name(name) = author else {
         return Ok((id, None));
     };
-    let warning = match others(session, name, &id).await {
+    let warning = match others(session, name, role, &id).await {
         Ok(others) if others.is_empty() => None,
         Ok(others) => Some(format!(
             "\"{name}\" was taken to mean {id}, but other authors have this name, too; to mean one of them, use its \
@@ -91,13 +92,22 @@ async fn unwarned(session: &Session, author: &AuthorKey, role: Role) -> Result<H
 }
 
 /// One index is enough here, because no warning does not claim that there is no namesake.
-async fn others(session: &Session, name: &str, id: &Hash) -> Result<Vec<String>, Failure> {
+/// Authors of another role cannot be meant: an institution's authors all have its name.
+async fn others(
+    session: &Session,
+    name: &str,
+    role: Role,
+    id: &Hash,
+) -> Result<Vec<String>, Failure> {
     let newest = session.checkpoint().await?;
     let all = match authors::in_indexes(session, &newest, Needs::One, &()).await? {
         Some(all) => all,
         None => authors::list(session, &()).await?,
     };
-    let is_other = |one: &&Registered| one.id != id.0[..] && is_same_name(&one.author.name, name);
+    let is_other = |one: &&Registered| {
+        let has_role = [Role::Unspecified, one.author.role()].contains(&role);
+        one.id != id.0[..] && has_role && is_same_name(&one.author.name, name)
+    };
     Ok(all.authors.iter().filter(is_other).map(describe).collect())
 }
 
@@ -112,5 +122,6 @@ fn describe(one: &Registered) -> String {
     } else {
         ""
     };
-    format!("{}, registered {origin}{revoked}", hex::encode(&one.id))
+    let (id, role) = (hex::encode(&one.id), role_word(one.author.role()));
+    format!("{id}, registered {origin} as {role}{revoked}")
 }

@@ -1,4 +1,4 @@
-//! Cards: files with an institution's name, role, address and public keys.
+//! Cards: files with an institution's name, role, address and public keys, and with its further authors.
 //!
 //! A card contains no secrets. A genesis and a change of members are made from the cards of their
 //! institutions, so nobody copies keys by hand.
@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_client::text::spoken;
 use cairn_ledger::address::Address;
+use cairn_ledger::{canonical, hash};
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
@@ -58,6 +60,18 @@ pub fn create(
     keys: &KeyFiles,
     out: &Path,
 ) -> Result<Card, Failure> {
+    let card = of_keys(institution, role, address, keys)?;
+    write(&card, &[], out)?;
+    Ok(card)
+}
+
+/// The card that has the public parts of these keys.
+pub(crate) fn of_keys(
+    institution: String,
+    role: String,
+    address: String,
+    keys: &KeyFiles,
+) -> Result<Card, Failure> {
     check_address(&address)?;
     let [network, cosign, seed, office] = [
         public_part(Purpose::Network, &keys.network)?,
@@ -65,7 +79,7 @@ pub fn create(
         public_part(Purpose::Seed, &keys.seed)?,
         public_part(Purpose::Author, &keys.office)?,
     ];
-    let card = Card {
+    Ok(Card {
         institution,
         role,
         address,
@@ -74,9 +88,7 @@ pub fn create(
         seed_key: seed.public_key.unwrap_or_default(),
         seed_key_proof: seed.proof_of_possession.unwrap_or_default(),
         office_key: office.public_key.unwrap_or_default(),
-    };
-    write(&card, out)?;
-    Ok(card)
+    })
 }
 
 /// Fails unless other members can dial the address. A member that only dials out may have none.
@@ -87,36 +99,92 @@ pub(crate) fn check_address(address: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes a card to a new file.
-pub(crate) fn write(card: &Card, out: &Path) -> Result<(), Failure> {
+/// Writes a card with these tables `[[author]]` to a new file.
+pub(crate) fn write(member: &Card, authors: &[toml::Table], out: &Path) -> Result<(), Failure> {
     let failed = |error: &dyn std::fmt::Display| {
         Failure::Failed(format!("cannot write {}: {error}", out.display()))
     };
-    let text = toml::to_string(&CardFile { member: card }).map_err(|error| failed(&error))?;
+    let author = authors.to_vec();
+    let text = toml::to_string(&CardFile { member, author }).map_err(|error| failed(&error))?;
     file::create(out, text.as_bytes()).map_err(|error| failed(&error))
 }
 
-/// Reads a card as it is written.
-pub(crate) fn read_text(path: &Path) -> Result<Card, Failure> {
-    let CardFile { member } = toml_file::read(path)?;
-    Ok(member)
+/// Reads a card and its authors as they are written.
+pub(crate) fn read_text(path: &Path) -> Result<(Card, Vec<toml::Table>), Failure> {
+    let CardFile { member, author } = toml_file::read(path)?;
+    Ok((member, author))
 }
 
 pub(crate) fn public_part(purpose: Purpose, path: &Path) -> Result<PublicPart, Failure> {
     PublicPart::of(purpose, key_file::of_purpose(purpose, path)?, path)
 }
 
-/// Reads a card.
-pub(crate) fn read(path: &Path) -> Result<Member, Failure> {
-    let CardFile { member } = toml_file::read(path)?;
-    Ok(member)
+/// What a card says, in the ledger's messages.
+#[doc(hidden)]
+#[derive(Debug, Clone)]
+pub struct Contents {
+    /// The member, without a number.
+    pub member: v1::Member,
+    /// Its further authors.
+    pub authors: Vec<v1::Author>,
 }
 
-/// The file, whose one table has the name of those in a plan.
+/// Reads a card.
+#[doc(hidden)]
+pub fn read(path: &Path) -> Result<Contents, Failure> {
+    let CardFile::<Member, Author> { member, author } = toml_file::read(path)?;
+    // Otherwise an institution could bring in a key under another one's name.
+    if let Some(other) = author.iter().find(|it| it.name != member.institution) {
+        return Err(Failure::Failed(format!(
+            "{}: an author is named \"{}\", but a card's authors have the name of its institution, \"{}\"; list \
+             other authors in the plan",
+            path.display(),
+            other.name,
+            member.institution
+        )));
+    }
+    Ok(Contents {
+        member: v1::Member {
+            raft_id: 0,
+            ..member.format()
+        },
+        authors: author.into_iter().map(Author::format).collect(),
+    })
+}
+
+impl Contents {
+    /// The author that the office key becomes, unless the card has no such key or lists it among its authors.
+    pub(crate) fn office(&self) -> Option<v1::Author> {
+        let key = &self.member.office_key;
+        let is_listed = self.authors.iter().any(|it| it.public_key == key);
+        (!key.is_empty() && !is_listed).then(|| v1::Author {
+            public_key: key.clone(),
+            name: self.member.institution.clone(),
+            role: self.member.role,
+            ..v1::Author::default()
+        })
+    }
+}
+
+/// Digits with which people compare a member's card by telephone. They cover all that a change of members takes from
+/// it, and so not its authors.
+#[doc(hidden)]
+pub fn digits(member: &v1::Member) -> String {
+    let unnumbered = v1::Member {
+        raft_id: 0,
+        ..member.clone()
+    };
+    spoken(&hash::plain(&canonical::encode(&unnumbered)))
+}
+
+/// The file, whose tables have the names of those in a plan.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct CardFile<M> {
+struct CardFile<M, A> {
     member: M,
+    // Released programs refuse this key, so a card without authors lacks it.
+    #[serde(default = "Vec::new", skip_serializing_if = "Vec::is_empty")]
+    author: Vec<A>,
 }
 
 /// A member, as in cards and plans.
@@ -125,9 +193,9 @@ struct CardFile<M> {
 pub(crate) struct Member {
     /// 0 in a card: the member has no number yet.
     #[serde(default)]
-    pub raft_id: u64,
-    pub institution: String,
-    pub role: MemberRole,
+    raft_id: u64,
+    institution: String,
+    role: MemberRole,
     #[serde(deserialize_with = "hex_bytes")]
     cosign_key: Bytes,
     #[serde(deserialize_with = "peer_id")]
@@ -137,14 +205,14 @@ pub(crate) struct Member {
     #[serde(deserialize_with = "hex_bytes")]
     seed_key_proof: Bytes,
     #[serde(default, deserialize_with = "hex_bytes")]
-    pub office_key: Bytes,
+    office_key: Bytes,
     #[serde(default)]
     address: String,
 }
 
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum MemberRole {
+enum MemberRole {
     Notary,
     Government,
     Institute,
@@ -169,4 +237,65 @@ impl Member {
             address: self.address,
         }
     }
+}
+
+/// An author, as in cards and plans.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Author {
+    #[serde(deserialize_with = "hex_bytes")]
+    public_key: Bytes,
+    name: String,
+    role: AuthorRole,
+    #[serde(default, deserialize_with = "hex_bytes")]
+    seed_key: Bytes,
+    #[serde(default, deserialize_with = "hex_bytes")]
+    seed_key_proof: Bytes,
+}
+
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum AuthorRole {
+    Notary,
+    Government,
+    Institute,
+    Organiser,
+    Registrar,
+    Authority,
+    Health,
+    PointOfSale,
+}
+
+impl Author {
+    pub(crate) fn format(self) -> v1::Author {
+        v1::Author {
+            public_key: self.public_key,
+            name: self.name,
+            role: self.role.format().into(),
+            seed_key: self.seed_key,
+            seed_key_proof: self.seed_key_proof,
+        }
+    }
+}
+
+impl AuthorRole {
+    pub(crate) fn format(self) -> v1::Role {
+        match self {
+            AuthorRole::Notary => v1::Role::Notary,
+            AuthorRole::Government => v1::Role::Government,
+            AuthorRole::Institute => v1::Role::Institute,
+            AuthorRole::Organiser => v1::Role::Organiser,
+            AuthorRole::Registrar => v1::Role::Registrar,
+            AuthorRole::Authority => v1::Role::Authority,
+            AuthorRole::Health => v1::Role::Health,
+            AuthorRole::PointOfSale => v1::Role::PointOfSale,
+        }
+    }
+}
+
+/// A role as cards, plans and forms spell it.
+#[doc(hidden)]
+pub fn role_word(role: v1::Role) -> String {
+    let name = role.as_str_name().trim_start_matches("ROLE_");
+    name.to_lowercase().replace('_', "-")
 }

@@ -4,13 +4,15 @@
 //! in `cairn_office::genesis`, the checks are in `cairn_ledger::genesis`.
 
 mod show;
+mod uses;
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::session;
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::hash::Hash;
 use cairn_office::beacon::Beacon;
-use cairn_office::genesis::{self, Sources};
+use cairn_office::genesis::{self, Sources, own_cards};
 use cairn_office::members::losses;
 use clap::Subcommand;
 use serde::Serialize;
@@ -20,6 +22,7 @@ use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, line};
 use crate::review::Losses;
 use show::{GenesisView, Policy};
+use uses::Uses;
 
 /// The examples in `cairn genesis new --help`.
 const EXAMPLE: &str = r#"Examples:
@@ -29,7 +32,7 @@ const EXAMPLE: &str = r#"Examples:
 
 A plan with all possible keys:
   name = "Suzhou testnet"
-  rules_version = 8               # the edition of the rules (default: the newest)
+  rules_version = 9               # the edition of the rules (default: the newest)
   created_at_ms = 1790000000000   # (default: now)
   beacons = ["quicknet"]          # public beacons for lotteries (default: all known ones)
 
@@ -43,14 +46,14 @@ A plan with all possible keys:
   seed_key_proof = "…"
   office_key = "…"                # governance key: an author below, signs membership changes
 
-  [[author]]                      # a key that may sign entries
+  [[author]]                      # a key that may sign entries, and is on no card
   public_key = "…"
   name = "Registrar"
   role = "registrar"              # or organiser, authority, health, or a member's role
   seed_key = "…"                  # optional, with seed_key_proof: to contribute to lotteries
 
   [[mandate]]                     # what an authority may order
-  authority = "…"
+  authority = "Health office"     # the institution whose author has the role authority, or that author's key
   region = "suzhou"
   reasons = ["exposure"]
   statuses = ["yellow", "red"]
@@ -58,7 +61,8 @@ A plan with all possible keys:
   approver_role = "health"        # role that must approve each order (default: none)
 
   [mandate_policy]                # optional: without it, nobody can ever grant a mandate or erase a body
-  granters = ["…"]                # authors that are no authority, such as the office_key of each card
+  granters = ["…"]                # authors that are no authority: a key, a name that only one of them has,
+                                  # or { institution = "Housing office", role = "government" }
   required = 2                    # how many of them must sign
 
   [[private_beacon]]              # optional: whoever holds its key knows all rounds in advance
@@ -97,11 +101,23 @@ pub enum Command {
         out: PathBuf,
     },
     /// Show a genesis: its chain id, members, policy, limits, authors and mandates
-    #[command(after_help = "Example:\n  cairn genesis show genesis.bin")]
+    #[command(
+        after_help = "Example:\n  cairn genesis show genesis.bin --card member.card\n\nEach founding institution runs \
+                      this with its own card. Otherwise the maker of the genesis could have put other keys under its \
+                      name. If they differ, the command shows no digits, and ends with exit code 10."
+    )]
     Show {
         /// The genesis file
         #[arg(value_name = "FILE")]
         file: PathBuf,
+        /// Your institution's card: fail unless the genesis has all its fields, and no other key under its name.
+        /// Repeat the flag for several cards
+        #[arg(long, value_name = "FILE")]
+        card: Vec<PathBuf>,
+        /// A further key under that name which your institution holds: an author's public key, or a member's
+        /// cosigning key; repeat the flag
+        #[arg(long, value_name = "KEY", value_parser = parse_hash, requires = "card")]
+        accept: Vec<Hash>,
     },
     /// Check a genesis; with --chain-id, also that it is the expected one
     #[command(after_help = "Example:\n  cairn genesis check genesis.bin --chain-id 5c0f…e1")]
@@ -131,12 +147,20 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                 true => genesis::create_with_office_granters(sources, &out)?,
                 false => genesis::create(sources, &out)?,
             };
-            output::print(global, &Summary::of(&chain, &out), Summary::table);
+            output::print(global, &Summary::of(&chain, &out), |summary| {
+                let next = format!(
+                    "each institution runs: cairn genesis show {} --card member.card",
+                    summary.file
+                );
+                [summary.table(), vec![line("next", next)]].concat()
+            });
             Ok(())
         }
-        Command::Show { file } => {
+        Command::Show { file, card, accept } => {
             let chain = session::read_genesis(&file)?;
-            output::print(global, &GenesisView::of(&chain), GenesisView::table);
+            let cards = own_cards::compare(&chain, &card, &accept)?;
+            let view = GenesisView::of(&chain, cards, &accept);
+            output::print(global, &view, GenesisView::table);
             Ok(())
         }
         Command::Check { file } => check(global, &file),
@@ -153,6 +177,8 @@ struct Summary {
     policy: Policy,
     #[serde(flatten)]
     losses: Losses,
+    #[serde(flatten)]
+    uses: Uses,
     /// Beacons whose rounds somebody knows in advance.
     private_beacons: Vec<Beacon>,
     /// What a ledger without granters cannot do, and how to name them.
@@ -173,6 +199,7 @@ impl Summary {
             members: chain.members.members.len(),
             policy: Policy::of(chain),
             losses: Losses::of(losses::of(&chain.members)),
+            uses: Uses::of(&chain.genesis),
             private_beacons: private.map(|beacon| Beacon::of(beacon, 0)).collect(),
             warning: (chain.genesis.mandate_policy.is_none()).then_some(WITHOUT_GRANTERS),
         }
@@ -186,6 +213,7 @@ impl Summary {
             line("certified by", self.policy.label(self.members)),
         ];
         lines.extend(self.losses.line());
+        lines.extend(self.uses.lines());
         let private = self.private_beacons.iter();
         lines.extend(private.map(|beacon| line("lotteries may use", beacon.whose())));
         lines.extend(self.warning.iter().map(|warning| line("warning", warning)));

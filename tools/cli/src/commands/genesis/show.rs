@@ -1,14 +1,19 @@
-//! Shows the content of a genesis.
+//! Shows the content of a genesis, and marks what no institution's card vouches for.
 
 use cairn_client::peer_id;
 use cairn_client::text::many;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::code::{DAY_MS, granters};
+use cairn_ledger::edition::MEMBERS_GRANT;
+use cairn_ledger::hash::Hash;
 use cairn_office::beacon::Beacon;
 use cairn_office::genesis::Limits;
+use cairn_office::genesis::own_cards::Match;
 use cairn_office::members::losses;
 use cairn_proto::v1;
 use serde::Serialize;
 
+use super::uses::Uses;
 use crate::certificate::{node_label, role_label};
 use crate::commands::status_label::label;
 use crate::output::{count, line, spoken, timestamp};
@@ -32,6 +37,22 @@ pub struct GenesisView {
     mandates: Vec<Mandate>,
     mandate_policy: Option<MandatePolicy>,
     beacons: Vec<Beacon>,
+    #[serde(flatten)]
+    uses: Uses,
+    /// The cards that were compared. With none, nothing is known about whose the keys are.
+    matching_cards: Vec<MatchingCard>,
+    /// Further keys under the names of these cards.
+    accepted_keys: Vec<String>,
+}
+
+const NOT_CHECKED: &str = "whether these are the institutions' own keys. Before a new ledger starts,\n\
+    each institution runs this command with --card and its own card";
+
+#[derive(Debug, Serialize)]
+struct MatchingCard {
+    file: String,
+    raft_id: u64,
+    authors: usize,
 }
 
 #[derive(Debug, Serialize)]
@@ -71,6 +92,8 @@ struct Mandate {
 struct MandatePolicy {
     granters: Vec<String>,
     required: u32,
+    /// Whether the granters will be the offices of the members of the time, from edition 9 on.
+    follows_members: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -101,9 +124,14 @@ impl Policy {
 }
 
 impl GenesisView {
-    /// Converts a valid genesis.
-    pub fn of(chain: &Chain) -> GenesisView {
+    /// Converts a valid genesis, which matches these cards.
+    pub fn of(chain: &Chain, cards: Vec<Match>, accepted: &[Hash]) -> GenesisView {
         let genesis = &chain.genesis;
+        let card = |card: Match| MatchingCard {
+            file: card.path.display().to_string(),
+            raft_id: card.raft_id,
+            authors: card.authors,
+        };
         GenesisView {
             chain_id: chain.id.to_string(),
             spoken: spoken(&chain.id),
@@ -116,7 +144,10 @@ impl GenesisView {
             limits: Limits::of(chain.limits()),
             authors: genesis.authors.iter().map(author).collect(),
             mandates: genesis.mandates.iter().map(mandate).collect(),
-            mandate_policy: genesis.mandate_policy.as_ref().map(mandate_policy),
+            mandate_policy: mandate_policy(genesis),
+            uses: Uses::of(genesis),
+            matching_cards: cards.into_iter().map(card).collect(),
+            accepted_keys: accepted.iter().map(Hash::to_string).collect(),
             beacons: genesis.beacons.iter().map(|b| Beacon::of(b, 0)).collect(),
         }
     }
@@ -126,6 +157,7 @@ impl GenesisView {
         let mut lines = vec![
             line("chain id", &self.chain_id),
             line("by telephone", &self.spoken),
+            self.cards_line(),
             line("name", &self.name),
             line("created", &self.created_at),
             line("rules", self.rules_version),
@@ -145,23 +177,76 @@ impl GenesisView {
             "who approves changes of members",
             joined(&self.members, office),
         ));
-        let author = |a: &Author| format!("{} ({}) {}", a.name, a.role, a.public_key);
-        lines.push(line("authors", joined(&self.authors, author)));
-        lines.push(line("mandates", joined(&self.mandates, Mandate::label)));
-        let granters = |policy: &MandatePolicy| {
-            let (required, all) = (policy.required, policy.granters.len());
-            format!("{required} of {all}: {}", policy.granters.join(", "))
+        let author = |a: &Author| {
+            let is_member = self.members.iter().any(|it| it.institution == a.name);
+            let outside = if is_member { "" } else { "; of no member" };
+            let seed = if a.seed_key.is_empty() {
+                ""
+            } else {
+                "; with a seed key"
+            };
+            format!("{} ({}) {}{outside}{seed}", a.name, a.role, a.public_key)
         };
-        let granted_by = self.mandate_policy.as_ref().map(granters);
-        let nobody = "nobody after the genesis, and no body can ever be erased".to_owned();
-        lines.push(line("mandates granted by", granted_by.unwrap_or(nobody)));
+        lines.push(line("authors", joined(&self.authors, author)));
+        let mandate = |it: &Mandate| it.label(&self.author_label(&it.authority));
+        lines.push(line("mandates", joined(&self.mandates, mandate)));
+        lines.push(line("mandates granted by", self.granters_label()));
         let beacons = match self.beacons.is_empty() {
             true => "none: every lottery is a closed one".to_owned(),
             false => joined(&self.beacons, Beacon::label),
         };
         lines.push(line("lotteries' beacons", beacons));
-        lines.push(line("limits", limits_label(&self.limits)));
+        let (limits, usual) = (limits_label(&self.limits), limits_label(&Limits::default()));
+        let changed = match limits == usual {
+            true => "",
+            false => "\nthese are not the default limits",
+        };
+        lines.push(line("limits", limits + changed));
+        lines.extend(self.uses.lines());
         lines
+    }
+
+    fn cards_line(&self) -> (String, String) {
+        if self.matching_cards.is_empty() {
+            return line("not checked", NOT_CHECKED);
+        }
+        let card = |it: &MatchingCard| {
+            let authors = many(it.authors as u64, "further author");
+            format!("{} matches member {}, with {authors}", it.file, it.raft_id)
+        };
+        let others = match self.accepted_keys.len() {
+            0 => "no other key has your name".to_owned(),
+            count => format!("you have accepted {}", many(count as u64, "other key")),
+        };
+        let cards = joined(&self.matching_cards, card);
+        line("your card", format!("{cards}\n{others}"))
+    }
+
+    fn author_label(&self, key: &str) -> String {
+        let author = self.authors.iter().find(|it| it.public_key == key);
+        author.map_or_else(|| key.to_owned(), |it| format!("{} ({})", it.name, it.role))
+    }
+
+    fn granters_label(&self) -> String {
+        let Some(policy) = &self.mandate_policy else {
+            return "nobody after the genesis, and no body can ever be erased".to_owned();
+        };
+        let (required, all) = (policy.required, policy.granters.len());
+        if !policy.follows_members {
+            let granter = |key: &String| format!("{} {key}", self.author_label(key));
+            return format!(
+                "{required} of these {all} for ever, whoever the members are:\n{}",
+                joined(&policy.granters, granter)
+            );
+        }
+        let offices = format!("{required} of the {all} members' offices");
+        match MEMBERS_GRANT.is_in(self.rules_version) {
+            true => format!("{offices}; this follows changes of members and policy"),
+            false => format!(
+                "{offices}; only from edition {} on does this follow changes of members",
+                MEMBERS_GRANT.first_edition()
+            ),
+        }
     }
 }
 
@@ -188,14 +273,18 @@ fn limits_label(limits: &Limits) -> String {
 }
 
 impl Mandate {
-    fn label(&self) -> String {
-        let (region, authority) = (&self.region, &self.authority);
+    fn label(&self, authority: &str) -> String {
+        let region = &self.region;
         let (statuses, reasons) = (self.statuses.join(", "), self.reasons.join(", "));
         let approved = self
             .approver_role
             .map(|role| format!(", approved by {role}"));
         let approved = approved.unwrap_or_default();
-        format!("{region}: {statuses} for {reasons}, by {authority}{approved}")
+        let longest = match self.max_duration_ms {
+            0 => "without a limit of time".to_owned(),
+            ms => format!("for at most {}", many(ms.div_ceil(DAY_MS), "day")),
+        };
+        format!("{region}: {statuses} for {reasons}, by {authority}{approved}, {longest}")
     }
 }
 
@@ -221,11 +310,12 @@ fn author(author: &v1::Author) -> Author {
     }
 }
 
-fn mandate_policy(policy: &v1::MandatePolicy) -> MandatePolicy {
-    MandatePolicy {
+fn mandate_policy(genesis: &v1::Genesis) -> Option<MandatePolicy> {
+    genesis.mandate_policy.as_ref().map(|policy| MandatePolicy {
         granters: policy.granters.iter().map(hex::encode).collect(),
         required: policy.required,
-    }
+        follows_members: granters::follow_members(genesis),
+    })
 }
 
 fn mandate(mandate: &v1::Mandate) -> Mandate {

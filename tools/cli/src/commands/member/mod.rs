@@ -13,8 +13,9 @@ use std::path::PathBuf;
 
 use cairn_client::drafts;
 use cairn_client::session::{self, Session};
+use cairn_ledger::signers;
 use cairn_office::members::{self, Change, Edits, old_keys, prepared};
-use cairn_office::{gate_needs, key_file};
+use cairn_office::{card, gate_needs, key_file};
 use cairn_proto::v1::{self, EntryKind};
 use clap::{ArgGroup, Args, Subcommand};
 
@@ -30,7 +31,7 @@ use view::{print_change, print_ended, print_members, print_restart};
 
 /// The example in `cairn member propose --help`.
 const EXAMPLE: &str = r#"Examples:
-  cairn member propose --card court/member.card --threshold 4 --key office.key --out change.draft
+  cairn member propose --card court/member.card --threshold 4 --prepare --key office.key --out change.draft
   cairn member propose --remove 3 --card new/member.card --prepare --key office.key --out change.draft
   cairn member propose --rotate new/member.card --key office.key --out change.draft
   cairn member propose --move 2=10.0.0.9:7601 --key office.key --out change.draft
@@ -228,5 +229,33 @@ async fn propose(global: &Global, session: &Session, args: Propose) -> Result<()
     edits.addresses = args.moves;
     edits.threshold = args.threshold;
     let (kind, body) = members::proposal(session, &change, &edits, args.prepare).await?;
-    entry::propose(global, session, kind, body, &args.draft).await
+    let unregistered = unregistered_authors(session, &change.cards).await?;
+    entry::propose(global, session, kind, body, &args.draft).await?;
+    unregistered.iter().for_each(output::note);
+    Ok(())
+}
+
+/// Says how to register the authors of these cards, because a change of members has only their offices.
+async fn unregistered_authors(
+    session: &Session,
+    cards: &[PathBuf],
+) -> Result<Vec<String>, Failure> {
+    let mut notes = Vec::new();
+    for path in cards {
+        for author in card::read(path)?.authors {
+            let key = &author.public_key;
+            let known = session.map_message::<v1::AuthorKey>(signers::KEY_NAMESPACE, key);
+            if known.await?.is_none() {
+                notes.push(format!(
+                    "note: the change does not register the card's {role}. For that, fill in the form of cairn entry \
+                     new author-register with public_key = \"{}\", name = \"{}\" and role = \"{role}\" \
+                     (docs/members.md#authors)",
+                    hex::encode(key),
+                    author.name,
+                    role = card::role_word(author.role())
+                ));
+            }
+        }
+    }
+    Ok(notes)
 }

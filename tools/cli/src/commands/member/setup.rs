@@ -4,25 +4,28 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use cairn_client::session;
-use cairn_office::card::Card;
+use cairn_office::card::{self, Card};
 use cairn_office::key_file::Purpose;
-use cairn_office::members::setup::{self, CARD, Joining, NODE, NewMember};
+use cairn_office::members::setup::{self, AuthorKeys, CARD, Joining, NODE, NewMember};
+use cairn_proto::v1::Role;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, line};
+use crate::output::{self, line, spoken};
 
 pub const INIT_EXAMPLE: &str = "\
 Examples:
-  cairn member init --institution \"Notary office\" --role notary --address notary.example:7601 --out notary
+  cairn member init --institution \"Housing office\" --role government --address housing.example:7601 \\
+      --author organiser,registrar --out housing
 For a ledger that runs already:
   cairn member init --institution Court --role government --address court.example:7601 --out court \\
-      --join --node notary.example:7401 --genesis genesis.bin
+      --newcomer --genesis genesis.bin
 
-The folder has member.card for the other institutions, office.key and seed.key, which stay in the office, and
-node/, which goes to the node.";
+The folder has member.card for the other institutions, and node/, which goes to the node. The other keys stay in
+the office: office.key, seed.key, and those of the authors, such as registrar.key and registrar-tag.key.";
 
 pub const REKEY_EXAMPLE: &str = "\
 Example:
@@ -51,12 +54,35 @@ pub struct Init {
     /// The node's data folder, on its machine; a relative path starts at its settings
     #[arg(long, value_name = "DIR", default_value = "/var/lib/cairn")]
     data: PathBuf,
-    /// Join a ledger that runs: take the genesis and the next member's number from --node
+    /// Roles of further authors of the institution, separated by commas; each gets a key, and is on the card
+    #[arg(long, value_name = "ROLES", value_delimiter = ',', value_parser = roles())]
+    author: Vec<Role>,
+    /// Join the ledger of --genesis or --chain-id. The node starts once the members have prepared or made the change
     #[arg(long)]
+    newcomer: bool,
+    /// Join with a node that may start before the change: take the genesis and the likely number from --node
+    #[arg(long, conflicts_with = "newcomer")]
     join: bool,
     /// The new folder
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
+}
+
+fn roles() -> impl TypedValueParser<Value = Role> {
+    let words = [
+        "organiser",
+        "registrar",
+        "notary",
+        "institute",
+        "authority",
+        "health",
+        "government",
+        "point-of-sale",
+    ];
+    PossibleValuesParser::new(words).try_map(|word| {
+        let name = format!("ROLE_{}", word.to_uppercase().replace('-', "_"));
+        Role::from_str_name(&name).ok_or("no such role")
+    })
 }
 
 /// `cairn member rekey`
@@ -93,8 +119,23 @@ struct SetupView {
     member: Card,
     card: String,
     node_folder: String,
+    #[serde(flatten)]
+    more: More,
+}
+
+/// What only some of these commands print.
+#[derive(Debug, Default, Serialize)]
+struct More {
     #[serde(skip_serializing_if = "Option::is_none")]
     raft_id: Option<u64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    authors: Vec<AuthorKeys>,
+    /// Digits to compare the card by telephone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    card_spoken: Option<String>,
+    /// Those of the chain id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ledger_spoken: Option<String>,
 }
 
 /// The node's folder is also created if only keys of the office are new.
@@ -103,12 +144,16 @@ fn has_node_keys(out: &Path) -> bool {
     keys.is_ok_and(|mut keys| keys.next().is_some())
 }
 
-fn print(global: &Global, member: Card, out: &Path, raft_id: Option<u64>, next: &str) {
+fn card_digits(out: &Path) -> Result<Option<String>, Failure> {
+    Ok(Some(card::digits(&card::read(&out.join(CARD))?.member)))
+}
+
+fn print(global: &Global, member: Card, out: &Path, more: More, next: &str) {
     let view = SetupView {
         member,
         card: out.join(CARD).display().to_string(),
         node_folder: out.join(NODE).display().to_string(),
-        raft_id,
+        more,
     };
     output::print(global, &view, |view| {
         let mut lines = vec![line(
@@ -121,32 +166,57 @@ fn print(global: &Global, member: Card, out: &Path, raft_id: Option<u64>, next: 
                 format!("{}; no other key belongs there", view.node_folder),
             ));
         }
+        let more = &view.more;
+        for author in &more.authors {
+            let mut keys = author.key.display().to_string();
+            if let Some((file, commitment)) =
+                author.tag_key.iter().zip(&author.tag_key_commitment).next()
+            {
+                keys += &format!(", and {} with the commitment\n{commitment}", file.display());
+            }
+            lines.push(line(&author.role, keys));
+        }
         lines.push(line(
             "keys",
             "keep a copy of all of them offline: they are in no backup",
         ));
-        lines.extend(view.raft_id.map(|id| {
+        lines.extend(more.raft_id.map(|id| {
             line(
                 "raft_id",
                 format!("{id}, if no other member is added first"),
             )
         }));
+        lines.extend(more.card_spoken.iter().map(|it| line("card's digits", it)));
+        lines.extend(
+            more.ledger_spoken
+                .iter()
+                .map(|it| line("ledger's digits", it)),
+        );
         lines.push(line("next", next.replace("CARD", &view.card)));
         lines
     });
 }
 
 pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
-    let (joining, next) = match init.join {
-        true => {
-            let session = session::connect(&global.settings()?).await?;
-            let next = "a member proposes the change: cairn member propose --card CARD";
-            (Some(Joining::of(&session).await?), next)
-        }
-        false => (
-            None,
-            "one institution makes the genesis: cairn genesis new --card CARD --card …",
-        ),
+    let mut more = More::default();
+    let (joining, next) = if init.newcomer {
+        let chain = match (&global.genesis, &global.chain_id) {
+            // A newcomer may not reach any node yet.
+            (Some(genesis), None) => session::read_genesis(genesis)?.into(),
+            _ => session::connect(&global.settings()?).await?.chain.clone(),
+        };
+        more.ledger_spoken = Some(spoken(&chain.id));
+        let next = "a member prepares the change: cairn member propose --prepare --card CARD\n\
+                    each office that signs it calls you, and compares both digits";
+        (Some(Joining::without_number(&chain)), next)
+    } else if init.join {
+        let joining = Joining::of(&session::connect(&global.settings()?).await?).await?;
+        more.raft_id = Some(joining.raft_id);
+        let next = "a member proposes the change: cairn member propose --card CARD";
+        (Some(joining), next)
+    } else {
+        let next = "one institution makes the genesis: cairn genesis new --card CARD --card …";
+        (None, next)
     };
     let member = NewMember {
         institution: init.institution,
@@ -155,14 +225,13 @@ pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
         grpc: init.grpc,
         data: init.data,
     };
-    let card = setup::init(member, joining.as_ref(), &init.out)?;
-    print(
-        global,
-        card,
-        &init.out,
-        joining.map(|joining| joining.raft_id),
-        next,
-    );
+    let (card, authors) =
+        setup::init_with_authors(member, &init.author, joining.as_ref(), &init.out)?;
+    more.authors = authors;
+    if init.newcomer {
+        more.card_spoken = card_digits(&init.out)?;
+    }
+    print(global, card, &init.out, more, next);
     Ok(())
 }
 
@@ -174,7 +243,9 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
         Key::Office => Purpose::Author,
     });
     let card = setup::rekey(&rekey.card, &purposes.collect::<Vec<_>>(), &rekey.out)?;
+    let mut more = More::default();
     let next = if has_node_keys(&rekey.out) {
+        more.card_spoken = card_digits(&rekey.out)?;
         "a member proposes the change: cairn member propose --rotate CARD\n\
              or, if the node's data are lost: cairn member propose --remove N --card CARD\n\
              or, for a restart from a backup: cairn member recover --card CARD --card …\n\
@@ -183,6 +254,6 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
     } else {
         "a member proposes the change: cairn member propose --rotate CARD"
     };
-    print(global, card, &rekey.out, None, next);
+    print(global, card, &rekey.out, more, next);
     Ok(())
 }

@@ -51,8 +51,8 @@ fn a_name_means_the_namesake_with_values_and_is_ambiguous_if_there_are_two() {
     record(&mut ledger, "valid", 1);
     let error = fails(&Node::start(&ledger).args(&get), 1);
     for (author, ending) in [
-        (HEALTH, "in the genesis"),
-        (NAMESAKE, "at leaf 0, and revoked"),
+        (HEALTH, "in the genesis as health"),
+        (NAMESAKE, "at leaf 0 as health, and revoked"),
     ] {
         let line = format!("{}, registered {ending}", hex::encode(public(author)));
         assert!(error.contains(&line), "{error}");

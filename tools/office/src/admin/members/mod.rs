@@ -92,7 +92,7 @@ pub fn next_with(
     plan.add_edits(edits, &in_force)?;
     let mut next = plan.next(in_force.clone())?;
     for card in &change.cards {
-        next.members.push(card::read(card)?.format());
+        next.members.push(card::read(card)?.member);
     }
     check_addresses(&in_force, &next)?;
     Ok(next)

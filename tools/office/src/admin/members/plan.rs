@@ -100,7 +100,7 @@ impl Rotate {
     /// Gives the card's keys to the member of its institution. The address stays, because the one on a
     /// card may be older than that on the ledger.
     fn from_card(path: &Path, set: &v1::MemberSet) -> Result<Rotate, Failure> {
-        let card = card::read(path)?.format();
+        let card = card::read(path)?.member;
         let of_institution = |member: &&v1::Member| member.institution == card.institution;
         let mut members: Vec<&v1::Member> = set.members.iter().filter(of_institution).collect();
         if members.len() > 1 {

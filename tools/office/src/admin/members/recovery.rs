@@ -75,7 +75,7 @@ pub async fn prepare(
         members: Vec::with_capacity(recovery.cards.len()),
     };
     for (card, raft_id) in recovery.cards.iter().zip(state.next_raft_id..) {
-        let member = card::read(card)?.format();
+        let member = card::read(card)?.member;
         next.members.push(v1::Member { raft_id, ..member });
     }
     name_offices_by_id(&session, &mut next).await?;

@@ -1,14 +1,16 @@
 //! What people need to know before they sign a change of members: what it changes, and whether the
 //! ledger would go on after it.
 
-use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::text::spoken;
+use cairn_client::{authors, drafts};
 use cairn_ledger::members::{self as rules, Shortfall};
 use cairn_ledger::policy;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{differences, in_force, proposed, status};
+use crate::keys::card;
 use crate::text::language::Both;
 
 /// A draft about members, compared with the members in force.
@@ -19,6 +21,12 @@ pub struct Review {
     pub changes: Vec<Both>,
     /// Why the ledger would stop. The leader refuses the change as long as that is so.
     pub warning: Option<Both>,
+    /// That any failure would stop the ledger until the new nodes run. The leader accepts such a change.
+    #[doc(hidden)]
+    pub risk: Option<Both>,
+    /// The digits that a signer compares with each new member.
+    #[doc(hidden)]
+    pub calls: Vec<Both>,
 }
 
 /// Whether an entry changes the members, or prepares or withdraws a change.
@@ -45,8 +53,12 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
                 0,
                 Both::of("撤回已准备的变更", "withdraws this prepared change:"),
             );
-            let warning = None;
-            return Ok(Review { changes, warning });
+            return Ok(Review {
+                changes,
+                warning: None,
+                risk: None,
+                calls: Vec::new(),
+            });
         }
         changes.push(Both::of(
             "这只是准备；新节点同步后，任何一家成员机构都可以使它生效",
@@ -64,7 +76,68 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
         true => outage(),
         false => describe(&found, needs_a_leaving_member(&current, &next)),
     });
-    Ok(Review { changes, warning })
+    let risk = (warning.is_none()).then(|| risk(&current, &next, runs));
+    Ok(Review {
+        changes,
+        warning,
+        risk: risk.flatten(),
+        calls: calls(
+            session,
+            next.members.iter().filter(|it| !is_member(it.raft_id)),
+        )
+        .await?,
+    })
+}
+
+/// Nothing else ties a card to its owner: the drafting office could have an outdated one, or have changed it.
+async fn calls(
+    session: &Session,
+    newcomers: impl Iterator<Item = &v1::Member>,
+) -> Result<Vec<Both>, Failure> {
+    let (ledger, mut calls) = (spoken(&session.chain.id), Vec::new());
+    for mut member in Vec::from_iter(newcomers.cloned()) {
+        // The draft names a known office by its id, and the card by its present key.
+        if !member.office_key.is_empty()
+            && let Some(office) = authors::of_id(session, &member.office_key).await?
+        {
+            member.office_key = office.public_key;
+        }
+        let (name, card) = (&member.institution, card::digits(&member));
+        calls.push(Both::of(
+            format!("签名之前，请打电话与{name}核对两组数字。名片：{card}；账本：{ledger}。"),
+            format!("Call {name} before you sign, and compare both numbers.\nIts card:   {card}\nThe ledger: {ledger}"),
+        ));
+    }
+    Ok(calls)
+}
+
+/// Warns if new members count before they run, and the ledger cannot do without one of the others meanwhile.
+fn risk(current: &v1::MemberSet, next: &v1::MemberSet, runs: impl Fn(u64) -> bool) -> Option<Both> {
+    let (new, staying): (Vec<&v1::Member>, Vec<_>) =
+        next.members.iter().partition(|member| member.raft_id == 0);
+    let is_needed = |member: &&v1::Member| {
+        rules::shortfall(current, next, |id| id != member.raft_id && runs(id)).is_some()
+    };
+    let needed = Vec::from_iter(staying.into_iter().filter(is_needed));
+    if new.is_empty() || needed.is_empty() {
+        return None;
+    }
+    let names = |members: &[&v1::Member], and: &str| {
+        Vec::from_iter(members.iter().map(|it| &it.institution[..])).join(and)
+    };
+    Some(Both::of(
+        format!(
+            "在{}的节点运行之前，只要{}的节点停机，账本就会停止。先准备这项变更，就没有这个风险。",
+            names(&new, "、"),
+            names(&needed, "或")
+        ),
+        format!(
+            "until the node of {} runs, the ledger stops if {} fails.\n\
+             With --prepare, a new member counts only once it runs.",
+            names(&new, " and "),
+            names(&needed, " or ")
+        ),
+    ))
 }
 
 /// Fails if a draft about members has a new address that cannot work.

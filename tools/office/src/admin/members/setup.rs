@@ -3,9 +3,11 @@
 //! ```text
 //! member.card            for the other institutions; no secrets
 //! office.key, seed.key   stay in the office
+//! ROLE.key               a further author's key; with ROLE-tag.key for a notary or a registrar
 //! node/                  goes to the node, as /etc/cairn: node.toml, keys/network.key, keys/cosign.key
 //! ```
 
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
@@ -13,11 +15,14 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::session::Session;
 use cairn_ledger::address::Address;
+use cairn_ledger::chain::Chain;
 use cairn_ledger::members;
-use cairn_proto::v1;
+use cairn_proto::v1::{self, Role};
+use serde::Serialize;
 
 use crate::keys::card::{self, Card, KeyFiles};
 use crate::keys::key_file::{self, Purpose};
+use crate::keys::public_part::PublicPart;
 
 /// The name of the card in the folder.
 pub const CARD: &str = "member.card";
@@ -45,7 +50,7 @@ pub struct NewMember {
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Joining {
-    /// The number. It is wrong if another member is added first.
+    /// The number. It is wrong if another member is added first. 0: the node finds its number when it starts.
     pub raft_id: u64,
     genesis: bytes::Bytes,
 }
@@ -60,10 +65,46 @@ impl Joining {
             genesis: session.chain.bytes.clone(),
         })
     }
+
+    /// For a node that starts only after the members have prepared or made its change.
+    #[doc(hidden)]
+    pub fn without_number(chain: &Chain) -> Joining {
+        Joining {
+            raft_id: 0,
+            genesis: chain.bytes.clone(),
+        }
+    }
 }
 
 /// Creates four keys, the card and the node's settings in the new folder `out`.
 pub fn init(member: NewMember, joining: Option<&Joining>, out: &Path) -> Result<Card, Failure> {
+    Ok(init_with_authors(member, &[], joining, out)?.0)
+}
+
+/// The key files of a further author.
+#[doc(hidden)]
+#[derive(Debug, Serialize)]
+pub struct AuthorKeys {
+    /// Its role.
+    pub role: String,
+    /// The file of its author key.
+    pub key: PathBuf,
+    /// The public part of that key.
+    pub public_key: String,
+    /// The file of its tag key, if its role needs one in a lottery.
+    pub tag_key: Option<PathBuf>,
+    /// What a lottery's rules have of that key.
+    pub tag_key_commitment: Option<String>,
+}
+
+/// Like [`init`], with a further author for each of the `roles`.
+#[doc(hidden)]
+pub fn init_with_authors(
+    member: NewMember,
+    roles: &[Role],
+    joining: Option<&Joining>,
+    out: &Path,
+) -> Result<(Card, Vec<AuthorKeys>), Failure> {
     card::check_address(&member.address)?;
     let settings = settings(&member, joining);
     let keys = create_folder(out)?;
@@ -79,19 +120,46 @@ pub fn init(member: NewMember, joining: Option<&Joining>, out: &Path) -> Result<
     if let Some(joining) = joining {
         create_file(&out.join(NODE).join("genesis.bin"), &joining.genesis)?;
     }
-    card::create(
-        member.institution,
-        member.role,
-        member.address,
-        &keys,
-        &out.join(CARD),
-    )
+    let roles = BTreeSet::from_iter(roles).into_iter();
+    let authors = roles.map(|role| create_author(*role, out));
+    let authors = authors.collect::<Result<Vec<_>, _>>()?;
+    let card = card::of_keys(member.institution, member.role, member.address, &keys)?;
+    let table = |author: &AuthorKeys| {
+        let fields = [
+            ("name", &card.institution),
+            ("role", &author.role),
+            ("public_key", &author.public_key),
+        ];
+        toml::Table::from_iter(fields.map(|(key, value)| (key.to_owned(), value.clone().into())))
+    };
+    let tables = Vec::from_iter(authors.iter().map(table));
+    card::write(&card, &tables, &out.join(CARD))?;
+    Ok((card, authors))
+}
+
+fn create_author(role: Role, out: &Path) -> Result<AuthorKeys, Failure> {
+    let create =
+        |purpose, path: &PathBuf| PublicPart::of(purpose, key_file::create(purpose, path)?, path);
+    let needs_tags = [Role::Notary, Role::Registrar].contains(&role);
+    let role = card::role_word(role);
+    let key = out.join(format!("{role}.key"));
+    let tag_key = needs_tags.then(|| out.join(format!("{role}-tag.key")));
+    let tag = tag_key.as_ref().map(|path| create(Purpose::Tag, path));
+    Ok(AuthorKeys {
+        public_key: create(Purpose::Author, &key)?
+            .public_key
+            .unwrap_or_default(),
+        tag_key_commitment: tag.transpose()?.and_then(|part| part.commitment),
+        role,
+        key,
+        tag_key,
+    })
 }
 
 /// Creates new keys for these `purposes` in the new folder `out`, and a card that has them in place of
-/// those on the card `old`.
+/// those on the card `old`. It keeps the authors.
 pub fn rekey(old: &Path, purposes: &[Purpose], out: &Path) -> Result<Card, Failure> {
-    let mut card = card::read_text(old)?;
+    let (mut card, authors) = card::read_text(old)?;
     let keys = create_folder(out)?;
     for purpose in Purpose::ALL
         .into_iter()
@@ -111,7 +179,7 @@ pub fn rekey(old: &Path, purposes: &[Purpose], out: &Path) -> Result<Card, Failu
             Purpose::Author | Purpose::Tag => card.office_key = public_key,
         }
     }
-    card::write(&card, &out.join(CARD))?;
+    card::write(&card, &authors, &out.join(CARD))?;
     Ok(card)
 }
 
@@ -163,6 +231,7 @@ fn settings(member: &NewMember, joining: Option<&Joining>) -> String {
         _ => format!("0.0.0.0:{port}"),
     };
     let data = toml::Value::from(member.data.to_string_lossy().into_owned());
+    let joining = joining.filter(|joining| joining.raft_id != 0);
     let joining = joining.map_or_else(String::new, |joining| {
         let raft_id = joining.raft_id;
         format!("raft_id = {raft_id}\n# Has no effect once the node has joined.\njoining = true\n")

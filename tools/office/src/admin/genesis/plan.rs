@@ -1,89 +1,24 @@
-//! Creates a genesis from a plan that people write, from cards, or from both.
+//! The plan of a genesis, as people write it.
 //!
-//! An unknown key of a plan is an error, and keys are checked for their format. Lists are sorted as
-//! the format requires, so their order in the plan does not matter. `cairn_ledger::genesis` decides
-//! whether the genesis is valid, and only a valid one is written.
-
-use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
+//! An unknown key is an error, and keys are checked for their format. Lists are sorted as the format requires, so
+//! their order in the plan does not matter.
 
 use bytes::Bytes;
-use cairn_client::failure::Failure;
-use cairn_client::{file, system};
-use cairn_ledger::chain::{Chain, NEWEST_RULES};
+use cairn_client::system;
+use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::lottery::beacon;
-use cairn_ledger::{address, canonical, policy};
-use cairn_proto::v1;
+use cairn_ledger::policy;
+use cairn_proto::v1::{self, Role};
 use serde::{Deserialize, Serialize};
 
-use crate::files::toml_file::{self, hex_bytes, hex_list};
-use crate::keys::card::{self, Member, MemberRole};
-
-/// What a genesis is created from.
-#[derive(Debug, Clone, Default)]
-pub struct Sources {
-    /// The plan, as TOML.
-    pub plan: Option<PathBuf>,
-    /// The ledger's name, if there is no plan.
-    pub name: String,
-    /// Cards of members. They are numbered in this order, after those in the plan.
-    pub cards: Vec<PathBuf>,
-}
-
-/// Creates a genesis in a new file. An existing one is never replaced, because data folders and
-/// pinned chain ids depend on it.
-pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
-    create_adjusted(from, out, |_| Ok(()))
-}
-
-/// Like [`create`], with the members' offices as the granters. As many of them must sign as the quorum policy
-/// requires members.
-pub fn create_with_office_granters(from: Sources, out: &Path) -> Result<Chain, Failure> {
-    create_adjusted(from, out, Plan::make_offices_granters)
-}
-
-fn create_adjusted(
-    from: Sources,
-    out: &Path,
-    adjust: fn(&mut Plan) -> Result<(), String>,
-) -> Result<Chain, Failure> {
-    let whose = match &from.plan {
-        Some(plan) => plan.display().to_string(),
-        None => "the cards".to_owned(),
-    };
-    let failed = |problem: String| Failure::Failed(format!("{whose}: {problem}"));
-    let mut plan = match &from.plan {
-        Some(path) => toml_file::read(path)?,
-        None => Plan {
-            name: from.name,
-            ..Plan::default()
-        },
-    };
-    for card in &from.cards {
-        plan.add_card(card)?;
-    }
-    adjust(&mut plan).map_err(failed)?;
-    let bytes = canonical::encode(&plan.genesis().map_err(failed)?);
-    let chain = Chain::from_bytes(&bytes).map_err(|error| failed(error.to_string()))?;
-    address::check_members(&chain.members.members, &[])
-        .map_err(|error| failed(error.to_string()))?;
-    file::create(out, &bytes).map_err(|error| {
-        let out = out.display();
-        Failure::Failed(match error.kind() {
-            ErrorKind::AlreadyExists => {
-                format!("{out} exists already; choose another file, or remove it first")
-            }
-            _ => format!("cannot write {out}: {error}"),
-        })
-    })?;
-    Ok(chain)
-}
+use crate::files::toml_file::hex_bytes;
+use crate::keys::card::{Author, AuthorRole, Contents, Member, role_word};
 
 /// A genesis configuration.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Plan {
+pub(super) struct Plan {
     name: String,
     created_at_ms: Option<u64>,
     rules_version: Option<u32>,
@@ -147,19 +82,6 @@ impl Default for Limits {
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Author {
-    #[serde(deserialize_with = "hex_bytes")]
-    public_key: Bytes,
-    name: String,
-    role: AuthorRole,
-    #[serde(default, deserialize_with = "hex_bytes")]
-    seed_key: Bytes,
-    #[serde(default, deserialize_with = "hex_bytes")]
-    seed_key_proof: Bytes,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
 struct PrivateBeacon {
     id: String,
     #[serde(deserialize_with = "hex_bytes")]
@@ -175,8 +97,7 @@ struct PrivateBeacon {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Mandate {
-    #[serde(deserialize_with = "hex_bytes")]
-    authority: Bytes,
+    authority: NamedAuthor,
     region: String,
     reasons: Vec<String>,
     statuses: Vec<Status>,
@@ -187,23 +108,24 @@ struct Mandate {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct MandatePolicy {
-    #[serde(deserialize_with = "hex_list")]
-    granters: Vec<Bytes>,
+    granters: Vec<NamedAuthor>,
     required: u32,
 }
 
-#[derive(Debug, Clone, Copy, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum AuthorRole {
-    Notary,
-    Government,
-    Institute,
-    Organiser,
-    Registrar,
-    Authority,
-    Health,
-    #[serde(rename = "point-of-sale")]
-    PointOfSale,
+/// An author of the plan or of a card.
+#[derive(Debug, Deserialize)]
+#[serde(
+    untagged,
+    deny_unknown_fields,
+    expecting = "expected an author's public key, its institution's name, or { institution = \"…\", role = \"…\" } with \
+                 a role such as organiser"
+)]
+enum NamedAuthor {
+    KeyOrName(String),
+    WithRole {
+        institution: String,
+        role: AuthorRole,
+    },
 }
 
 #[derive(Debug, Clone, Copy, Deserialize)]
@@ -215,78 +137,113 @@ enum Status {
 }
 
 impl Plan {
-    /// Adds the institution of a card as a member, with the next free number. Its governance key also
-    /// becomes an author.
-    fn add_card(&mut self, path: &Path) -> Result<(), Failure> {
-        let mut member = card::read(path)?;
-        let highest = self.member.iter().map(|member| member.raft_id).max();
-        member.raft_id = highest.unwrap_or(0) + 1;
-        let office = &member.office_key;
-        let is_listed = self
-            .author
-            .iter()
-            .any(|author| author.public_key == *office);
-        if !office.is_empty() && !is_listed {
-            self.author.push(Author {
-                public_key: office.clone(),
-                name: member.institution.clone(),
-                role: AuthorRole::of(member.role),
-                seed_key: Bytes::new(),
-                seed_key_proof: Bytes::new(),
+    pub(super) fn named(name: String) -> Plan {
+        Plan {
+            name,
+            ..Plan::default()
+        }
+    }
+
+    /// Converts the plan to a genesis. The institutions of the `cards` get the next free numbers.
+    pub(super) fn genesis(
+        self,
+        cards: Vec<Contents>,
+        has_office_granters: bool,
+    ) -> Result<v1::Genesis, String> {
+        let mut members: Vec<_> = self.member.into_iter().map(Member::format).collect();
+        members.sort_by_key(|member| member.raft_id);
+        let mut authors: Vec<_> = self.author.into_iter().map(Author::format).collect();
+        for card in cards {
+            let is_new =
+                |office: &v1::Author| authors.iter().all(|it| it.public_key != office.public_key);
+            authors.extend(card.office().filter(is_new));
+            authors.extend(card.authors);
+            let raft_id = members.last().map_or(0, |member| member.raft_id) + 1;
+            members.push(v1::Member {
+                raft_id,
+                ..card.member
             });
         }
-        self.member.push(member);
-        Ok(())
-    }
-
-    fn make_offices_granters(&mut self) -> Result<(), String> {
-        if self.mandate_policy.is_some() {
-            let conflict =
-                "[mandate_policy] names the granters: remove it, or leave out --office-granters";
-            return Err(conflict.to_owned());
-        }
-        let office = |member: &Member| match member.office_key.is_empty() {
-            true => Err(format!(
-                "{} has no office_key, so its office cannot be a granter: add that key",
-                member.institution
-            )),
-            false => Ok(member.office_key.clone()),
+        authors.sort_by(|a, b| a.public_key.cmp(&b.public_key));
+        let policy = self.policy.format(members.len());
+        let mut mandate_policy = match (self.mandate_policy, has_office_granters) {
+            (None, false) => None,
+            (None, true) => Some(office_granters(&members, policy.threshold)?),
+            (Some(listed), false) => Some(listed.format(&authors)?),
+            (Some(_), true) => {
+                let conflict = "[mandate_policy] names the granters: remove it, or leave out --office-granters";
+                return Err(conflict.to_owned());
+            }
         };
-        self.mandate_policy = Some(MandatePolicy {
-            granters: self.member.iter().map(office).collect::<Result<_, _>>()?,
-            required: self.policy.threshold(self.member.len()),
-        });
-        Ok(())
-    }
-
-    /// Converts the plan to a genesis.
-    fn genesis(self) -> Result<v1::Genesis, String> {
+        if let Some(listed) = &mut mandate_policy {
+            listed.granters.sort();
+        }
+        let mandates = self.mandate.into_iter().map(|it| it.format(&authors));
+        let mut mandates = mandates.collect::<Result<Vec<_>, _>>()?;
+        mandates.sort_by(|a, b| (&a.authority, &a.region).cmp(&(&b.authority, &b.region)));
         let mut beacons = public_beacons(self.beacons)?;
         for private in self.private_beacon {
             beacons.push(private.format()?);
         }
         beacons.sort_by(|a, b| a.public_key.cmp(&b.public_key));
-        let mut authors: Vec<_> = self.author.into_iter().map(Author::format).collect();
-        authors.sort_by(|a, b| a.public_key.cmp(&b.public_key));
-        let mut mandates: Vec<_> = self.mandate.into_iter().map(Mandate::format).collect();
-        mandates.sort_by(|a, b| (&a.authority, &a.region).cmp(&(&b.authority, &b.region)));
-        let mut members: Vec<_> = self.member.into_iter().map(Member::format).collect();
-        members.sort_by_key(|member| member.raft_id);
         Ok(v1::Genesis {
             name: self.name,
             created_at_ms: self.created_at_ms.unwrap_or_else(system::now_ms),
             rules_version: self.rules_version.unwrap_or(NEWEST_RULES),
             members: Some(v1::MemberSet {
                 epoch: 0,
-                policy: Some(self.policy.format(members.len())),
+                policy: Some(policy),
                 members,
             }),
             limits: Some(self.limits.format()),
             authors,
             mandates,
-            mandate_policy: self.mandate_policy.map(MandatePolicy::format),
+            mandate_policy,
             beacons,
         })
+    }
+}
+
+fn office_granters(members: &[v1::Member], required: u32) -> Result<v1::MandatePolicy, String> {
+    let office = |member: &v1::Member| match member.office_key.is_empty() {
+        true => Err(format!(
+            "{} has no office_key, so its office cannot be a granter: add that key",
+            member.institution
+        )),
+        false => Ok(member.office_key.clone()),
+    };
+    let granters = members.iter().map(office).collect::<Result<_, _>>()?;
+    Ok(v1::MandatePolicy { granters, required })
+}
+
+impl NamedAuthor {
+    /// The author's key. A name without a role stands for the only author of that name whose role `fits`.
+    fn key(&self, authors: &[v1::Author], fits: fn(Role) -> bool) -> Result<Bytes, String> {
+        let (name, role) = match self {
+            NamedAuthor::KeyOrName(text) => match hex::decode(text) {
+                Ok(key) if key.len() == 32 => return Ok(key.into()),
+                _ => (text, None),
+            },
+            NamedAuthor::WithRole { institution, role } => (institution, Some(role.format())),
+        };
+        let is_meant = |author: &&v1::Author| {
+            author.name == *name && role.map_or(fits(author.role()), |it| it == author.role())
+        };
+        let meant: Vec<&v1::Author> = authors.iter().filter(is_meant).collect();
+        let label = |it: &v1::Author| format!("{} ({})", it.name, role_word(it.role()));
+        let possible = authors.iter().filter(|it| fits(it.role()));
+        match &meant[..] {
+            [only] => Ok(only.public_key.clone()),
+            [] => Err(format!(
+                "no author \"{name}\" has a suitable role. A card gets its authors from cairn member init --author. \
+                 Suitable are: [{}]",
+                Vec::from_iter(possible.map(label)).join(", ")
+            )),
+            _ => Err(format!(
+                "\"{name}\" can mean {}: write {{ institution = \"{name}\", role = \"…\" }}, or the public key",
+                Vec::from_iter(meant.into_iter().map(label)).join(" or ")
+            )),
+        }
     }
 }
 
@@ -336,14 +293,9 @@ impl PrivateBeacon {
 }
 
 impl Policy {
-    fn threshold(&self, members: usize) -> u32 {
-        self.threshold
-            .unwrap_or_else(|| policy::default_threshold(members))
-    }
-
     fn format(self, members: usize) -> v1::QuorumPolicy {
         v1::QuorumPolicy {
-            threshold: self.threshold(members),
+            threshold: (self.threshold).unwrap_or_else(|| policy::default_threshold(members)),
             min_roles: self.min_roles.unwrap_or(2),
             detect_only: self.detect_only,
         }
@@ -375,48 +327,14 @@ impl Limits {
     }
 }
 
-impl Author {
-    fn format(self) -> v1::Author {
-        v1::Author {
-            public_key: self.public_key,
-            name: self.name,
-            role: self.role.format().into(),
-            seed_key: self.seed_key,
-            seed_key_proof: self.seed_key_proof,
-        }
-    }
-}
-
-impl AuthorRole {
-    fn of(role: MemberRole) -> AuthorRole {
-        match role {
-            MemberRole::Notary => AuthorRole::Notary,
-            MemberRole::Government => AuthorRole::Government,
-            MemberRole::Institute => AuthorRole::Institute,
-        }
-    }
-
-    fn format(self) -> v1::Role {
-        match self {
-            AuthorRole::Notary => v1::Role::Notary,
-            AuthorRole::Government => v1::Role::Government,
-            AuthorRole::Institute => v1::Role::Institute,
-            AuthorRole::Organiser => v1::Role::Organiser,
-            AuthorRole::Registrar => v1::Role::Registrar,
-            AuthorRole::Authority => v1::Role::Authority,
-            AuthorRole::Health => v1::Role::Health,
-            AuthorRole::PointOfSale => v1::Role::PointOfSale,
-        }
-    }
-}
-
 impl MandatePolicy {
-    fn format(mut self) -> v1::MandatePolicy {
-        self.granters.sort();
-        v1::MandatePolicy {
-            granters: self.granters,
+    fn format(self, authors: &[v1::Author]) -> Result<v1::MandatePolicy, String> {
+        let key = |it: &NamedAuthor| it.key(authors, |role| role != Role::Authority);
+        let granters: Result<_, _> = self.granters.iter().map(key).collect();
+        Ok(v1::MandatePolicy {
+            granters: granters.map_err(|problem| format!("granters: {problem}"))?,
             required: self.required,
-        }
+        })
     }
 }
 
@@ -439,23 +357,31 @@ fn ascending(statuses: Vec<Status>) -> Vec<i32> {
 }
 
 impl Mandate {
-    fn format(mut self) -> v1::Mandate {
+    fn format(mut self, authors: &[v1::Author]) -> Result<v1::Mandate, String> {
         self.reasons.sort();
-        v1::Mandate {
-            authority: self.authority,
+        let authority = self.authority.key(authors, |role| role == Role::Authority);
+        let at = |problem| format!("mandate for {}: authority: {problem}", self.region);
+        Ok(v1::Mandate {
+            authority: authority.map_err(at)?,
             region: self.region,
             reasons: self.reasons,
             statuses: ascending(self.statuses),
             max_duration_ms: self.max_duration_days.saturating_mul(DAY_MS),
             approver_role: self.approver_role.map_or(0, |role| role.format().into()),
-        }
+        })
     }
 }
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_platform::text_file::parse_toml;
+
     use super::*;
+
+    fn genesis(plan: &str) -> Result<v1::Genesis, String> {
+        parse_toml::<Plan>(plan).unwrap().genesis(Vec::new(), false)
+    }
 
     const PLAN: &str = r#"
         name = "test"
@@ -471,7 +397,7 @@ mod tests {
         name = "A"
         role = "authority"
         [[mandate]]
-        authority = "aa"
+        authority = "A"
         region = "r"
         reasons = ["z", "a"]
         statuses = ["red", "green"]
@@ -490,9 +416,8 @@ mod tests {
                 )
             };
             let members: String = (1..).zip(office_keys).map(member).collect();
-            let mut plan: Plan = toml::from_str(&format!("name = 't'\n{members}{more}")).unwrap();
-            plan.make_offices_granters()?;
-            Ok::<_, String>(plan.genesis()?.mandate_policy.unwrap())
+            let plan: Plan = parse_toml(&format!("name = 't'\n{members}{more}")).unwrap();
+            Ok::<_, String>(plan.genesis(Vec::new(), true)?.mandate_policy.unwrap())
         };
         let keys = ["03", "01", "02"];
         let granted = plan(keys, "").unwrap();
@@ -507,7 +432,7 @@ mod tests {
 
     #[test]
     fn lists_are_sorted_and_what_is_left_out_has_defaults() {
-        let genesis = toml::from_str::<Plan>(PLAN).unwrap().genesis().unwrap();
+        let genesis = genesis(PLAN).unwrap();
         let names = genesis.authors.iter().map(|author| author.name.as_str());
         assert_eq!(names.collect::<Vec<_>>(), ["A", "B"]);
         assert_eq!(genesis.mandates[0].reasons, ["a", "z"]);
@@ -522,10 +447,35 @@ mod tests {
     }
 
     #[test]
+    fn an_author_is_named_by_its_key_its_institution_or_its_role_there() {
+        let key = "cc".repeat(32);
+        let granters = |named: &str| {
+            let plan = format!(
+                "{PLAN}[[author]]\npublic_key = '{key}'\nname = 'B'\nrole = 'point-of-sale'\n\
+                 [[author]]\npublic_key = 'dd'\nname = 'A'\nrole = 'notary'\n\
+                 [mandate_policy]\nrequired = 1\ngranters = [{named}]"
+            );
+            let genesis = genesis(&plan)?;
+            assert_eq!(genesis.mandates[0].authority, [0xaa][..]);
+            Ok::<_, String>(hex::encode(&genesis.mandate_policy.unwrap().granters[0]))
+        };
+        assert_eq!(granters(&format!("'{key}'")).unwrap(), key);
+        assert_eq!(granters("'A'").unwrap(), "dd");
+        let by_role = granters("{ institution = 'B', role = 'health' }");
+        assert_eq!(by_role.unwrap(), "bb");
+        let several = granters("'B'").unwrap_err();
+        assert!(several.contains("B (health) or B (point-of-sale)"));
+        for absent in ["'C'", "{ institution = 'B', role = 'notary' }"] {
+            let error = granters(absent).unwrap_err();
+            assert!(error.contains("A (notary)]"), "{error}");
+        }
+    }
+
+    #[test]
     fn a_public_beacon_is_named_and_every_other_one_is_private() {
         let plan = |beacons: &str| {
             let plan = PLAN.replacen("[limits]", &format!("{beacons}\n[limits]"), 1);
-            toml::from_str::<Plan>(&plan).unwrap().genesis()
+            genesis(&plan)
         };
         assert_eq!(plan("beacons = []").unwrap().beacons, []);
         let unknown = plan("beacons = [\"fastnet\"]").unwrap_err();
@@ -558,7 +508,7 @@ mod tests {
             ("\"aa\"", "\"a\""),
         ] {
             let plan = PLAN.replacen(from, to, 1);
-            assert!(toml::from_str::<Plan>(&plan).is_err(), "{from} as {to}");
+            assert!(parse_toml::<Plan>(&plan).is_err(), "{from} as {to}");
         }
     }
 }

@@ -1,0 +1,74 @@
+//! Creates a genesis from a plan that people write, from cards, or from both.
+//!
+//! `cairn_ledger::genesis` decides whether the genesis is valid, and only a valid one is written.
+//!
+//! - `plan`: the plan, and how it and the cards become a genesis.
+//! - `own_cards`: whether a genesis has an institution as its cards say.
+
+#[doc(hidden)]
+pub mod own_cards;
+mod plan;
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use cairn_client::failure::Failure;
+use cairn_client::file;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::{address, canonical};
+
+use crate::files::toml_file;
+use crate::keys::card;
+pub use plan::Limits;
+use plan::Plan;
+
+/// What a genesis is created from.
+#[derive(Debug, Clone, Default)]
+pub struct Sources {
+    /// The plan, as TOML.
+    pub plan: Option<PathBuf>,
+    /// The ledger's name, if there is no plan.
+    pub name: String,
+    /// Cards of members. They are numbered in this order, after those in the plan.
+    pub cards: Vec<PathBuf>,
+}
+
+/// Creates a genesis in a new file. An existing one is never replaced, because data folders and
+/// pinned chain ids depend on it.
+pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
+    create_with(from, out, false)
+}
+
+/// Like [`create`], with the members' offices as the granters. As many of them must sign as the quorum policy
+/// requires members.
+pub fn create_with_office_granters(from: Sources, out: &Path) -> Result<Chain, Failure> {
+    create_with(from, out, true)
+}
+
+fn create_with(from: Sources, out: &Path, has_office_granters: bool) -> Result<Chain, Failure> {
+    let whose = match &from.plan {
+        Some(plan) => plan.display().to_string(),
+        None => "the cards".to_owned(),
+    };
+    let failed = |problem: String| Failure::Failed(format!("{whose}: {problem}"));
+    let plan = match &from.plan {
+        Some(path) => toml_file::read(path)?,
+        None => Plan::named(from.name),
+    };
+    let cards = from.cards.iter().map(|path| card::read(path));
+    let genesis = plan.genesis(cards.collect::<Result<_, _>>()?, has_office_granters);
+    let bytes = canonical::encode(&genesis.map_err(failed)?);
+    let chain = Chain::from_bytes(&bytes).map_err(|error| failed(error.to_string()))?;
+    address::check_members(&chain.members.members, &[])
+        .map_err(|error| failed(error.to_string()))?;
+    file::create(out, &bytes).map_err(|error| {
+        let out = out.display();
+        Failure::Failed(match error.kind() {
+            ErrorKind::AlreadyExists => {
+                format!("{out} exists already; choose another file, or remove it first")
+            }
+            _ => format!("cannot write {out}: {error}"),
+        })
+    })?;
+    Ok(chain)
+}
