@@ -14,8 +14,8 @@ use cairn_proto::v1::Fault;
 use serde_json::json;
 
 use super::admin_client::AdminClient;
-use super::diagnosis;
 use super::output::Output;
+use super::{diagnosis, one_way};
 use crate::cause::{self, Cause};
 use crate::config::{Config, Flags, FollowConfig, MemberConfig, Role};
 use crate::disk::data_folder::recorded_members;
@@ -280,6 +280,9 @@ async fn check_member(config: &Config, member: &MemberConfig, report: &mut Repor
             Some(took) => format!("{connected}; it answers after {took} ms"),
         };
         report.faults("member", faults::of_peer(peer, &answer).as_slice(), found);
+    }
+    for warning in one_way::warnings(member, &answer.peers).await {
+        report.add(CHECK, "member", warning, None);
     }
 }
 

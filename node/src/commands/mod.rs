@@ -1,11 +1,13 @@
 //! The command line of `cairn-node`, and the subcommands that an operator runs.
 //!
-//! `run` starts the server (`crate::server`), `check` runs the checks of its start, and `init` forms the
-//! cluster, once. Commands for authors and auditors are in the program `cairn`.
+//! `run` starts the server (`crate::server`), and `init` forms the cluster, once. Commands for authors and auditors
+//! are in the program `cairn`.
 //!
+//! - `check`: runs the checks of the start, and compares the node with its card in the genesis.
 //! - `admin_client`: calls to the running node, over its socket.
 //! - `status`, `doctor`: report problems of the node and of its machine, in a format of `output`.
 //! - `diagnosis`: what both find out about a node that does not answer.
+//! - `one_way`: what both find out about members that cannot be dialled.
 //! - `replica_status`: what `status` prints on a replica.
 //! - `purge_erased`: finishes pending erasures at once.
 //! - `rehearse`: measures the node's capacity.
@@ -16,10 +18,12 @@
 
 mod admin_client;
 mod backup;
+mod check;
 mod diagnosis;
 mod doctor;
 mod fsck;
 mod maintenance;
+mod one_way;
 mod output;
 mod purge_erased;
 mod recover;
@@ -36,15 +40,13 @@ use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use self::admin_client::AdminClient;
 use self::output::Output;
-use crate::config::setup::{self, KeyRefusal, Setup};
-use crate::config::{Config, Flags, Role, VERSION};
+use crate::config::setup::KeyRefusal;
+use crate::config::{Config, Flags, VERSION};
 use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
 use crate::disk::last_runs::{self, Job};
 use crate::disk::mount;
-use crate::monitoring::next_keys;
-use crate::replica::source::RemoteSource;
-use crate::server::{preflight, process};
-use crate::{log, tls};
+use crate::log;
+use crate::server::process;
 
 /// One institution's node of a Cairn ledger.
 ///
@@ -315,11 +317,18 @@ Example, node.toml of a read replica:
 
 /// Runs the subcommand that the process's arguments name.
 pub fn main() -> ExitCode {
-    let command = command().mut_subcommands(without_empty_variables);
+    let mut command = command().mut_subcommands(without_empty_variables);
+    let flags = command.get_subcommands().flat_map(|it| it.get_arguments());
+    let variables = flags.filter_map(|flag| std::env::var_os(flag.get_env()?));
+    let given = Vec::from_iter(std::env::args_os().chain(variables));
+    if let Err(refusal) = cairn_platform::text_file::refuse_key_in_arguments(&given) {
+        let kind = clap::error::ErrorKind::ValueValidation;
+        command.error(kind, refusal).exit();
+    }
     let cli = Cli::from_arg_matches(&command.get_matches());
     let result = match cli.unwrap_or_else(|error| error.exit()).command {
         Command::Run(flags) => run(flags),
-        Command::Check { flags, strict } => check(flags, strict),
+        Command::Check { flags, strict } => check::run(flags, strict),
         Command::Init { flags, wait } => init(flags, Duration::from_secs(wait)),
         Command::Status {
             flags,
@@ -437,74 +446,6 @@ fn run(flags: Flags) -> anyhow::Result<()> {
         setup.record(&DataFolder::open(&config.data, &setup.chain.id, raft_id)?)?;
     }
     process::run(config)
-}
-
-fn check(flags: Flags, is_strict: bool) -> anyhow::Result<()> {
-    let mut config = Config::load(flags)?;
-    config.find_number()?;
-    let warnings = if is_strict {
-        preflight::require(&config)?
-    } else {
-        preflight::require_settings(&config)?
-    };
-    let of_keys = Vec::from_iter(next_keys::warning(&config).map(|(_, text)| text));
-    for warning in [warnings, config.warnings(), of_keys].concat() {
-        log::print_warning(&warning);
-    }
-    let (chain, role) = match &config.role {
-        Role::Member(_) => {
-            let setup = Setup::load(&config)?;
-            (setup.chain.clone(), member_lines(&setup))
-        }
-        Role::Replica(follow) => {
-            let sources = RemoteSource::all(follow)?.into_iter();
-            let lines = sources.map(|source| format!("follows    {}", source.address));
-            let role = ("replica    without a vote".to_owned(), lines.collect());
-            (setup::chain(&config)?.into(), role)
-        }
-    };
-    if let Some(files) = config.tls.clone() {
-        // Only a warning: clients may trust more roots than this machine.
-        match tls::Tls::load(files)?.check_chain() {
-            Ok(None) => {}
-            Ok(Some(warning)) => log::print_warning(&format!("tls: {warning}")),
-            Err(error) => log::print_warning(&format!("tls: {error}")),
-        }
-    }
-    let (identity, others) = role;
-    log::print(format_args!("chain      {}", chain.id));
-    log::print(format_args!("ledger     {}", chain.genesis.name));
-    log::print(identity);
-    log::print(format_args!("data       {}", config.data.display()));
-    log::print(format_args!("memory     {} MiB", config.memory.mib()));
-    others.iter().for_each(log::print);
-    log::print(format_args!("grpc       {}", config.grpc));
-    if let Some(offices) = config.offices {
-        log::print(format_args!("offices    {offices}"));
-    }
-    log::print(format_args!("admin      {}", config.admin.display()));
-    for (key, listener) in config.restricted_listeners() {
-        log::print(format_args!("{key}   {}", listener.listen));
-    }
-    if let Some(metrics) = config.metrics {
-        log::print(format_args!("metrics    {metrics}"));
-    }
-    log::print("settings, genesis and keys fit together");
-    Ok(())
-}
-
-/// What `check` prints of a member itself, and of its peers.
-fn member_lines(setup: &Setup) -> (String, Vec<String>) {
-    let (raft_id, listen) = (setup.settings.raft_id, &setup.settings.listen);
-    let mut peers = vec![format!("peers      {listen} (listens)")];
-    for (raft_id, address) in &setup.settings.peers {
-        let member = setup.member(*raft_id);
-        peers.push(format!("           {address} ({raft_id}, {member})"));
-    }
-    (
-        format!("member     {raft_id} ({})", setup.member(raft_id)),
-        peers,
-    )
 }
 
 fn init(flags: Flags, timeout: Duration) -> anyhow::Result<()> {

@@ -16,7 +16,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::admin_client::AdminClient;
 use super::output::{Output, ledger_line};
-use super::{diagnosis, replica_status};
+use super::{diagnosis, one_way, replica_status};
 use crate::cause::{self, Cause};
 use crate::config::{Config, ConfigError, Flags, Role};
 use crate::disk;
@@ -131,6 +131,11 @@ async fn ask(config: &Config, alive: bool) -> anyhow::Result<Answer> {
             1,
             format!("restart    {}", super::backup::consequences(&restart)),
         );
+    }
+    // A health check has to be quick.
+    if !alive {
+        let warnings = one_way::warnings(config.member()?, &status.peers).await;
+        lines.extend(warnings.iter().map(|it| format!("warning: member {it}")));
     }
     Ok((lines, to_json(&status), status.faults))
 }

@@ -22,6 +22,9 @@ use crate::disk::mount;
 use crate::member_sets;
 use crate::peers::PeersConfig;
 
+/// The result of a successful check of settings, genesis and keys.
+pub const FITS: &str = "settings, genesis and keys fit together";
+
 /// Everything that a member starts from, checked.
 pub struct Setup {
     pub chain: Arc<Chain>,
@@ -34,7 +37,7 @@ pub struct Setup {
     /// The certified members, as far as they are known before the start.
     pub epochs: Epochs,
     pub installed: InstalledKeys,
-    pub(super) data: PathBuf,
+    pub data: PathBuf,
     /// Whether the node starts with replaced keys, because others may need them to get the change's certificate.
     is_delivering: bool,
 }
@@ -142,6 +145,16 @@ impl Setup {
     /// What the known members say about the keys in use.
     pub fn standing(&self) -> Standing {
         self.epochs.standing(&self.node_keys())
+    }
+
+    /// What [`Setup::load`] has found out if it succeeds.
+    pub fn verdict(&self) -> &'static str {
+        match self.settings.joining && self.standing() == Standing::NotListed {
+            true => {
+                "settings and genesis fit together; with joining, it is unknown whether the members list these keys"
+            }
+            false => FITS,
+        }
     }
 
     /// Fails if the keys are another member's, or if the known members have ended them.

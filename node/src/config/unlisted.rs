@@ -175,9 +175,6 @@ impl Setup {
     pub fn not_listed(&self, answers: Option<&Answers>) -> KeyRefusal {
         let (settings, node) = (&self.settings, self.node_keys());
         let mut detail = String::new();
-        if mount::is_unused(&self.data) {
-            let _ = write!(detail, "{}. Otherwise: ", mount::advice(&self.data));
-        }
         let own = self.epochs.member(node.raft_id);
         let (purpose, path) = if own.is_some_and(|it| it.cosign_key[..] == node.cosign_key) {
             ("network", settings.network_key.display())
@@ -204,8 +201,9 @@ impl Setup {
             (None, None) => write!(
                 detail,
                 "the ledger lists no member with the key {path}, as far as this node knows: compare both key files \
-                 with cairn member show. A new member starts once its change is certified or prepared. If all members \
-                 have other keys or addresses than in the genesis, it begins with cairn-node restore"
+                 with cairn member show. A founder's genesis may have another card: cairn genesis show --card compares \
+                 them. A new member starts once its change is certified or prepared. If all members have other keys or \
+                 addresses than in the genesis, it begins with cairn-node restore"
             ),
         };
         if let Some(answers) = answers.filter(|it| it.by_member.is_empty()) {
@@ -215,6 +213,10 @@ impl Setup {
             for problem in &answers.problems {
                 let _ = write!(detail, "; {problem}");
             }
+        }
+        // Last, because members that run would have listed a node that has only lost its data.
+        if mount::is_unused(&self.data) {
+            let _ = write!(detail, ". Also, {}", mount::advice(&self.data));
         }
         KeyRefusal::NotListed { detail }
     }

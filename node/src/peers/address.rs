@@ -42,6 +42,10 @@ impl PeerAddress {
         Address::recorded(&member.address).map(PeerAddress)
     }
 
+    pub fn port(&self) -> u16 {
+        self.0.port()
+    }
+
     /// Looks the name up.
     pub async fn resolve(&self) -> std::io::Result<Vec<SocketAddr>> {
         let found = tokio::net::lookup_host((self.0.host(), self.0.port())).await?;

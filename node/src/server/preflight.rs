@@ -171,11 +171,9 @@ fn ledger(config: &Config, depth: Depth) -> anyhow::Result<(Hash, String)> {
             RemoteSource::all(follow).map_err(|error| Cause::TlsFiles.error(error))?;
         }
     }
+    let verdict = Setup::read(config).map_or(setup::FITS, |it| it.verdict());
     let (name, id) = (&chain.genesis.name, chain.id);
-    Ok((
-        id,
-        format!("{name}, chain {id}: settings, genesis and keys fit together"),
-    ))
+    Ok((id, format!("{name}, chain {id}: {verdict}")))
 }
 
 fn folder(config: &Config, chain_id: Option<&Hash>, depth: Depth) -> anyhow::Result<String> {

@@ -72,6 +72,7 @@ enum Exit {
 
 /// Runs the node until a signal.
 pub fn run(config: Config) -> anyhow::Result<()> {
+    restart::restore_name();
     panics::log();
     tracing::info!(
         version = crate::config::VERSION,

@@ -5,10 +5,12 @@
 
 use std::convert::Infallible;
 use std::os::unix::process::CommandExt as _;
+use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use cairn_platform::own_file;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::member::runtime;
@@ -56,6 +58,20 @@ pub(super) async fn arrival(config: &Config, late: &anyhow::Error) -> anyhow::Re
             Err(error) if error.to_string() == late.to_string() => {}
             _ => return Ok(()),
         }
+    }
+}
+
+/// Gives the process its name back: after [`now`], the system calls it `exe`, so that people and tools would not find
+/// it. Call it before any thread starts.
+#[expect(clippy::disallowed_methods, reason = "only this process has this file")]
+pub(super) fn restore_name() {
+    const NAME: &str = "/proc/self/comm";
+    let program = PathBuf::from(std::env::args_os().next().unwrap_or_default());
+    if let Some(name) = program.file_name()
+        && own_file::read(NAME).is_ok_and(|name| name == b"exe\n")
+    {
+        // The node works under any name.
+        let _ = std::fs::write(NAME, name.as_encoded_bytes());
     }
 }
 

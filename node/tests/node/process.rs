@@ -1,5 +1,7 @@
 //! Four real processes on loopback: formed by command, one killed and restarted, stopped cleanly.
 
+use std::fs;
+use std::process::{Child, Command};
 use std::time::Duration;
 
 use cairn_proto::v1;
@@ -36,6 +38,75 @@ async fn exchanged_key_files_are_named_with_their_owner_also_where_a_node_has_ru
     cluster.start(1).await;
     cluster.stop(1).await;
     rejected(&cluster).await;
+}
+
+/// Replaces the address at which a node listens for the other members.
+fn listen_at(cluster: &Cluster, id: u8, address: &str) {
+    let path = cluster.folder(id).join("node.toml");
+    let mut settings: toml::Table = fs::read_to_string(&path).unwrap().parse().unwrap();
+    settings.insert("listen".to_owned(), address.into());
+    fs::write(path, settings.to_string()).unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_member_that_only_dials_out_is_named_with_its_address() {
+    let mut cluster = Cluster::new();
+    listen_at(&cluster, 4, &cluster.ports(5).peers.to_string());
+    cluster.form().await;
+    let listed = cluster.ports(4).peers;
+    let warning =
+        format!("4 (Institution 4) has dialled this node, but cannot be reached at {listed}");
+    let warned = eventually(async || match cluster.run("status", 1, &[]).await {
+        (Some(0), text) if text.contains(&warning) => Ok(text),
+        (_, text) => Err(text),
+    });
+    assert_eq!(warned.await.matches("cannot be reached").count(), 1);
+    let (_, text) = cluster.run("doctor", 1, &[]).await;
+    assert!(
+        text.contains(&format!("check  member       {warning}")),
+        "{text}"
+    );
+    // It reaches all others.
+    let (_, text) = cluster.run("doctor", 4, &[]).await;
+    assert!(
+        text.contains("is connected") && !text.contains("cannot be reached"),
+        "{text}"
+    );
+}
+
+/// A node that the harness did not start, because it would wait until that serves.
+struct Killed(Child);
+
+impl Drop for Killed {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_node_that_restarts_itself_keeps_its_name() {
+    let cluster = Cluster::new();
+    let (own, log) = (cluster.ports(1).peers, cluster.folder(1).join("log"));
+    // No machine has this address, so the node cannot bind it, and waits.
+    listen_at(&cluster, 1, &format!("192.0.2.1:{}", own.port()));
+    let mut node = Command::new(env!("CARGO_BIN_EXE_cairn-node"));
+    let file = fs::File::create(&log).unwrap();
+    node.args(["run", "--config", "node.toml"])
+        .current_dir(cluster.folder(1));
+    node.stdout(file.try_clone().unwrap()).stderr(file);
+    let node = Killed(node.spawn().unwrap());
+    let logs = async |words: &str, times: usize| {
+        eventually(async || match fs::read_to_string(&log).unwrap() {
+            text if text.matches(words).count() >= times => Ok(()),
+            text => Err(text),
+        })
+        .await;
+    };
+    logs("a node that is started waits", 1).await;
+    listen_at(&cluster, 1, &own.to_string());
+    logs("starting cairn-node", 2).await;
+    let name = fs::read_to_string(format!("/proc/{}/comm", node.0.id()));
+    assert_eq!(name.unwrap(), "cairn-node\n");
 }
 
 /// Messages that the others still send must not reach a Raft that has shut down.
