@@ -1,5 +1,5 @@
 # The hosts of packaging/hosts/run: their network, disks and power, and how a command gets to them. The hosts 1 to 3
-# are nodes, and 4 is the office computer.
+# are nodes, and 4 is the office computer. It also runs the node of the fourth founder, which leaves after the set-up.
 
 HOSTS=(1 2 3 4)
 LOOPS=()
@@ -31,7 +31,7 @@ make_host() {
   cp -al "$SITE/packages"/. "$root/root"
   cp -r "$SITE/units"/. "$root/etc/systemd/system"
   printf '%s\n' "127.0.0.1 localhost" "192.0.2.11 one.example notary.example" "192.0.2.12 two.example" \
-    "192.0.2.13 three.example" > "$root/etc/hosts"
+    "192.0.2.13 three.example" "192.0.2.14 four.example" > "$root/etc/hosts"
   # The reader answers apt's questions with yes.
   echo 'APT::Get::Assume-Yes "true";' > "$root/etc/apt/apt.conf.d/yes"
   mkdir -p "$root"/media/{spare,transfer}

@@ -491,7 +491,7 @@ groups:
           description: >-
             See its nodes with cairn-node status. Then make it with cairn member activate, or end it with cairn member
             withdraw.
-          runbook: docs/members.md#prepare-a-change
+          runbook: docs/members.md#add-a-member
 
   # Read replicas are scraped as job="cairn-replica", and have none of a member's metrics.
   - name: cairn-replica

@@ -43,7 +43,7 @@ T
 run systemctl restart cairn-node
 at 1
 run systemctl start cairn-node
-eventually run cairn checkpoint show
+eventually run cairn checkpoint show --node 127.0.0.1:7401
 run systemctl stop cairn-node
 is Result success
 run rm -r /var/lib/cairn/replica /etc/cairn/keys/{member.pem,replica.pem,replica.key}

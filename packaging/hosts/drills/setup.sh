@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Three institutions set up a ledger, backups and a monitor.
+# Four institutions set up a ledger, and use it. One of them leaves, and the others set up a monitor.
 section setup.md#1-install-the-packages
-for n in 1 2 3; do at $n; shows "Good signature" step gpgv; done
-at 4; step gpgv "./cairn-node_*.deb " ""
+for n in 1 2 3 4; do at $n; shows "Good signature" step gpgv; done
 is UnitFileState disabled cairn-monitor
 at 1
 is UnitFileState disabled
@@ -12,42 +11,40 @@ run systemd-analyze verify --man=no cairn-node.service cairn-backup.service cair
 run systemd-analyze security --no-pager --threshold=20 cairn-node > /dev/null
 run ls /usr/share/doc/cairn-node/{CHANGELOG.md,examples/alerts.yml}
 
-section setup.md#2-make-keys-card-and-settings
-office 1; step init
-office 2; step init '"Notary office" --role notary --address notary' '"Housing office" --role government --address two'
-office 3; step init '"Notary office" --role notary --address notary' 'Institute --role institute --address three'
-section setup.md#keep-spare-copies-of-the-keys
-for n in 1 2 3; do
-  office $n; mkdir "$MACHINE/system/media/spare/$n"; step diff /media/spare "/media/spare/$n"
-  cp -a notary/* .
+make_certificate DNS:notary.example,DNS:one.example,DNS:two.example,DNS:three.example,DNS:four.example
+for n in 1 2 3 4; do
+  at $n; cp "$SITE/node.pem" ../usr/local/share/ca-certificates/nodes.crt; run update-ca-certificates
 done
+rm "$SITE/commands"
 
-section setup.md#3-make-the-genesis
-office 1
-install -D ../2/member.card housing/member.card
-install -D ../3/member.card institute/member.card
+for n in 1 2 3 4; do make_keys $n "${DOMAINS[n]}:7601" 127.0.0.1:7701; done
 # The drill `upgrade` needs an edition that the previous release knows.
-printf 'name = "Suzhou housing"\nrules_version = 8\n' > plan.toml
-step "genesis new" "--card commerce/member.card" "" '--name "Suzhou housing"' "--plan plan.toml"
-shows "mandates granted by" step "genesis show"
-
-for n in 1 2 3; do
-  office 1; cp genesis.bin "$MACHINE/system/media/spare/$n/notary"
-  [ $n = 1 ] || office $n genesis.bin
+make_genesis 4 "rules_version = 8"
+for n in 1 2 3 4; do
+  section setup.md#keep-spare-copies-of-the-keys
+  office $n; mkdir "$MACHINE/system/media/spare/$n"; step spare /media/spare "/media/spare/$n"
   at $n node genesis.bin
+  rm -r "$SITE/4/system/home/$n/node"
   section setup.md#4-configure-the-node
   step install
   section setup.md#5-start-the-nodes
   step enable
 done
 step init
-for n in 1 2 3; do at $n; await step status; done
-section setup.md#6-record-and-verify-the-first-entry
-office 1; step record
+for n in 1 2 3 4; do at $n; await step status; done
+first_use
+
+# The other drills need a ledger that cannot do without any of its members.
+section members.md#remove-a-member
+office 1; step propose "--remove 5" "--remove 4"
+decided 2 3
+section members.md#remove-a-member
+at 4; await says ": stop it" step status
+run systemctl disable --now cairn-node cairn-backup.timer
 
 section backups.md#make-backups
 for n in 1 2 3; do
-  at $n; step BACKUP_TO; step enable; step journalctl
+  at $n; step journalctl
   shows height step --from
 done
 is ActiveState active cairn-verify-backup.timer
@@ -57,7 +54,7 @@ says "is intact" journal cairn-verify-backup
 section monitor.md#as-a-service
 office 1
 chain=$(run cairn genesis check genesis.bin --output json | sed 's/.*"chain_id":"\([^"]*\)".*/\1/')
-printf 'chain-id = "%s"\nnode = ["one.example:7401", "two.example:7401"]\n' "$chain" > edited.toml
+printf 'chain-id = "%s"\nnode = ["https://one.example:7401", "https://two.example:7401"]\n' "$chain" > edited.toml
 step enable "editor profile.toml monitor.toml" "cat $FOLDER/edited.toml > profile.toml" \
   "install -m 0644 ~/nodes.pem" "# For public listeners:" --follow --no-pager
 eventually says "; following" journal cairn-monitor

@@ -11,11 +11,11 @@ MANUAL=$(dirname "$(realpath "$0")")
 SITE=$(pwd -P)
 PORT=$3
 export PATH="$2:$PATH" TZ=UTC
-NAMES=("" "Notary office" "Housing office" "Institute" "Commerce office")
-ROLES=("" notary government institute government)
 
 # shellcheck source=testnet/tests/testnet/manual/reader.sh
 . "$MANUAL/reader.sh"
+# shellcheck source=testnet/tests/testnet/manual/founding.sh
+. "$MANUAL/founding.sh"
 
 # Stand-ins for what needs root or systemd. packaging/test runs procedures without them.
 
@@ -34,7 +34,7 @@ journalctl() { cat "$MACHINE/$2.log"; }
 
 systemctl() {
   case "$*" in
-    "start cairn-node" | "enable --now cairn-node")
+    "start cairn-node" | "enable --now cairn-node"*)
       (
         cairn-node run &
         echo $! > "$MACHINE/pid"
@@ -65,8 +65,12 @@ at() {
   cd "$MACHINE"
 }
 
+office() { at "$@"; }
+run() { "$@"; }
+
 grpc() { echo "127.0.0.1:$((PORT + $1))"; }
 peer() { echo "127.0.0.1:$((PORT + 200 + $1))"; }
+metrics() { echo "127.0.0.1:$((PORT + 300 + $1))"; }
 
 # step WORDS [OLD NEW]…: runs what `printed` finds.
 step() {
@@ -121,31 +125,25 @@ places() { echo "$(peer "$1") --grpc $(grpc "$1") --data /var/lib/cairn"; }
 
 # ledger COUNT [LINE…]: follows docs/setup.md, with these lines in the plan.
 ledger() {
-  local n all cards=()
+  local n all
   mapfile -t all < <(seq "$1")
-  section setup.md#2-make-keys-card-and-settings
-  for n in "${all[@]}"; do
-    at "$n"
-    step init '"Notary office" --role notary --address notary.example:7601' \
-      "'${NAMES[n]}' --role ${ROLES[n]} --address $(places "$n")"
-    mv notary/* .
-    cards+=(--card "$MACHINE/member.card")
-  done
-  at 1
-  printf '%s\n' 'name = "Suzhou housing"' "${@:2}" > plan.toml
-  cairn genesis new --plan plan.toml "${cards[@]}" --office-granters --out "$SITE/genesis.bin"
-  CAIRN_NODE=$(grpc 1),$(grpc 2)
-  export CAIRN_NODE CAIRN_GENESIS=$SITE/genesis.bin
+  make_certificate IP:127.0.0.1
+  for n in "${all[@]}"; do make_keys "$n" "$(places "$n")" "$(metrics "$n")"; done
+  make_genesis "$@"
+  cp genesis.bin "$SITE"
+  CAIRN_NODE=https://$(grpc 1),https://$(grpc 2)
+  export CAIRN_NODE CAIRN_GENESIS=$SITE/genesis.bin CAIRN_CA=$SITE/node.pem
   for n in "${all[@]}"; do at "$n"; configure; done
   at 1
   step init
   healthy "${all[@]}"
   record
-  for n in "${all[@]}"; do eventually cairn evidence show --file document --node "$(grpc "$n")"; done
+  for n in "${all[@]}"; do eventually cairn evidence show --file document --node "https://$(grpc "$n")"; done
 }
 
 configure() {
-  cp "$CAIRN_GENESIS" .
+  section setup.md#keep-spare-copies-of-the-keys
+  step spare /media/spare/notary "../spare-${MACHINE##*/}"
   section setup.md#4-configure-the-node
   step install
   section setup.md#5-start-the-nodes

@@ -1,6 +1,7 @@
 """Reads commands from the manual, and compares their output with it. README.md beside this file says how.
 
   pages.py commands PAGE#ANCHOR WORDS    the number and text of the section's first `sh` block with these words
+  pages.py file PAGE#ANCHOR KIND         the text of the section's first block of this kind, such as `toml`
   pages.py compare TEST TRANSCRIPT       compares the blocks that are marked `text test=TEST`
 
 In a transcript, the output of a block is between the lines `@@ PAGE NUMBER` and `@@`. Its first run counts.
@@ -42,17 +43,24 @@ def matches(shown: str, printed: str) -> bool:
     return bool(pattern and re.fullmatch(pattern, "".join(masked(line) + "\n" for line in printed.splitlines())))
 
 
-def commands(section: str, words: str) -> None:
+def find(section: str, kind: str, words: str) -> tuple[int, str]:
     page, anchor = section.split("#")
     text = (ROOT / page).read_text(encoding="utf-8")
-    for number, block in enumerate(block for block in BLOCK.finditer(text) if block["kind"] == "sh"):
+    for number, block in enumerate(block for block in BLOCK.finditer(text) if block["kind"] == kind):
         if words not in block["text"]:
             continue
         heading = re.findall(r"^#+ (.+)", BLOCK.sub("", text[: block.start()]), re.MULTILINE)[-1]
         if re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") == anchor:
-            print(number, textwrap.dedent(block["text"]), sep="\n")
-            return
-    sys.exit(f"{section} has no commands with: {words}")
+            return number, textwrap.dedent(block["text"])
+    sys.exit(f"{section} has no block `{kind}` with: {words}")
+
+
+def commands(section: str, words: str) -> None:
+    print(*find(section, "sh", words), sep="\n")
+
+
+def file(section: str, kind: str) -> None:
+    print(find(section, kind, "")[1], end="")
 
 
 def store(page: Path, position: int, output: str) -> None:
@@ -92,4 +100,4 @@ def compare(test: str, transcript: str) -> None:
 
 
 if __name__ == "__main__":
-    {"commands": commands, "compare": compare}[sys.argv[1]](*sys.argv[2:])
+    {"commands": commands, "file": file, "compare": compare}[sys.argv[1]](*sys.argv[2:])

@@ -14,12 +14,20 @@ printed() {
     script=${script//"$1"/"$2"}
     shift 2
   done
+  # A line is a command, unless it continues one. A step that is repeated in one folder counts once.
+  echo "$(sed -z 's/\\\n//g; s/ && /\n/g' <<< "$script" | grep -c .) $PWD $mark" >> "$SITE/commands"
 }
+
+# How many of the manual's commands were typed so far.
+typed_commands() { sort -u "$SITE/commands" | awk '{ sum += $1 } END { print sum }'; }
+
+# shown KIND: the text of the section's first block of this kind, which the reader puts into a file.
+shown() { python3 "$MANUAL/pages.py" file "$SECTION" "$1"; }
 
 # There is no terminal at which the reader could confirm.
 cairn() {
   case "$1 $2" in
-    "entry sign" | "entry draft" | "entry erase") command cairn "$@" --yes ;;
+    "entry sign" | "entry draft" | "entry erase" | "inbox sign") command cairn "$@" --yes ;;
     *) command cairn "$@" ;;
   esac
 }

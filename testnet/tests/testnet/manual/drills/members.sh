@@ -29,10 +29,18 @@ submit_form 'entry = "author-rekey"' "author = '$(public shop.key)'" "public_key
 eventually says replaced cairn author list
 
 section members.md#add-a-member
-at 5; step init court.example:7601 "$(places 5)"
-at 1 court/member.card; step propose
+at 5 genesis.bin; step init court.example:7601 "$(places 5)" | tee made
+at 1 court/member.card; step propose | tee proposed
+# The telephone call.
+[ "$(grep -oE '( [0-9]{5}){6}$' ../5/made)" = "$(grep -A 2 ^newcomer proposed | grep -oE '( [0-9]{5}){6}$')" ]
 decided 2 3
-at 5; mv court/* .; configure
+# The newcomer starts late, and meanwhile the ledger survives a failure.
+at 4; systemctl stop cairn-node
+at 1; record
+at 4; systemctl start cairn-node
+at 5; mv court/* .; add_settings "$(metrics 5)"; configure
+section members.md#add-a-member
+at 1; despite "has not caught up" step activate
 healthy 1 2 3 4 5
 
 section members.md#remove-a-member
@@ -50,12 +58,12 @@ eventually says localhost cairn member show
 
 at 3; cairn member rekey member.card --out new
 lose_disk
-section members.md#prepare-a-change
-at 1 new/member.card; step propose
+section members.md#add-a-member
+at 1 new/member.card; step propose court/member.card new/member.card "--threshold 4" "--remove 3"
 decided 2 3
 section emergencies.md#a-member-is-lost
 at 3; step shred
-section members.md#prepare-a-change
+section members.md#add-a-member
 despite "has not caught up" step activate
 healthy 3
 record

@@ -1,14 +1,22 @@
 #!/usr/bin/env bash
 # A new ledger, and daily work on it.
 # For some seconds, a node still shows that the others were started after it.
-settled() { step status > shown && ! grep "recent error" shown && cat shown; }
+settled() { step status > status && ! grep "recent error" status && cat status; }
 
 ledger 4
-await settled
+for n in 1 2 3 4; do at $n; await settled; done
+first_use
+
+# Its maker has kept the notary's vote for itself, and lists the real key as an ordinary author.
+at 2; mkdir forged; cd forged || exit
+cairn key new --purpose author --out maker.key
+sed "s/$(cd ..; field 1 office_key)/$(cairn key show maker.key | awk '/^public key/ { print $NF }')/" ../../1/member.card > notary.card
+printf '[[author]]\nname = "Notary office"\nrole = "notary"\npublic_key = "%s"\n' "$(cd ..; field 1 office_key)" >> notary.card
+cp ../../1/{plan.toml,member.card,housing.card,institute.card,health.card} .
 section setup.md#3-make-the-genesis
-step "genesis show"
-section setup.md#6-record-and-verify-the-first-entry
-step record
+step "genesis new"
+says "member 1 has another office_key" step "genesis show"
+at 1
 
 section service.md#check-a-node
 await settled

@@ -1,0 +1,115 @@
+# Follows docs/setup.md, for drill.sh and packaging/hosts/run. Both define `office N [FILE…]`, which goes to the folder
+# of institution N, and `run`. The folder `notary` of the manual is that folder itself.
+
+NAMES=("" "Notary office" "Housing office" "Institute" "Health office")
+ROLES=("" notary government institute government)
+AUTHORS=("" notary "organiser,registrar" health authority)
+CARDS=("" notary housing institute health)
+#: The most commands from installed packages to a lottery and an issued code, for four institutions together.
+MOST_COMMANDS=55
+
+# make_certificate NAMES: one for all nodes, which the clients have to trust. It is in $SITE.
+make_certificate() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=nodes \
+    -addext basicConstraints=critical,CA:FALSE -addext "subjectAltName=$1" -keyout "$SITE/tls.key" -out "$SITE/node.pem" 2> /dev/null
+}
+
+# add_settings METRICS: the rest of step 2, after `cairn member init`.
+add_settings() {
+  section setup.md#2-make-keys-card-and-settings
+  cp "$SITE/node.pem" node
+  cp "$SITE/tls.key" node/keys
+  shown toml | sed "s/127.0.0.1:7701/$1/" >> node/node.toml
+  shown ini > node/backup.env
+}
+
+# make_keys N ADDRESS METRICS: step 2.
+make_keys() {
+  office "$1"
+  section setup.md#2-make-keys-card-and-settings
+  step init '"Notary office" --role notary --address notary.example:7601' "'${NAMES[$1]}' --role ${ROLES[$1]} --address $2" \
+    "--author notary" "--author ${AUTHORS[$1]}"
+  mv notary/* .
+  rmdir notary
+  add_settings "$3"
+}
+
+# make_genesis COUNT [LINE…]: step 3, with these lines after the plan's first. Three institutions have no mandate.
+make_genesis() {
+  local n absent=()
+  section setup.md#3-make-the-genesis
+  office 1
+  for n in $(seq "$1"); do cp "../$n/member.card" "${CARDS[n]}.card"; done
+  { shown toml | head -n 1; printf '%s\n' "${@:2}"; } > plan.toml
+  if (($1 == 4)); then shown toml | tail -n +2 >> plan.toml; else absent=("--card health.card" ""); fi
+  step "genesis new" "${absent[@]}"
+  for n in $(seq "$1"); do
+    office "$n"
+    ((n == 1)) || cp ../1/genesis.bin .
+    says "no other key has your name" step "genesis show"
+  done
+}
+
+# field CARD KEY [ROLE]: a value on the card of an institution, or of its author with this role.
+field() {
+  python3 -c 'import sys, tomllib
+card = tomllib.load(open(sys.argv[1], "rb"))
+print(next((it for it in card["author"] if [it["role"]] == sys.argv[3:]), card["member"])[sys.argv[2]])' "../$1/member.card" "${@:2}"
+}
+
+# The commitment of a tag key, which `cairn member init` has printed.
+commitment() { run cairn key show "../$1" | awk '/^commitment/ { print $NF }'; }
+
+# Steps 6 and 7, a lottery and a code, with the keys that step 2 has made.
+first_use() {
+  local n entry lottery count
+  section setup.md#6-record-and-verify-the-first-entry
+  for n in 1 2 4; do office $n; step export; done
+  office 1; step record
+
+  section setup.md#7-give-the-region-its-rule
+  shown toml > rule.toml
+  step "inbox send" | tee sent
+  entry=$(awk '/^entry/ { print $2; exit }' sent)
+  for n in 2 4; do office $n; despite "no draft" step "inbox sign" 7be104c2 "$entry"; done
+
+  section codes.md#codes-and-orders
+  # The block's second command, an order, needs a second office.
+  says 20 step "code issue" "--count 20000" "--count 20" "cairn code order" ": cairn code order"
+
+  section lotteries.md#before
+  office 2
+  cat > rules.toml <<T
+title = "Masks"
+beacon = "quicknet"
+identity_rule = "text"
+rows_per_batch = 1000
+max_rows = 1000
+contribution_window_ms = 60000
+beacon_margin_ms = 600000
+objection_window_ms = 0
+notary = "$(field 1 public_key notary)"
+registrar = "$(field 2 public_key registrar)"
+institute = "$(field 3 office_key)"
+registrar_tag_key_commitment = "$(commitment 2/registrar-tag.key)"
+notary_tag_key_commitment = "$(commitment 1/notary-tag.key)"
+tier = [{ name = "everybody", quota = 1 }]
+contributor = [{ institution = "Institute", seed_key = "$(field 3 seed_key)" }]
+T
+  step "lottery open" "--notary-key " "--notary-key ../1/" | tee opened
+  lottery=$(awk '/^lottery id/ { id = $3 } END { print id }' opened)
+
+  # Less the order that was left out.
+  count=$(($(typed_commands) - 1))
+  echo "four institutions have typed $count commands"
+  ((count <= MOST_COMMANDS))
+
+  printf 'id\n17\n18\n' > applicants.csv
+  run cairn lottery tag inner "$lottery" --csv applicants.csv --identity-column id --registrar-tag-key registrar-tag.key --out inner.tags
+  run cairn lottery tag outer "$lottery" --inner inner.tags --notary-tag-key ../1/notary-tag.key --out outer.tags
+  run cairn lottery register "$lottery" --csv applicants.csv --identity-column id --registrar-key registrar.key \
+    --registrar-tag-key registrar-tag.key --tags outer.tags --receipts receipts.csv
+  office 4
+  run cairn code order --key authority.key --approver-key ../3/health.key --region suzhou --reason exposure --basis "Order 1" \
+    --status yellow --lapses-days 7 --on-lapse green --from codes.csv --contact 12345 --operator "desk 7" --rule-version 1
+}
