@@ -12,10 +12,10 @@
 //!
 //! | layer | module | what it has |
 //! |---|---|---|
-//! | base | `harness` | ports, keys, genesis, settings and processes of a cluster |
-//! | | `steps` | progress output, and formatting of numbers |
-//! | clients | `workload` | clients that sign entries themselves, and the oracle that checks what was acknowledged |
-//! | | `scene` | the steps of offices, applicants and gates, with the command `cairn` |
+//! | base | `steps` | progress output, and formatting of numbers |
+//! | | `workload` | clients that sign entries themselves, and the oracle that checks what was acknowledged |
+//! | | `harness` | ports, keys, genesis, settings and processes of a cluster, and its [`Operator`] |
+//! | clients | `scene` | the steps of offices, applicants and gates, with the command `cairn` |
 //! | commands | `manage` | `up`, `down` and `status`: clusters that keep running |
 //! | | `clock_command` | `clock`: moves the time for tests in other languages |
 //! | | `chaos` | kills, network cuts, wrong clocks and disk faults |
@@ -43,6 +43,8 @@ pub use harness::cluster::Cluster;
 pub use harness::fixture::{TestFolder, test_command};
 pub use harness::keys::write_key;
 pub use harness::layout::{Layout, copy_folder};
+pub use harness::monitor::Monitor;
+pub use harness::operator::{DisasterRecovery, Member, Operator, Refusal, http_get, until};
 pub use harness::plan::{ClusterPlan, NodePlan, append_config};
 pub use harness::ports::{PortBlock, Ports};
 pub use harness::process::resident_memory;

@@ -1,6 +1,5 @@
 //! Measures what must cost the same on an old ledger as on a new one. Compare two runs of different sizes.
 
-use std::ffi::OsString;
 use std::fs;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpStream;
@@ -18,9 +17,10 @@ use crate::chaos::fill;
 use crate::harness::cairn::args;
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::bytes_below;
+use crate::harness::operator::{self, BACKUPS};
 use crate::harness::process;
 use crate::harness::programs::Programs;
-use crate::scene::{Scene, restart};
+use crate::scene::Scene;
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
@@ -294,49 +294,40 @@ impl History<'_> {
     }
 
     async fn restore(&mut self) -> anyhow::Result<()> {
-        let place = self.scene.layout.root().join("backups");
-        fs::create_dir(&place)?;
         for id in 2..=LATE {
             self.cluster.stop(id).await?;
         }
-        let new = restart::prepare_new_nodes(&mut self.scene, &self.programs).await?;
-        let draft = restart::sign_restart(&mut self.scene, &new, 3)
-            .await?
-            .signed;
-        self.cluster.stop(1).await?;
-        self.cluster
-            .run_ok(1, "backup", &["--to".as_ref(), place.as_os_str()])
-            .await?;
-        self.node_command("fsck", self.cluster, 1, args!["fsck"])
-            .await?;
-        self.node_command("restore", &new, LATE + 1, args!["restore", "--from", place])
-            .await?;
-        self.node_command(
-            "restore --restart",
-            &new,
-            LATE + 2,
-            args!["restore", "--from", place, "--restart", draft],
-        )
+        let (draft, keys) = operator::operate(self.cluster, |rig| {
+            rig.take_over();
+            let recovery = rig.draft_disaster_recovery(1, "");
+            rig.sign_disaster_recovery(&recovery);
+            rig.stop(1);
+            rig.backup(1);
+            (recovery.draft, recovery.successors[0].keys.flags())
+        })
         .await?;
-        new.layout().delete()?;
+        self.node_command("fsck", "fsck").await?;
+        for (name, flags) in [
+            ("restore", String::new()),
+            ("restore --restart", format!("--restart {draft}")),
+        ] {
+            let line = format!("restore --from {BACKUPS} --data new {keys} {flags}");
+            self.node_command(name, &line).await?;
+            fs::remove_dir_all(self.scene.layout.root().join("new"))?;
+        }
         self.cluster.start_all().await?;
         self.cluster.form().await
     }
 
-    /// Runs a command of `cairn-node`. Its memory is read until it ends.
-    async fn node_command(
-        &self,
-        name: &str,
-        cluster: &Cluster,
-        id: u64,
-        arguments: Vec<OsString>,
-    ) -> anyhow::Result<()> {
+    /// Runs a command of `cairn-node` with the first member's settings. Its memory is read until it ends.
+    async fn node_command(&self, name: &str, line: &str) -> anyhow::Result<()> {
         let (began, mut command, mut peak) =
             (Instant::now(), process::command(&self.programs.node), None);
         command
-            .args(arguments)
+            .args(line.split_whitespace())
             .arg("--config")
-            .arg(cluster.layout().node_config(id));
+            .arg(self.scene.layout.node_config(1))
+            .current_dir(self.scene.layout.root());
         let mut running = Running(command.stdout(Stdio::null()).spawn()?);
         while running.0.try_wait()?.is_none() {
             peak = peak_memory_mib(running.0.id()).ok().or(peak);

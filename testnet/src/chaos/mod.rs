@@ -8,7 +8,7 @@
 //! - Kinds of runs: `kills` with `failover`, `rolling`, `cuts`, `unfit_leader`, `clocks`, `damage`,
 //!   `full_disk`, `torn`, `grow`, `self_repair`, `admin` and `long`.
 //! - What injects faults: `net`, `proxy`, `disk` and `slow_sync`.
-//! - What judges and reports: `examine`, `monitor` and `times`.
+//! - What judges and reports: `examine` and `times`.
 
 mod admin;
 mod clocks;
@@ -21,7 +21,6 @@ mod full_disk;
 mod grow;
 mod kills;
 mod long;
-mod monitor;
 mod net;
 mod proxy;
 mod rolling;

@@ -209,7 +209,7 @@ impl Cluster {
     }
 
     /// The members and the policy of the genesis.
-    pub(crate) fn genesis_members(&self) -> anyhow::Result<v1::MemberSet> {
+    fn genesis_members(&self) -> anyhow::Result<v1::MemberSet> {
         let genesis = fs::read(self.layout.genesis()).context("the genesis")?;
         Ok(Chain::from_bytes(&genesis)?.members)
     }
@@ -245,6 +245,11 @@ impl Cluster {
 
     /// Starts one node and does not wait.
     pub(crate) fn spawn(&mut self, raft_id: u64) -> anyhow::Result<()> {
+        self.spawn_with(raft_id, "")
+    }
+
+    /// The same with further `flags`, whose paths begin in the cluster's folder.
+    pub(crate) fn spawn_with(&mut self, raft_id: u64, flags: &str) -> anyhow::Result<()> {
         let path = self.layout.node_log(raft_id);
         let log = File::options().create(true).append(true).open(&path);
         let log = log.with_context(|| format!("cannot write {}", path.display()))?;
@@ -275,7 +280,8 @@ impl Cluster {
         let child = command
             .args(["run", "--config"])
             .arg(self.layout.node_config(raft_id))
-            .current_dir(self.layout.node(raft_id))
+            .args(flags.split_whitespace())
+            .current_dir(self.layout.root())
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(log)

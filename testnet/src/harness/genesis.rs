@@ -194,8 +194,8 @@ pub struct Overrides<'a> {
     pub chinese: bool,
     /// The public keys of further authors, in hex.
     pub more_authors: &'a [String],
-    /// Whether the genesis has only the members, as that of docs/setup.md does. The forms for all other offices and
-    /// their mandates are then kept in a file.
+    /// Whether the genesis has only the members, as one from cards without authors does. The forms for all other
+    /// offices and their mandates are then kept in a file.
     pub has_late_offices: bool,
 }
 

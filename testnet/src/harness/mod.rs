@@ -1,15 +1,15 @@
-//! Creates and runs clusters of real `cairn-node` processes. It knows nothing of what is done with them.
+//! Creates and runs clusters of real `cairn-node` processes. Only `operator` knows what is done with them.
 //!
 //! - Files: `layout` names them, `keys` and `genesis` create keys and the genesis of the `institutions`,
 //!   which can have `chinese` names,
 //!   and `plan` writes `cluster.json` and the nodes' settings. `auditors` adds listeners for auditors.
 //! - Nodes: `ports` reserves their addresses, `cluster` starts, watches, kills and stops them, and
 //!   `admin` asks for their status, and `metrics` for their metrics. `members` waits until they agree.
-//!   `replicas` adds read replicas.
+//!   `replicas` adds read replicas, and `monitor` an auditor's monitor.
 //! - Programs: `programs` finds them, `cairn` runs the command, and `variables` sets it up for a shell.
 //!   `installation` knows how a clone differs from the archive, and `shell` quotes paths.
 //! - The system: `process`, `signals`, `clock` and `shifted_clock`.
-//! - Tests: `fixture`.
+//! - Tests: `fixture`, and `operator`, which follows the manual's procedures and checks their outcome.
 
 pub mod admin;
 pub mod auditors;
@@ -25,6 +25,8 @@ pub mod keys;
 pub mod layout;
 pub mod members;
 pub(crate) mod metrics;
+pub mod monitor;
+pub mod operator;
 pub mod plan;
 pub mod ports;
 pub mod process;

@@ -17,7 +17,12 @@ impl Programs {
     /// Looks beside the running program.
     pub fn find() -> anyhow::Result<Programs> {
         let own = std::env::current_exe().context("where is this program?")?;
-        let folder = own.parent().unwrap_or(Path::new("."));
+        Programs::beside(&own)
+    }
+
+    /// Looks beside another program.
+    pub fn beside(program: &Path) -> anyhow::Result<Programs> {
+        let folder = program.parent().unwrap_or(Path::new("."));
         let find = |name: &str| {
             let path = folder.join(name);
             if !path.is_file() {

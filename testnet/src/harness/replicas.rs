@@ -20,7 +20,7 @@ use super::ports::Ports;
 const SERVER: &str = "replicas-tls";
 
 impl Cluster {
-    /// Gives each member that has none a listener for replicas, from its next start on.
+    /// Gives each member that has settings without one a listener for replicas, from its next start on.
     pub fn serve_replicas(&self) -> anyhow::Result<()> {
         let layout = self.layout();
         let clients = (1..=MAX_REPLICAS).map(|number| format!("replica-{number}"));
@@ -32,7 +32,7 @@ impl Cluster {
             }
         }
         for node in &self.plan.nodes {
-            if !has_listener(layout, node.raft_id) {
+            if layout.node_config(node.raft_id).exists() && !has_listener(layout, node.raft_id) {
                 append_config(layout, node.raft_id, &listener(&node.ports))?;
             }
         }

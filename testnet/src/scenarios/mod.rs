@@ -12,6 +12,7 @@ mod district;
 mod draw;
 mod edition_6;
 mod edition_7;
+mod edition_9;
 mod field;
 mod gate;
 mod henan;
@@ -123,9 +124,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     steps.start("keys, genesis and nodes");
     let offline = Cairn::offline(&programs, &layout);
     let older = upgrade::Older::of(options.older.as_deref())?;
-    let overrides = Overrides {
-        rules_version: (options.scenario == Scenario::Upgrade).then(|| older.first_edition()),
-        ..Default::default()
+    let overrides = match options.scenario {
+        Scenario::Upgrade => older.genesis(options.nodes),
+        _ => Overrides::default(),
     };
     let ports = PortBlock::reserve(options.nodes)?;
     let mut cluster = create_cluster(&layout, &programs, ports, overrides).await?;
@@ -235,7 +236,7 @@ async fn run_steps(
         (Scenario::Cities, Some(east)) => cities::run(&mut scene, east, programs).await,
         (Scenario::Surge, _) => surge::run(&mut scene, cluster).await,
         (Scenario::Xian, _) => xian::run(&mut scene, cluster).await,
-        (Scenario::Lost, _) => lost::run(&mut scene, cluster, programs).await,
+        (Scenario::Lost, _) => lost::run(&mut scene, cluster).await,
         (Scenario::Upgrade, _) => upgrade::run(&mut scene, cluster, older).await,
         (Scenario::Cities, None) => Err(anyhow!("there is one city")),
     };

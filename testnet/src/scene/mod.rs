@@ -14,7 +14,6 @@ pub mod commands;
 pub mod health_codes;
 mod late_offices;
 mod periods;
-pub mod restart;
 pub mod rules;
 
 use std::collections::BTreeMap;

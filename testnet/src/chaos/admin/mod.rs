@@ -1,52 +1,65 @@
-//! Operators' procedures from the manual in random order, with their usual mistakes, under writes.
+//! The steps of the [`Operator`] in random order, with their usual mistakes, under writes.
 //!
 //! An exit code proves nothing here. After each step, the campaign looks at the outcome: whether the
 //! ledger certifies, what it still has, which keys it takes, and which nodes call themselves ready.
 //!
 //! In an outage, each running node must serve and back up its newest certified block, and report the outage. Every
-//! backup that reports success is restored, also after changed bits, a full disk and killed commands. Each ledger is
-//! restarted once from an older backup, while a replica and a monitor run. A new ledger begins every 125 steps, with
-//! the next seed, which modulo 4 chooses its `shape`.
+//! backup that reports success is restored, also after changed bits, a full disk and killed commands. Each ledger has
+//! one disaster recovery from an older backup, while a replica and a monitor run. A new ledger begins every 125 steps,
+//! with the next seed, which modulo 4 chooses its founders and policy.
 //!
-//! - `shape`: the kinds of ledgers, and what their policies allow.
-//! - `site`: each `institution`, their machines, and the commands that they type.
-//! - `members`, `keys`, `upkeep`, `outage`, `lost_disk`, `backups`, `restart`: the procedures.
-//! - `outcome`: the checks after each step.
+//! The procedures are in `members`, `keys`, `upkeep`, `outage`, `lost_disk`, `backups` and `disaster`.
+// A failed check panics, as in the operator's steps.
+#![allow(clippy::unwrap_used)]
 
 mod backups;
-mod institution;
+mod disaster;
 mod keys;
 mod lost_disk;
 mod members;
 mod outage;
-mod outcome;
-mod restart;
-mod shape;
-mod site;
 mod upkeep;
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, anyhow};
+use anyhow::anyhow;
 
-use self::site::Site;
-use super::monitor::Monitor;
-use super::{Options, under_load};
+use super::{MAX_WRITER_PAUSE_MS, Options};
+use crate::harness::institutions::Role::{self, Government, Institute, Notary};
 use crate::harness::layout::Layout;
+use crate::harness::operator::{self, MACHINES, Operator};
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::steps::count;
-use crate::workload::oracle;
 use crate::workload::rng::Rng;
 
 /// The last edition without prepared changes, so that a campaign also switches editions.
 const FIRST_EDITION: u32 = 4;
-/// More would only take the processor from the commands.
-const WRITERS: u32 = 2;
 /// After so many steps, a ledger of the next shape begins.
 const STEPS_PER_LEDGER: u32 = 125;
-/// A ledger with fewer steps is not restarted.
-const STEPS_FOR_RESTART: u32 = 10;
+/// A ledger with fewer steps has no disaster recovery.
+const STEPS_FOR_DISASTER: u32 = 10;
+const THREE: &[Role] = &[Notary, Government, Institute];
+/// A name, the founders' roles, and the plan's policy.
+const SHAPES: [(&str, &[Role], &str); 4] = [
+    ("three members", THREE, ""),
+    (
+        "three members with detect_only",
+        THREE,
+        "policy = { threshold = 2, detect_only = true }",
+    ),
+    (
+        "one notary and three departments",
+        &[Notary, Government, Government, Government],
+        "",
+    ),
+    (
+        "five members",
+        &[Notary, Government, Institute, Notary, Government],
+        "",
+    ),
+];
 
 /// Runs procedures until they have had so many `steps`. Each further ledger has the next seed, with which
 /// it can be repeated alone.
@@ -62,120 +75,99 @@ pub(super) async fn run(
     for ledger in 0..steps.div_ceil(STEPS_PER_LEDGER).max(1) {
         let seed = seed.wrapping_add(ledger.into());
         let steps = STEPS_PER_LEDGER.min(steps - ledger * STEPS_PER_LEDGER);
-        let mut site = Site::new(layout, programs, edition, within, seed).await?;
-        println!("a ledger of {}, from seed {seed}", site.shape.name);
+        let mut cluster =
+            operator::empty_machines(layout, programs, PortBlock::reserve(MACHINES)?)?;
+        let campaign = operator::operate(&mut cluster, move |rig| {
+            found(rig, edition, seed);
+            rig.within = within;
+            campaign(rig, steps, seed);
+        });
         let done = tokio::select! {
-            done = campaign(&mut site, programs, steps, seed) => done,
+            done = campaign => done,
             () = interrupted() => Err(anyhow!("interrupted")),
         };
-        let exits = site.cluster.describe_exits().unwrap_or_default();
-        site.cluster.stop_all().await?;
+        let exits = cluster.describe_exits().unwrap_or_default();
+        cluster.stop_all().await?;
         done.map_err(|error| anyhow!("{error:#}{exits}"))?;
         layout.delete()?;
     }
     Ok(())
 }
 
-/// Runs `procedures` under writes, and compares all nodes with what was acknowledged. Returns how many entries.
-async fn with_writers(
-    site: &mut Site,
-    seed: u64,
-    procedures: impl AsyncFnOnce(&mut Site) -> anyhow::Result<()>,
-) -> anyhow::Result<usize> {
-    let (client, oracle) = (site.client.clone(), site.oracle.clone());
-    let procedures = async {
-        procedures(site).await?;
-        site.start_absent().await
-    };
-    // The writers have their own numbers, so that the procedures do not depend on timing.
-    under_load(&client, &oracle, &Rng::new(seed), WRITERS, procedures).await?;
-    site.check("the writers stop").await?;
-
-    let (acks, mut headers) = (oracle.all(), Vec::new());
-    for machine in site.running() {
-        let checked = oracle::check(&mut client.ledger(machine)?, &client.chain, &acks).await;
-        headers.push((machine, checked.with_context(|| format!("node {machine}"))?));
-    }
-    oracle::same_headers(&headers)?;
-    Ok(acks.len())
+/// Starts the members in the shape of the `seed`, and a replica.
+fn found(rig: &mut Operator, edition: u32, seed: u64) {
+    let (name, roles, policy) = SHAPES[usize::try_from(seed % 4).unwrap()];
+    println!("a ledger of {name}, from seed {seed}");
+    (rig.rng, rig.entries) = (Rng::new(seed), Rng::new(!seed));
+    rig.admits_replicas = true;
+    let founders = (1..)
+        .zip(roles)
+        .map(|(n, role)| rig.init_as(n, *role, ""))
+        .collect::<Vec<_>>();
+    rig.found(founders, &format!("rules_version = {edition}\n{policy}"));
+    rig.start_replica(&rig.cluster.ids());
 }
 
-async fn until_step(site: &mut Site, step: u32) -> anyhow::Result<()> {
-    while site.steps < step {
-        procedure(site).await?;
-    }
-    Ok(())
-}
-
-async fn campaign(
-    site: &mut Site,
-    programs: &Programs,
-    steps: u32,
-    seed: u64,
-) -> anyhow::Result<()> {
+fn campaign(rig: &mut Operator, steps: u32, seed: u64) {
     let began = Instant::now();
-    site.begin().await?;
-    let monitor = Monitor::start(programs, &site.layout, &site.cluster.plan)?;
-    let mut acks = with_writers(site, !seed, async |site| {
+    rig.check("the ledger is set up");
+    let monitor = rig.start_monitor(&rig.cluster.ids());
+    let mut acks = rig.under_writes(MAX_WRITER_PAUSE_MS, |rig| {
         // These differ most between the shapes, so even a short run has them.
-        outage::stop_too_many(site).await?;
-        lost_disk::lose(site).await?;
-        outage::resume(site).await?;
+        outage::stop_too_many(rig);
+        lost_disk::lose(rig);
+        outage::resume(rig);
         // Two consecutive seeds have all faults of backups.
-        backups::with_fault(site, seed % 2).await?;
-        backups::with_fault(site, seed % 2 + 2).await?;
-        until_step(site, steps * 2 / 3).await
-    })
-    .await?;
-    if steps >= STEPS_FOR_RESTART {
-        restart::from_older_backup(site, &monitor).await?;
+        backups::with_fault(rig, seed % 2);
+        backups::with_fault(rig, seed % 2 + 2);
+        until_step(rig, steps * 2 / 3);
+    });
+    if steps >= STEPS_FOR_DISASTER {
+        disaster::from_older_backup(rig, &monitor);
         drop(monitor);
-        acks += with_writers(site, (!seed).rotate_left(32) ^ 1, async |site| {
-            until_step(site, steps).await
-        })
-        .await?;
+        acks += rig.under_writes(MAX_WRITER_PAUSE_MS, |rig| until_step(rig, steps));
     }
     println!(
         "{} without a violation in {:.0} s, {} of them in an outage, with {} refused; {} in their \
          places on {} nodes; the ledger certified at most {:.1} s after a step",
-        count(site.steps.into(), "step", "steps"),
+        count(rig.steps.into(), "step", "steps"),
         began.elapsed().as_secs_f64(),
-        site.outage_steps,
-        count(site.refusals.into(), "command", "commands"),
+        rig.outage_steps,
+        count(rig.refusals.get().into(), "command", "commands"),
         count(acks as u64, "acknowledged entry", "acknowledged entries"),
-        site.running().len(),
-        site.slowest.as_secs_f64(),
+        rig.running().len(),
+        rig.slowest.as_secs_f64(),
     );
-    Ok(())
 }
 
-async fn procedure(site: &mut Site) -> anyhow::Result<()> {
-    let was_absent = site.running().len() < site.members.len();
-    match site.rng.below(22) {
-        // Early, because prepared changes need it.
-        0..9 if site.edition == FIRST_EDITION && site.steps > 15 => {
-            upkeep::switch_edition(site).await?
+fn until_step(rig: &mut Operator, step: u32) {
+    while rig.steps < step {
+        let was_absent = rig.running().len() < rig.members.len();
+        match rig.rng.below(22) {
+            // Early, because prepared changes need it.
+            0..9 if upkeep::edition(rig) == FIRST_EDITION && rig.steps > 15 => {
+                upkeep::switch_edition(rig)
+            }
+            0 | 1 => members::resize(rig),
+            2..5 => members::replace(rig),
+            5 | 6 => keys::rotate_node(rig),
+            7 => keys::rotate_office(rig),
+            8 => upkeep::move_node(rig),
+            9 => upkeep::repair(rig),
+            10 => upkeep::switch_edition(rig),
+            11 | 12 => upkeep::stop_node(rig),
+            13 => outage::stop_too_many(rig),
+            14 | 15 => lost_disk::lose(rig),
+            fault @ 18.. => backups::with_fault(rig, fault),
+            // Most steps should meet the shape itself.
+            _ if rig.members.len() != rig.founders.len() => members::resize(rig),
+            16 => outage::stop_too_many(rig),
+            _ => outage::resume(rig),
         }
-        0 | 1 => members::resize(site).await?,
-        2..5 => members::replace(site).await?,
-        5 | 6 => keys::rotate_node(site).await?,
-        7 => keys::rotate_office(site).await?,
-        8 => upkeep::move_node(site).await?,
-        9 => upkeep::repair(site).await?,
-        10 => upkeep::switch_edition(site).await?,
-        11 | 12 => upkeep::stop_node(site).await?,
-        13 => outage::stop_too_many(site).await?,
-        14 | 15 => lost_disk::lose(site).await?,
-        fault @ 18.. => backups::with_fault(site, fault).await?,
-        // Most steps should meet the shape itself.
-        _ if site.members.len() != site.shape.roles.len() => members::resize(site).await?,
-        16 => outage::stop_too_many(site).await?,
-        _ => outage::resume(site).await?,
+        // A node stays away for one procedure.
+        if was_absent {
+            rig.start_absent();
+            rig.check("the absent node starts");
+        }
     }
-    // A node stays away for one procedure.
-    if was_absent {
-        site.start_absent().await?;
-        site.check("the absent node starts").await?;
-    }
-    Ok(())
 }

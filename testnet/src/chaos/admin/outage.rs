@@ -2,107 +2,90 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context as _, ensure};
-use cairn_proto::v1;
-use serde_json::Value;
+use anyhow::{Context as _, anyhow, ensure};
+use cairn_proto::v1::WaitFor;
 
-use super::backups::certified_height;
-use super::outcome::eventually;
-use super::shape::MIN_ROLES;
-use super::site::Site;
-use crate::harness::cairn::{Field, args};
 use crate::harness::clock::now_ms;
+use crate::harness::operator::{MIN_ROLES, Operator};
+
+const RESUME: &str = "resume --disk-not-restored";
 
 /// Stops members until nothing is certified, and restarts the others meanwhile.
-pub(super) async fn stop_too_many(site: &mut Site) -> anyhow::Result<()> {
-    let (ran, mut outage) = (site.running(), Outage::default());
+pub(super) fn stop_too_many(rig: &mut Operator) {
+    let (ran, mut outage) = (rig.running(), Outage::default());
     // By chance alone, a missing role would rarely be the only cause.
-    let needed = site.members.iter().filter(|it| !site.can_spare(it));
-    let needed: Vec<_> = needed.map(|it| it.machine).collect();
-    if let Some(machine) = site.rng.pick(&needed)
-        && !site.one_in(3)
-    {
-        outage.stop(site, *machine).await?;
+    let needed = Vec::from_iter(ran.iter().copied().filter(|it| !rig.can_spare(*it)));
+    if !needed.is_empty() && !rig.one_in(3) {
+        outage.stop(rig, rig.any(&needed));
     }
-    while site.can_certify() {
-        outage.stop(site, site.any_running()?).await?;
+    while rig.can_certify() {
+        outage.stop(rig, rig.any_running());
     }
-    outage.begin(site).await?;
-    let (left, all) = (site.running().len(), site.members.len());
-    let step = format!("only {left} of {all} members run");
-    outage.check(site, &step).await?;
+    outage.begin(rig);
+    let (left, all) = (rig.running().len(), rig.members.len());
+    outage.check(rig, &format!("only {left} of {all} members run"));
 
-    let restarts_one = !site.one_in(3);
+    let restarts_one = !rig.one_in(3);
     if restarts_one {
-        let machine = site.any_running()?;
-        outage.stop(site, machine).await?;
-        site.cluster.start(machine).await?;
-        is_not_resumed(site, machine).await?;
-        let step = format!("node {machine} restarts");
-        outage.check(site, &step).await?;
+        let machine = rig.any_running();
+        outage.stop(rig, machine);
+        start_in_vain(rig, machine);
+        outage.check(rig, &format!("node {machine} restarts"));
     }
-    if !restarts_one || site.one_in(2) {
-        for machine in site.running() {
-            outage.stop(site, machine).await?;
-        }
-        let machine = *site.rng.pick(&ran).context("no member ran")?;
-        site.cluster.start(machine).await?;
-        is_not_resumed(site, machine).await?;
-        let step = format!("node {machine} starts alone");
-        outage.check(site, &step).await?;
+    if !restarts_one || rig.one_in(2) {
+        rig.running()
+            .into_iter()
+            .for_each(|it| outage.stop(rig, it));
+        let machine = rig.any(&ran);
+        start_in_vain(rig, machine);
+        outage.check(rig, &format!("node {machine} starts alone"));
     }
-    site.start_absent().await?;
-    site.check("the outage ends").await
+    rig.start_absent();
+    rig.check("the outage ends");
 }
 
 /// With two of three, restarts one of the two. It waits for the third until its operator resumes it.
-pub(super) async fn resume(site: &mut Site) -> anyhow::Result<()> {
-    if !site.shape.detect_only || site.members.len() != 3 {
-        return Ok(());
+pub(super) fn resume(rig: &mut Operator) {
+    if !rig.detect_only || rig.members.len() != 3 {
+        return;
     }
-    if site.running().len() == 3 {
-        let spare = site.members.iter().filter(|it| site.can_spare(it));
-        let spare: Vec<_> = spare.map(|it| it.machine).collect();
-        let machine = site.rng.pick(&spare).context("all members are needed")?;
-        site.cluster.stop(*machine).await?;
-        site.check("one of three nodes stops").await?;
+    if rig.running().len() == 3 {
+        let spare = Vec::from_iter(rig.running().into_iter().filter(|it| rig.can_spare(*it)));
+        rig.stop(rig.any(&spare));
+        rig.check("one of three nodes stops");
     }
-    let third = site.members.iter().find(|it| !site.runs(it));
-    let third = third.context("all members run")?.keys.raft_id;
-    let machine = site.any_running()?;
+    let third = rig.members.iter().find(|it| !rig.runs(it));
+    let (third, machine) = (third.unwrap().keys.raft_id, rig.any_running());
     // The statement holds for one start only.
-    for _ in 0..=site.rng.below(2) {
+    for _ in 0..=rig.rng.below(2) {
         let mut outage = Outage::default();
-        outage.stop(site, machine).await?;
-        outage.begin(site).await?;
-        site.cluster.start(machine).await?;
-        site.status_says(machine, "that it can be resumed", |it| {
+        outage.stop(rig, machine);
+        outage.begin(rig);
+        rig.serve(machine);
+        rig.status_says(machine, "that it can be resumed", |it| {
             it.raft_state == "asking" && it.can_resume && it.unanswered == [third]
-        })
-        .await?;
-        let step = format!("node {machine} restarts, and waits for member {third}");
-        outage.check(site, &step).await?;
-        site.cluster
-            .run_ok(machine, "resume", &["--disk-not-restored"])
-            .await?;
-        site.check("its operator resumes it").await?;
+        });
+        outage.check(
+            rig,
+            &format!("node {machine} restarts, and waits for member {third}"),
+        );
+        rig.node_ok(machine, RESUME);
+        rig.check("its operator resumes it");
     }
-    Ok(())
 }
 
-/// Tries to resume a node that has started, if too few others run for its rollback check, and it lacks
-/// `detect_only` or a majority. A majority can be in an outage, too, if it has only one role.
-async fn is_not_resumed(site: &mut Site, machine: u64) -> anyhow::Result<()> {
-    let (running, all) = (site.running().len(), site.members.len());
-    if running > all.div_ceil(2) || (site.shape.detect_only && running > all / 2) {
-        return Ok(());
+/// Starts a node. It cannot be resumed if too few others run for its rollback check, and it lacks `detect_only` or a
+/// majority. A majority can be in an outage, too, if it has only one role.
+fn start_in_vain(rig: &mut Operator, machine: u64) {
+    rig.serve(machine);
+    let (running, all) = (rig.running().len(), rig.members.len());
+    if running > all.div_ceil(2) || (rig.detect_only && running > all / 2) {
+        return;
     }
-    site.node_refuses(machine, "resume", &["--disk-not-restored".into()])
-        .await?;
-    site.status_says(machine, "that it still waits", |it| {
+    rig.node_refuses(machine, RESUME);
+    rig.status_says(machine, "that it still waits", |it| {
         it.raft_state == "asking" && !it.can_resume
-    })
-    .await
+    });
 }
 
 /// A time without certificates.
@@ -116,90 +99,90 @@ pub(super) struct Outage {
 
 impl Outage {
     /// Stops or kills a node, and notes what it has to serve afterwards.
-    async fn stop(&mut self, site: &mut Site, machine: u64) -> anyhow::Result<()> {
-        let height = certified_height(site, machine).await?;
-        self.heights.insert(machine, height);
-        if site.one_in(2) {
+    fn stop(&mut self, rig: &mut Operator, machine: u64) {
+        self.heights
+            .insert(machine, rig.status(machine).certified_height);
+        if rig.one_in(2) {
             eprintln!("      node {machine} is killed");
-            site.cluster.kill(machine)
+            rig.kill(machine);
         } else {
-            site.cluster.stop(machine).await.map(drop)
+            rig.stop(machine);
         }
     }
 
     /// Called once too few members run. If they are a majority, they commit an entry, which then waits.
-    pub async fn begin(&mut self, site: &Site) -> anyhow::Result<()> {
-        self.began_ms = now_ms()?;
-        let running = site.running();
-        if running.len() * 2 <= site.members.len() {
-            return Ok(());
+    pub fn begin(&mut self, rig: &Operator) {
+        self.began_ms = now_ms().unwrap();
+        let (running, client) = (rig.running(), rig.client());
+        if running.len() * 2 > rig.members.len() {
+            let (entry, ack) = client.entry(&rig.entries);
+            rig.eventually(rig.within, async || {
+                let answer =
+                    client.submit(running[0], &entry, ack, WaitFor::Committed, &rig.oracle);
+                answer
+                    .await?
+                    .map_err(|why| anyhow!("the majority {running:?} commits nothing: {why}"))
+            });
         }
-        let ((entry, ack), wait_for) = (site.client.entry(&site.entries), v1::WaitFor::Committed);
-        let is_committed = async || {
-            let answer = site
-                .client
-                .submit(running[0], &entry, ack, wait_for, &site.oracle);
-            answer.await?.map(drop).map_err(anyhow::Error::msg)
-        };
-        let committed = eventually(site.within, is_committed).await;
-        committed.with_context(|| format!("the majority {running:?} commits nothing"))
     }
 
     /// Counts a step, and checks reads, backups and the status of each node that runs.
-    pub async fn check(&self, site: &mut Site, step: &str) -> anyhow::Result<()> {
-        site.count_step(&format!("outage: {step}"));
-        site.outage_steps += 1;
-        for machine in site.running() {
-            let checked = async {
-                self.serves_reads(site, machine).await?;
-                site.backup_of(machine).await?;
-                eventually(site.within, async || reports_outage(site, machine).await).await
-            };
-            let place = || format!("node {machine}, after the step \"{step}\"");
-            checked.await.with_context(place)?;
+    pub fn check(&self, rig: &mut Operator, step: &str) {
+        rig.count_step(&format!("outage: {step}"));
+        rig.outage_steps += 1;
+        for machine in rig.running() {
+            self.serves_reads(rig, machine);
+            rig.backup(machine);
+            rig.eventually(rig.within, async || reports_outage(rig, machine));
         }
-        site.oracle.consistent()
+        rig.oracle.consistent().unwrap();
     }
 
-    async fn serves_reads(&self, site: &mut Site, machine: u64) -> anyhow::Result<()> {
-        let (cairn, receipt) = (site.cairn_at(&[machine]), site.new_path("receipt"));
-        let had = self.heights.get(&machine).copied().unwrap_or(0);
-        // After a start, it may have to rebuild the block.
-        let what = format!("that block {had} is certified");
-        site.status_says(machine, &what, |it| it.certified_height >= had)
-            .await?;
-        let shown = cairn.run(args!["checkpoint", "show"]).await?;
-        let height = Field(&shown, "height").number()?;
-        ensure!(height >= had, "it serves block {height}, but had {had}");
-        ensure!(
-            Field(&shown, "latest_as_of_ms").number()? <= self.began_ms,
-            "the outage began at {}, but its certificate is more recent: {shown}",
-            self.began_ms
+    fn serves_reads(&self, rig: &Operator, machine: u64) {
+        let (node, receipt) = (rig.ports(machine).grpc, rig.new_name("receipt"));
+        let ask = |line: &str| rig.json(&format!("{line} --node {node}"));
+        let (had, began) = (
+            self.heights.get(&machine).copied().unwrap_or(0),
+            self.began_ms,
         );
-        let get = args!["proof", "get", "entry", site.first_entry, "--out", receipt];
-        cairn.run(get).await?;
-        cairn.run(args!["proof", "verify", receipt]).await?;
-        let show = args!["evidence", "show", "--file", site.layout.plan()];
-        cairn.run(show).await.map(drop)
+        // After a start, it may have to rebuild the block.
+        rig.status_says(machine, &format!("that block {had} is certified"), |it| {
+            it.certified_height >= had
+        });
+        let shown = ask("checkpoint show");
+        assert!(
+            shown["height"].as_u64() >= Some(had),
+            "node {machine} had block {had}: {shown}"
+        );
+        let is_old = shown["latest_as_of_ms"].as_u64().unwrap() <= began;
+        assert!(
+            is_old,
+            "the outage began at {began}, but node {machine} says: {shown}"
+        );
+        ask(&format!(
+            "proof get entry {} --out {receipt}",
+            rig.first_entry
+        ));
+        ask(&format!("proof verify {receipt}"));
+        ask("evidence show --file plan.toml");
     }
 }
 
-async fn reports_outage(site: &Site, machine: u64) -> anyhow::Result<()> {
-    let output = site.cluster.run(machine, "status", &["-o", "json"]).await?;
-    let status: Value = serde_json::from_slice(&output.stdout)?;
+fn reports_outage(rig: &Operator, machine: u64) -> anyhow::Result<()> {
+    let status = rig.node_json(machine, "status");
     let number = |key| {
         let found = status["cosigners"][key].as_u64();
-        found.with_context(|| format!("its status counts no cosigners: {status}"))
+        found.with_context(|| format!("node {machine} counts no cosigners: {status}"))
     };
     let (members, roles) = (number("answering")?, number("answering_roles")?);
     let (needed, needed_roles) = (number("needed")?, number("needed_roles")?);
     ensure!(
         status["healthy"] == false
-            && needed == u64::from(site.shape.threshold(site.members.len()))
+            && needed == u64::from(rig.threshold(rig.members.len()))
             && needed_roles == u64::from(MIN_ROLES)
-            && members <= site.running().len() as u64
+            && members <= rig.running().len() as u64
             && (members < needed || roles < needed_roles),
-        "its status does not report the outage: {status}"
+        "node {machine} does not report the outage: {status}"
     );
     Ok(())
 }

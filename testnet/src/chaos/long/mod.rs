@@ -17,11 +17,11 @@ use tokio::time::sleep;
 
 use self::resources::Watched;
 use self::rounds::Rounds;
-use super::monitor::{self, Monitor};
 use super::{TIMEOUT, under_load};
 use crate::harness::cairn::{Cairn, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::metrics;
+use crate::harness::monitor::{self, Monitor};
 use crate::harness::programs::Programs;
 use crate::scene::Scene;
 use crate::steps::{Steps, count};
@@ -46,7 +46,12 @@ pub(super) async fn run(
     let scene = Scene::new(&layout, offline, &cluster.plan, Steps::new())?;
     let replica = cluster.add_replica(&cluster.ids())?;
     cluster.start(replica).await?;
-    let monitor = Monitor::start(&programs, &scene.layout, &scene.plan)?;
+    let monitor = Monitor::start(
+        &programs,
+        &scene.layout,
+        &scene.plan.chain_id,
+        &cluster.ids(),
+    )?;
 
     let document = layout.genesis();
     let recorded = scene.cairn.run(scene.commands.evidence(&document)).await?;
@@ -107,5 +112,12 @@ pub(super) async fn run(
         .replica_caught_up(replica, oracle.height(), TIMEOUT)
         .await?;
     watched.iter().try_for_each(Watched::judge)?;
-    monitor.finish(rounds.done).await
+    let done = rounds.done as usize;
+    monitor
+        .finish(&[("members-changed", 2 * done), ("bodies-erased", done)])
+        .await?;
+    println!(
+        "the monitor reported each change of members and each erasure, and raised no false alarm"
+    );
+    Ok(())
 }

@@ -2,59 +2,61 @@
 
 use std::fs;
 
-use super::site::{Site, until};
+use cairn_testnet::until;
+
+use super::{LAST_SIGNS, TOO_FEW_RUN, says, with_members, without_ledger};
 
 #[test]
 fn three_members_go_on_whichever_of_them_moves_or_cannot_be_dialled() {
-    let mut site = Site::with_members(3);
-    let elsewhere = site.ports(9).peers;
+    let mut rig = with_members(3);
+    let elsewhere = rig.ports(7).peers;
     // One of them has the highest peer id. Nobody is told the new address.
     for n in 1..=3 {
-        site.kill(n);
-        site.start_with(n, &format!("--listen {elsewhere}"));
-        site.record();
-        site.kill(n);
-        site.start(n);
+        rig.kill(n);
+        rig.start_with(n, &format!("--listen {elsewhere}"));
+        rig.record();
+        rig.kill(n);
+        rig.start(n);
     }
     // Two move at once, and only one operator knows where the other node is.
-    let second = site.ports(8).peers;
-    site.kill(2);
-    site.kill(3);
-    site.start_with(2, &format!("--listen {elsewhere}"));
-    site.start_with(3, &format!("--listen {second} --peer 2={elsewhere}"));
-    site.record();
+    let second = rig.ports(6).peers;
+    rig.kill(2);
+    rig.kill(3);
+    rig.start_with(2, &format!("--listen {elsewhere}"));
+    rig.start_with(3, &format!("--listen {second} --peer 2={elsewhere}"));
+    rig.record();
     // Member 2 lists member 3 last.
     until("true", || {
-        site.node_json(2, "status")["peers"][1]["connected"].to_string()
+        rig.node_json(2, "status")["peers"][1]["connected"].to_string()
     });
 
     for (address, cause) in [
         ("127.0.0.1", "no port"),
-        (&site.ports(1).peers.to_string(), "same address"),
+        (&rig.ports(1).peers.to_string(), "same address"),
     ] {
-        let refused = site.refused(&format!(
+        let refused = rig.refused(&format!(
             "member propose --move 2={address} --key 1/office.key --out x"
         ));
-        assert!(refused.contains(cause), "{refused}");
+        says(&refused, cause);
     }
-    let read = site.propose(&format!("--move 2={elsewhere} --move 3={second}"));
+    let read = rig.propose(&format!("--move 2={elsewhere} --move 3={second}"));
     assert!(
         read.contains(&format!("gets another address: \"{elsewhere}\"")),
         "{read}"
     );
-    site.ok_after_restart("entry sign change.draft --key 3/office.key --yes --submit");
-    site.record();
+    rig.ok_after(TOO_FEW_RUN, LAST_SIGNS);
+    rig.record();
 }
 
 #[test]
 fn an_address_that_cannot_be_dialled_enters_no_card_and_no_genesis() {
-    let site = Site::new();
-    (1..=3).for_each(|n| site.init(n, ""));
-    let card = fs::read_to_string(site.path("3/member.card")).unwrap();
+    let mut rig = without_ledger();
+    (1..=3).for_each(|n| drop(rig.init(n, "")));
+    let card = fs::read_to_string(rig.path("3/member.card")).unwrap();
     let genesis = "genesis new --name Trial --card 1/member.card --card 2/member.card --card edited.card --out g";
     let edit = |address: &str| {
-        let edited = card.replace(&site.ports(3).peers.to_string(), address);
-        fs::write(site.path("edited.card"), edited).unwrap();
+        let edited = card.replace(&rig.ports(3).peers.to_string(), address);
+        fs::write(rig.path("edited.card"), edited).unwrap();
     };
     for address in [
         "127.0.0.1",
@@ -72,11 +74,16 @@ fn an_address_that_cannot_be_dialled_enters_no_card_and_no_genesis() {
             &format!("key card {member} {keys}"),
             genesis,
         ] {
-            let refused = site.refused(line);
+            let refused = rig.refused(line);
             assert!(refused.contains("is not an address"), "{line}: {refused}");
         }
     }
-    edit(&site.ports(1).peers.to_string());
-    assert!(site.refused(genesis).contains("same address"));
-    assert!(!site.path("new").exists() && !site.path("g").exists());
+    edit(&rig.ports(1).peers.to_string());
+    assert!(rig.refused(genesis).contains("same address"));
+    assert!(!rig.path("new").exists() && !rig.path("g").exists());
+
+    edit(&rig.ports(3).peers.to_string());
+    let with_granters = rig.ok(&format!("{genesis}-with --office-granters"));
+    assert!(!with_granters.contains("no granters"), "{with_granters}");
+    says(&rig.ok(genesis), "nobody can ever");
 }

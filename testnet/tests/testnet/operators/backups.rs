@@ -3,7 +3,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::site::{Site, until};
+use cairn_testnet::until;
+
+use super::{says, with_members};
 
 fn files(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::from_iter(fs::read_dir(folder).unwrap().map(|it| it.unwrap().path()));
@@ -21,164 +23,120 @@ fn flip(path: &Path) {
     .unwrap();
 }
 
-#[track_caller]
-fn says(text: &str, expected: &str) {
-    assert!(text.contains(expected), "no \"{expected}\" in:\n{text}");
-}
-
 #[test]
 fn damage_is_noticed_and_never_makes_a_backup_that_cannot_be_restored() {
-    let mut site = Site::with_members(3);
+    let mut rig = with_members(3);
     // Otherwise the damage would soon be gone.
-    let settings = site.path("1/node/node.toml");
-    let text = fs::read_to_string(&settings).unwrap();
-    fs::write(settings, format!("auto_repair = false\n{text}")).unwrap();
-    site.kill(1);
-    site.start(1);
-    site.record();
-    fs::create_dir(site.path("place")).unwrap();
+    rig.edit_settings(1, |it| drop(it.insert("auto_repair".into(), false.into())));
+    rig.kill(1);
+    rig.start(1);
+    rig.record();
+    fs::create_dir(rig.path("place")).unwrap();
     let (backup, verify) = (
         "backup --to place --keep 1",
         "backups --from place --verify",
     );
-    assert!(site.node_succeeds(1, backup));
-    let own = files(&site.path("place"))[0].join("member-1");
+    rig.node_ok(1, backup);
+    let own = files(&rig.path("place"))[0].join("member-1");
     files(&own.join("files")).iter().for_each(|it| flip(it));
-    says(&site.node(1, verify), "is damaged");
-    site.record();
-    says(&site.node(1, backup), "is copied again");
-    says(&site.node(1, verify), "is intact");
+    says(&rig.node(1, verify), "is damaged");
+    rig.record();
+    says(&rig.node(1, backup), "is copied again");
+    says(&rig.node(1, verify), "is intact");
 
     // An intact backup does not hide a damaged one after it.
     let manifest = own.join("backups/00000000000000000099.json");
     fs::write(&manifest, "{").unwrap();
-    assert!(!site.node_succeeds(1, verify));
+    assert!(rig.try_node(1, verify).is_err());
     fs::remove_file(manifest).unwrap();
 
     // What a killed verification and a killed backup leave.
     let (copy, orphan) = (
-        site.path("1/node/data/restoring"),
+        rig.path("1/node/data/restoring"),
         own.join("files").join("0".repeat(64)),
     );
     fs::create_dir(&copy).unwrap();
-    assert!(site.node_succeeds(1, "purge-erased") && !copy.exists());
+    rig.node_ok(1, "purge-erased");
+    assert!(!copy.exists());
     fs::write(&orphan, "a body").unwrap();
-    assert!(site.node_succeeds(1, "backup --to place") && !orphan.exists());
+    rig.node_ok(1, "backup --to place");
+    assert!(!orphan.exists());
 
-    site.record();
-    assert!(site.node_succeeds(1, "compact"));
-    let tables = files(&site.path("1/node/data/ledger/0"));
+    rig.record();
+    rig.node_ok(1, "compact");
+    let tables = files(&rig.path("1/node/data/ledger/0"));
     let table = tables
         .iter()
         .rfind(|it| it.extension().is_some_and(|it| it == "sst"))
         .unwrap();
     let before = files(&own.join("backups"));
     flip(table);
-    assert!(!site.node_succeeds(1, backup));
+    assert!(rig.try_node(1, backup).is_err());
     assert_eq!(files(&own.join("backups")), before);
-    says(&site.node(1, verify), "is intact");
-    until(".sst is damaged", || site.node(1, "status"));
-    says(&site.node(1, "doctor"), ".sst is damaged");
-    site.kill(1);
-    says(&site.node(1, "fsck"), "the state is damaged");
+    says(&rig.node(1, verify), "is intact");
+    until(".sst is damaged", || rig.node(1, "status"));
+    says(&rig.node(1, "doctor"), ".sst is damaged");
+    rig.kill(1);
+    says(&rig.node(1, "fsck"), "the state is damaged");
 }
 
 #[test]
 fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
-    let mut site = Site::with_members(3);
-    fs::create_dir(site.path("place")).unwrap();
-    assert!(site.node_succeeds(1, "backup --to place"));
-    for n in 1..=3 {
-        site.ok(&format!("member rekey {n}/member.card --out new-{n}"));
-    }
-    let cards = "--card new-1/member.card --card new-2/member.card --card new-3/member.card";
-    says(
-        &site.ok(&format!(
-            "member recover {cards} --key 1/office.key --out restart.draft"
-        )),
-        "red codes turn green",
-    );
+    let mut rig = with_members(3);
+    rig.backup(1);
+    let recovery = rig.draft_disaster_recovery(1, "");
+    let draft = &recovery.draft;
+    says(&recovery.review, "red codes turn green");
 
-    let decide = |flags: &str| {
-        site.propose(flags);
-        site.ok("entry sign change.draft --key 3/office.key --yes --submit");
-    };
-    decide(&format!(
-        "--move 2=localhost:{}",
-        site.ports(2).peers.port()
+    rig.change(&format!("--move 2=localhost:{}", rig.ports(2).peers.port()));
+    let later_office = rig.rotate(3, "office");
+    (0..8).for_each(|_| drop(rig.record()));
+    let last = rig.backup(1);
+    fs::create_dir(rig.path("without-base")).unwrap();
+    rig.node_ok(1, "backup --to without-base");
+    let without_base = rig.node(1, &format!("backups --from without-base --restart {draft}"));
+    says(&without_base, "would be lost");
+    rig.ok("trust export --out old.trust");
+    let too_new = rig.refused(&format!(
+        "entry sign {draft} --key {later_office}/office.key --yes"
     ));
-    site.ok("member rekey 3/member.card --replace office --out later");
-    decide("--rotate later/member.card");
-    (0..8).for_each(|_| site.record());
-    assert!(site.node_succeeds(1, "backup --to place"));
-    fs::create_dir(site.path("without-base")).unwrap();
-    assert!(site.node_succeeds(1, "backup --to without-base"));
-    says(
-        &site.node(1, "backups --from without-base --restart restart.draft"),
-        "would be lost",
-    );
-    site.ok("trust export --out old.trust");
-    says(
-        &site.refused("entry sign restart.draft --key later/office.key --yes"),
-        "the one of that time",
-    );
-    site.ok("entry sign restart.draft --key 2/office.key --yes");
-    let signed = site.ok("entry sign restart.draft --key 3/office.key --yes");
+    says(&too_new, "the one of that time");
+    let signed = rig.sign_disaster_recovery(&recovery);
     says(&signed, "would drop");
     says(&signed, ": complete");
 
-    let new = |n: usize| {
-        format!(
-            "--raft-id {} --data new-{n}/data --network-key new-{n}/node/keys/network.key --cosign-key new-{n}/node/keys/cosign.key",
-            n + 3
-        )
-    };
-    (1..=3).for_each(|n| site.kill(n));
-    for n in 1..=3 {
-        let restore = format!("restore --from place --restart restart.draft {}", new(n));
-        says(&site.node(n, &restore), "would be lost");
-        says(
-            &site.node(n, &format!("{restore} --leave-newer")),
-            "have to be repeated",
-        );
-        site.start_with(n, &new(n));
-    }
-    site.record();
-    site.ok("trust export --out new.trust");
+    rig.finish_disaster_recovery(recovery, Some(last));
+    rig.record();
+    rig.ok("trust export --out new.trust");
     says(
-        &site.refused("trust update new.trust --trust old.trust"),
+        &rig.refused("trust update new.trust --trust old.trust"),
         "was restarted",
     );
-    let first = |line: &str| site.node(1, &format!("{line} {}", new(1)));
-    says(&first("status"), "have to be repeated");
-    // Only its own data folder shows the restart so far.
-    says(&first("backups --from place"), "abandoned");
-    first("backup --to place");
-    let ledger = files(&site.path("place")).remove(0);
-    site.ok("member rekey 3/member.card --out new-9");
+    says(&rig.node(1, "status"), "have to be repeated");
+    // Only its own data folder shows the disaster recovery so far.
+    says(&rig.node(1, "backups --from backups"), "abandoned");
+    rig.node_ok(1, "backup --to backups");
+    let ledger = files(&rig.path("backups")).remove(0);
+    rig.ok("member rekey 3/member.card --out new-9");
     for data in ["with-epochs", "as-an-earlier-release-wrote-it"] {
         let flags = format!(
             "--raft-id 9 --data {data} --network-key new-9/node/keys/network.key --cosign-key new-9/node/keys/cosign.key"
         );
-        let restored = site.node(3, &format!("restore --from place {flags}"));
+        let restored = rig.node(3, &format!("restore --from backups {flags}"));
         says(&restored, "by member 1: abandoned");
         says(&restored, "member 9 has the ledger");
         files(&ledger)
             .iter()
             .for_each(|it| drop(fs::remove_file(it.join("epochs"))));
     }
-    let kept = first("backup --to place --keep 1");
+    let prune = "backup --to backups --keep 1";
+    let kept = rig.node(1, prune);
     assert_eq!(files(&ledger.join("member-1/backups")).len(), 2, "{kept}");
     says(&kept, "2 backups of this institution's former numbers stay");
     // Another institution's backups stay, and those of the own former number go.
-    says(
-        &site.node(
-            2,
-            &format!("backup --to place --keep 1 --include-former {}", new(2)),
-        ),
-        "removed    0 older",
-    );
-    first("backup --to place --keep 1 --include-former");
+    let prune_former = format!("{prune} --include-former");
+    says(&rig.node(2, &prune_former), "removed    0 older");
+    rig.node(1, &prune_former);
     assert_eq!(files(&ledger.join("member-1/files")), Vec::<PathBuf>::new());
-    says(&first("backups --from place --verify"), "is intact");
+    says(&rig.node(1, "backups --from backups --verify"), "is intact");
 }

@@ -3,10 +3,10 @@
 
 use std::process::Command;
 
-use cairn_testnet::{TestFolder, test_command};
+use cairn_testnet::{TestFolder, test_command, until};
 use serde_json::Value;
 
-use super::site::{Site, program, until};
+use super::{program, says, with_members};
 use crate::{printed, testnet};
 
 fn run(name: &str, args: &[&str]) -> String {
@@ -60,41 +60,41 @@ fn both_programs_have_their_commit_completion_and_man_pages() {
 
 #[test]
 fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
-    let mut site = Site::with_members(3);
-    let first = site.log(2).lines().next().unwrap().to_owned();
+    let mut rig = with_members(3);
+    let first = rig.log(2).lines().next().unwrap().to_owned();
     assert!(
         first.contains(env!("CARGO_PKG_VERSION")) && first.contains("member=2"),
         "{first}"
     );
-    let status = site.node_json(2, "status");
+    let status = rig.node_json(2, "status");
     assert_eq!(
         (&status["raft_id"], &status["standing"]),
         (&2.into(), &"member".into())
     );
     // The container's variable takes precedence over the settings.
     let other = program("cairn-node")
-        .env("CAIRN_DATA", site.path("1/node/data"))
+        .env("CAIRN_DATA", rig.path("1/node/data"))
         .args(["status", "-o", "json", "--config"])
-        .arg(site.path("2/node/node.toml"))
+        .arg(rig.path("2/node/node.toml"))
         .output();
     let other: Value = serde_json::from_slice(&other.unwrap().stdout).unwrap();
     assert_eq!(other["raft_id"], 1);
     for scheme in ["http", "https"] {
-        let peers = site.ports(2).peers;
-        let refused = site.refused(&format!("checkpoint show --node {scheme}://{peers}"));
-        assert!(refused.contains("the port is wrong"), "{refused}");
+        let peers = rig.ports(2).peers;
+        let refused = rig.refused(&format!("checkpoint show --node {scheme}://{peers}"));
+        says(&refused, "the port is wrong");
     }
-    site.kill(3);
+    rig.kill(3);
     until("Member-3", || {
-        site.node_json(2, "status")["faults"].to_string()
+        rig.node_json(2, "status")["faults"].to_string()
     });
-    assert_eq!(site.node_json(2, "status")["healthy"], false);
-    assert_eq!(site.node_json(3, "status")["answers"], false);
+    assert_eq!(rig.node_json(2, "status")["healthy"], false);
+    assert_eq!(rig.node_json(3, "status")["answers"], false);
     // A container's health check must not end a node that waits for other members.
-    assert!(!site.node_succeeds(2, "status"));
-    assert!(site.node_succeeds(2, "status --alive"));
-    assert!(!site.node_succeeds(3, "status --alive"));
-    let doctor = site.node_json(2, "doctor");
+    assert!(rig.try_node(2, "status").is_err());
+    rig.node_ok(2, "status --alive");
+    assert!(rig.try_node(3, "status --alive").is_err());
+    let doctor = rig.node_json(2, "doctor");
     let mut checks = doctor["checks"].as_array().unwrap().iter();
     assert!(
         checks.any(|c| c["name"] == "member" && c["result"] == "wrong"),

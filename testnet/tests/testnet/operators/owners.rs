@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::process::CommandExt as _;
 use std::process::Command;
 
-use super::site::{Site, program};
+use super::{program, with_members};
 use crate::printed;
 
 #[test]
@@ -13,12 +13,12 @@ fn no_command_leaves_files_that_their_user_cannot_use_or_calls_them_damaged() {
         eprintln!("not tried: only root can act as other users");
         return;
     }
-    let mut site = Site::with_members(3);
+    let mut rig = with_members(3);
     // Other users may be unable to reach the build's folder.
     for name in ["cairn", "cairn-node"] {
-        fs::copy(program(name).get_program(), site.path(name)).unwrap();
+        fs::copy(program(name).get_program(), rig.path(name)).unwrap();
     }
-    let folder = site.path("");
+    let folder = rig.path("");
     let run = |user: u32, line: &str| {
         let mut shell = Command::new("/bin/sh");
         shell
@@ -46,22 +46,22 @@ fn no_command_leaves_files_that_their_user_cannot_use_or_calls_them_damaged() {
         0,
         "chmod 755 . ..; mkdir -m 1777 place; mkdir -m 700 gate monitor",
     );
-    site.ok("trust export --out gate/trust");
-    site.ok("audit follow --once --copy monitor/copy");
+    rig.ok("trust export --out gate/trust");
+    rig.ok("audit follow --once --copy monitor/copy");
     run(0, "chown -R 992:993 gate monitor; chmod 640 gate/trust");
-    site.record();
-    site.ok("trust export --out newer");
-    site.ok("trust update newer --trust gate/trust");
+    rig.record();
+    rig.ok("trust export --out newer");
+    rig.ok("trust update newer --trust gate/trust");
     says(0, "stat -c '%u %g %a' gate/trust", "992 993 640");
     for line in [
         "audit follow --once --copy monitor/copy",
         "audit follow --once --copy monitor/new",
         "desk --no-browser --folder monitor",
     ] {
-        assert!(site.refused(line).contains("belongs to user 992"), "{line}");
+        assert!(rig.refused(line).contains("belongs to user 992"), "{line}");
     }
 
-    (1..=3).for_each(|n| site.kill(n));
+    (1..=3).for_each(|n| rig.kill(n));
     run(0, "chown -R 990:990 1; chown -R 991:991 2");
     says(990, "cairn-node backup --to place", "read back");
     says(

@@ -4,7 +4,7 @@ use std::fs;
 
 use cairn_testnet::{TestFolder, test_command};
 
-use super::site::program;
+use super::program;
 use crate::printed;
 
 mod needs_root {

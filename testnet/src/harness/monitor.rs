@@ -9,40 +9,41 @@ use std::process::{Child, Command, Stdio};
 use anyhow::{Context as _, ensure};
 use serde_json::Value;
 
-use crate::harness::cairn::{Cairn, Field, args};
-use crate::harness::layout::Layout;
-use crate::harness::plan::ClusterPlan;
-use crate::harness::programs::Programs;
+use super::cairn::{Cairn, Field, args};
+use super::layout::Layout;
+use super::programs::Programs;
 
 /// A monitor has no setting for its memory, and has to stay within this.
-pub(super) const MEMORY_BYTES: u64 = 300 << 20;
+pub(crate) const MEMORY_BYTES: u64 = 300 << 20;
 /// The one true warning: the monitor does not know the address of a member that has just joined.
 const EXPECTED_WARNING: &str = "member-not-compared";
 
 /// A running monitor, which is killed when this is dropped.
-pub(super) struct Monitor {
+#[derive(Debug)]
+pub struct Monitor {
     child: Child,
     cairn: Cairn,
     follow: Vec<OsString>,
     events: PathBuf,
-    pub(super) copy: PathBuf,
+    pub(crate) copy: PathBuf,
 }
 
 impl Monitor {
-    /// Starts it on the operators' sockets, which show restricted bodies, so that it replays the rules.
-    pub(super) fn start(
+    /// Starts it on the operators' sockets of these `nodes`, which show restricted bodies, so that it replays the rules.
+    pub(crate) fn start(
         programs: &Programs,
         layout: &Layout,
-        plan: &ClusterPlan,
+        chain_id: &str,
+        nodes: &[u64],
     ) -> anyhow::Result<Monitor> {
         let [config, copy, events, log] =
             ["monitor.toml", "copy.sqlite", "events.jsonl", "monitor.log"]
                 .map(|name| layout.root().join(name));
         fs::write(&config, "[[file]]\npath = \"events.jsonl\"\n")?;
         let mut follow = args!["audit", "follow", "--copy", copy, "--config", config];
-        follow.extend(args!["--chain-id", plan.chain_id]);
-        for node in &plan.nodes {
-            follow.extend(args!["--node", layout.operators_url(node.raft_id)]);
+        follow.extend(args!["--chain-id", chain_id]);
+        for node in nodes {
+            follow.extend(args!["--node", layout.operators_url(*node)]);
         }
         let child = Command::new(&programs.cairn)
             .args(&follow)
@@ -61,18 +62,18 @@ impl Monitor {
         })
     }
 
-    pub(super) fn pid(&self) -> u32 {
+    pub(crate) fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    pub(super) fn events(&self) -> anyhow::Result<Vec<Value>> {
+    pub(crate) fn events(&self) -> anyhow::Result<Vec<Value>> {
         let parse = |line| serde_json::from_str(line).context("an event is no JSON");
         let text = fs::read_to_string(&self.events)?;
         text.lines().map(parse).collect()
     }
 
-    /// Completes the copy, and compares the events with what so many `rounds` have done.
-    pub(super) async fn finish(mut self, rounds: u32) -> anyhow::Result<()> {
+    /// Completes the copy, and compares the numbers of events of these types. No other may be an alarm.
+    pub async fn finish(mut self, expected: &[(&str, usize)]) -> anyhow::Result<()> {
         ensure!(
             self.child.try_wait()?.is_none(),
             "the monitor has ended: see monitor.log"
@@ -89,16 +90,13 @@ impl Monitor {
             ensure!(is_true, "the monitor raised a false alarm: {event}");
             kinds.insert(Field(&event, "id").text()?, kind);
         }
-        for (kind, expected) in [("members-changed", 2 * rounds), ("bodies-erased", rounds)] {
+        for &(kind, expected) in expected {
             let found = kinds.values().filter(|found| *found == kind).count();
             ensure!(
-                found == expected as usize,
+                found == expected,
                 "{found} events {kind}, expected {expected}"
             );
         }
-        println!(
-            "the monitor reported each change of members and each erasure, and raised no false alarm"
-        );
         Ok(())
     }
 }

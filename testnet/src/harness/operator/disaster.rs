@@ -1,0 +1,92 @@
+//! Disaster recovery, as in docs/restart.md: the offices continue the ledger from a backup, with new nodes.
+
+use super::Operator;
+use super::backups::BACKUPS;
+use super::institutions::Member;
+use crate::workload::oracle::Oracle;
+
+/// A disaster recovery that the first member's office has drafted.
+#[derive(Debug)]
+pub struct DisasterRecovery {
+    /// The draft's file.
+    pub draft: String,
+    /// What that office has read.
+    pub review: String,
+    /// The members of the base with their new nodes, which get the same machines.
+    pub(crate) successors: Vec<Member>,
+}
+
+impl Operator {
+    /// Drafts it for the present members, from the newest block of the node on this machine.
+    pub fn draft_disaster_recovery(&self, machine: u64, flags: &str) -> DisasterRecovery {
+        let mut successors =
+            Vec::from_iter(self.members.iter().map(|it| self.successor(it, it.machine)));
+        let cards = String::from_iter(successors.iter().map(|it| format!(" --card {}", it.card())));
+        let (draft, node) = (self.new_name("recovery"), self.ports(machine).grpc);
+        let office = &successors[0].office;
+        let review = self.ok(&format!(
+            "member recover{cards} --key {office} --out {draft} --node {node} {flags}"
+        ));
+        let shown = self.json(&format!("member diff {draft} --node {node}"));
+        for (index, member) in successors.iter_mut().enumerate() {
+            member.keys.raft_id = shown["next"]["members"][index]["raft_id"].as_u64().unwrap();
+            member.cards.drain(..member.cards.len() - 1);
+        }
+        DisasterRecovery {
+            draft,
+            review,
+            successors,
+        }
+    }
+
+    /// The other offices sign it, with their keys of that time. Returns what the last one read. A copy with only two
+    /// signatures stays beside the draft.
+    pub fn sign_disaster_recovery(&self, recovery: &DisasterRecovery) -> String {
+        let (draft, mut read) = (&recovery.draft, String::new());
+        for (index, member) in recovery.successors[1..].iter().enumerate() {
+            read = self.ok(&format!("entry sign {draft} --key {} --yes", member.office));
+            if index == 0 {
+                std::fs::copy(self.path(draft), self.path(&format!("{draft}.two"))).unwrap();
+            }
+        }
+        read
+    }
+
+    /// All disks are emptied, and the new nodes continue from the backups. If the highest of these, at block `newer`,
+    /// is above the base and has a change of members, they have to be told to leave it.
+    pub fn finish_disaster_recovery(&mut self, recovery: DisasterRecovery, newer: Option<u64>) {
+        self.cluster.ids().into_iter().for_each(|it| self.wipe(it));
+        let flags = format!("--from {BACKUPS} --restart {}", recovery.draft);
+        (self.members, self.oracle) = (recovery.successors, Oracle::new());
+        self.ended_keys
+            .retain(|key| self.members.iter().all(|it| it.office != *key));
+        for Member { machine, keys, .. } in self.members.clone() {
+            self.install(machine, &keys);
+            let leave = if newer.is_some() { "--leave-newer" } else { "" };
+            if self.threshold(self.members.len()) > 2 {
+                self.node_refuses(machine, &format!("restore {flags}.two {leave}"));
+                let is_restored = self.layout.node_data(machine).join("ledger").exists();
+                assert!(!is_restored, "two offices recovered the ledger");
+            }
+            for (height, command) in newer
+                .iter()
+                .flat_map(|it| [(it, "backups"), (it, "restore")])
+            {
+                let said = self.node_refuses(machine, &format!("{command} {flags}"));
+                let is_named =
+                    said.contains(&format!("block {height},")) && said.contains("would be lost");
+                assert!(is_named, "{command} does not name block {height}: {said}");
+            }
+            let said = self.node_ok(machine, &format!("restore {flags} {leave}"));
+            assert!(
+                said.contains("next, on every member of the restart: cairn-node run"),
+                "{said}"
+            );
+            assert!(
+                newer.is_none() || said.contains("have to be repeated"),
+                "{said}"
+            );
+        }
+        self.start_absent();
+    }
+}
