@@ -162,6 +162,8 @@ fn another_key_under_the_name_fails_unless_it_is_accepted_or_on_a_second_card() 
         "Housing office",
         "housing  Office.",
         "Ｈousing\u{200b}office",
+        "\u{41d}\u{43e}using office",
+        "HOUSING 0FFICE",
     ] {
         let mut forged = genesis.clone();
         forged.authors.push(v1::Author {
@@ -178,6 +180,20 @@ fn another_key_under_the_name_fails_unless_it_is_accepted_or_on_a_second_card() 
         // It concerns nobody else.
         json(&["genesis", "show", &file, "--card", &card(&scene, "Notary")]);
     }
+    // The institution holds that key, but the maker has given its author a seed key.
+    let mut forged = genesis.clone();
+    let mut further = author(&mut forged, Role::Registrar).clone();
+    further.public_key = public(90);
+    give_seed_key(&mut further);
+    let seed = hex::encode(&further.seed_key);
+    forged.authors.push(further);
+    let file = forge(&scene, forged);
+    let args = [
+        "genesis", "show", &file, "--card", &own_card, "--accept", &key,
+    ];
+    assert!(fails(&args, 10).contains(&format!("--accept {seed}")));
+    json(&[&args[..], &["--accept", &seed]].concat());
+
     let file = scene.path("made.bin");
     let args = ["genesis", "show", &file, "--card", &own_card];
     assert!(fails(&[&args[..], &["--accept", &key]].concat(), 2).contains("no such further key"));

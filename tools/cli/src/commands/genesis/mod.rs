@@ -8,9 +8,8 @@ mod uses;
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::hash::Hash;
 use cairn_office::beacon::Beacon;
 use cairn_office::genesis::{self, Sources, own_cards};
 use cairn_office::members::losses;
@@ -114,10 +113,9 @@ pub enum Command {
         /// Repeat the flag for several cards
         #[arg(long, value_name = "FILE")]
         card: Vec<PathBuf>,
-        /// A further key under that name which your institution holds: an author's public key, or a member's
-        /// cosigning key; repeat the flag
-        #[arg(long, value_name = "KEY", value_parser = parse_hash, requires = "card")]
-        accept: Vec<Hash>,
+        /// A further key under that name which your institution holds, in hex as the error prints it; repeat the flag
+        #[arg(long, value_name = "KEY", value_parser = |text: &str| hex::decode(text), requires = "card")]
+        accept: Vec<Vec<u8>>,
     },
     /// Check a genesis; with --chain-id, also that it is the expected one
     #[command(after_help = "Example:\n  cairn genesis check genesis.bin --chain-id 5c0f…e1")]

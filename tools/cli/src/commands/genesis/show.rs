@@ -5,7 +5,6 @@ use cairn_client::text::many;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::code::{DAY_MS, granters};
 use cairn_ledger::edition::MEMBERS_GRANT;
-use cairn_ledger::hash::Hash;
 use cairn_office::beacon::Beacon;
 use cairn_office::genesis::Limits;
 use cairn_office::genesis::own_cards::Match;
@@ -125,7 +124,7 @@ impl Policy {
 
 impl GenesisView {
     /// Converts a valid genesis, which matches these cards.
-    pub fn of(chain: &Chain, cards: Vec<Match>, accepted: &[Hash]) -> GenesisView {
+    pub fn of(chain: &Chain, cards: Vec<Match>, accepted: &[Vec<u8>]) -> GenesisView {
         let genesis = &chain.genesis;
         let card = |card: Match| MatchingCard {
             file: card.path.display().to_string(),
@@ -147,7 +146,7 @@ impl GenesisView {
             mandate_policy: mandate_policy(genesis),
             uses: Uses::of(genesis),
             matching_cards: cards.into_iter().map(card).collect(),
-            accepted_keys: accepted.iter().map(Hash::to_string).collect(),
+            accepted_keys: accepted.iter().map(hex::encode).collect(),
             beacons: genesis.beacons.iter().map(|b| Beacon::of(b, 0)).collect(),
         }
     }
@@ -178,8 +177,7 @@ impl GenesisView {
             joined(&self.members, office),
         ));
         let author = |a: &Author| {
-            let is_member = self.members.iter().any(|it| it.institution == a.name);
-            let outside = if is_member { "" } else { "; of no member" };
+            let outside = self.outside_note(a);
             let seed = if a.seed_key.is_empty() {
                 ""
             } else {
@@ -224,7 +222,13 @@ impl GenesisView {
 
     fn author_label(&self, key: &str) -> String {
         let author = self.authors.iter().find(|it| it.public_key == key);
-        author.map_or_else(|| key.to_owned(), |it| format!("{} ({})", it.name, it.role))
+        let label = |it: &Author| format!("{} ({}{})", it.name, it.role, self.outside_note(it));
+        author.map_or_else(|| key.to_owned(), label)
+    }
+
+    fn outside_note(&self, author: &Author) -> &'static str {
+        let is_member = self.members.iter().any(|it| it.institution == author.name);
+        if is_member { "" } else { "; of no member" }
     }
 
     fn granters_label(&self) -> String {

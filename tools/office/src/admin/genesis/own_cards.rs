@@ -7,9 +7,9 @@ use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::hash::Hash;
 use cairn_ledger::spelling::name as spelling;
 use cairn_proto::v1;
+use unicode_security::skeleton;
 
 use crate::keys::card::{self, Contents, role_word};
 
@@ -25,8 +25,12 @@ pub struct Match {
 }
 
 /// Fails unless the genesis has each card as it is, and no other key under a name of these cards than the `accepted`
-/// ones: an author's public key, or a member's cosigning key.
-pub fn compare(chain: &Chain, paths: &[PathBuf], accepted: &[Hash]) -> Result<Vec<Match>, Failure> {
+/// ones.
+pub fn compare(
+    chain: &Chain,
+    paths: &[PathBuf],
+    accepted: &[Vec<u8>],
+) -> Result<Vec<Match>, Failure> {
     let cards = paths.iter().map(|path| card::read(path));
     let cards = cards.collect::<Result<Vec<_>, _>>()?;
     let (mut matches, mut problems) = (Vec::new(), Vec::new());
@@ -44,17 +48,18 @@ pub fn compare(chain: &Chain, paths: &[PathBuf], accepted: &[Hash]) -> Result<Ve
         });
     }
     let mut others = other_keys(chain, &cards, &matches);
-    if let Some(unused) = (accepted.iter()).find(|key| others.iter().all(|it| it.0 != key.0))
+    if let Some(unused) = (accepted.iter()).find(|key| others.iter().all(|it| it.0 != &key[..]))
         && problems.is_empty()
     {
         return Err(Failure::Usage(format!(
-            "--accept {unused}: the genesis has no such further key under your name; correct it, or leave it out"
+            "--accept {}: the genesis has no such further key under your name; correct it, or leave it out",
+            hex::encode(unused)
         )));
     }
-    others.retain(|(key, _)| accepted.iter().all(|it| it.0 != *key));
+    others.retain(|(key, _)| accepted.iter().all(|it| it != key));
     problems.extend(others.iter().map(|(key, whose)| {
         let key = hex::encode(key);
-        format!("{whose} is not on your card. Only if you hold its key, add --accept {key}")
+        format!("{whose} is not on your card. Only if you hold it, add --accept {key}")
     }));
     match problems.is_empty() {
         true => Ok(matches),
@@ -118,7 +123,7 @@ fn author_fields(own: &v1::Author, listed: &v1::Author) -> Vec<&'static str> {
     differing!(Author, own, listed; name, role, seed_key, seed_key_proof; public_key)
 }
 
-/// The members and authors that have a name of these cards, but are on none: the key of each, and who it is.
+/// Each key of the members and authors that have a name of these cards, but are on none, and whose it is.
 fn other_keys<'a>(
     chain: &'a Chain,
     cards: &[Contents],
@@ -129,14 +134,24 @@ fn other_keys<'a>(
             .iter()
             .any(|it| is_alike(name, &it.member.institution))
     };
-    let mut others = Vec::new();
+    let mut others: Vec<(&[u8], String)> = Vec::new();
+    let mut add = |key: &'a [u8], whose| {
+        if !key.is_empty() && others.iter().all(|it| it.0 != key) {
+            others.push((key, whose));
+        }
+    };
     for member in &chain.members.members {
         let (raft_id, name) = (member.raft_id, &member.institution);
         if is_ours(name) && matches.iter().all(|it| it.raft_id != raft_id) {
-            others.push((
-                &member.cosign_key[..],
-                format!("member {raft_id}, \"{name}\","),
-            ));
+            let keys = [
+                ("cosign_key", &member.cosign_key),
+                ("peer_id", &member.peer_id),
+                ("seed_key", &member.seed_key),
+                ("office_key", &member.office_key),
+            ];
+            for (field, key) in keys {
+                add(key, format!("the {field} of member {raft_id}, \"{name}\","));
+            }
         }
     }
     for author in &chain.genesis.authors {
@@ -145,15 +160,20 @@ fn other_keys<'a>(
             card.member.office_key == key || card.authors.iter().any(|it| it.public_key == key)
         };
         if is_ours(name) && !cards.iter().any(has_it) {
-            let role = role_word(author.role());
-            others.push((&key[..], format!("the author \"{name}\" ({role})")));
+            let whose = format!("the author \"{name}\" ({})", role_word(author.role()));
+            add(key, format!("the key of {whose}"));
+            add(&author.seed_key, format!("the seed_key of {whose}"));
         }
     }
     others
 }
 
-/// Commands find an author by any such spelling of its name, and people read them as one.
+/// Commands find an author by any such spelling of its name, and people read them as one. They also mistake letters
+/// for others of the same shape, which differ between upper and lower case.
 fn is_alike(one: &str, other: &str) -> bool {
-    let letters = |name| spelling::name(name).replace(|c: char| !c.is_alphanumeric(), "");
-    letters(one) == letters(other)
+    let letters = |name: &str| spelling::name(name).replace(|c: char| !c.is_alphanumeric(), "");
+    let shapes = |name: &str| String::from_iter(skeleton(name));
+    let folded = |name| shapes(&letters(name));
+    let shaped = |name| shapes(&letters(&shapes(name)));
+    folded(one) == folded(other) || shaped(one) == shaped(other)
 }

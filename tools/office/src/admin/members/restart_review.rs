@@ -24,7 +24,7 @@ pub struct AtNode {
     pub dropped: u64,
     /// Who may sign, if the base is its newest block.
     pub base: Option<RestartBase>,
-    /// What becomes of the granters, if the base is its newest block.
+    /// What becomes of the granters, if the base is its newest block and the node has proven them.
     pub granters: Option<granters::Review>,
 }
 
@@ -48,7 +48,7 @@ pub async fn ask_nodes(
             .await?
             .and_then(|proof| RestartBase::verify(restart, proof));
         let granters = match base {
-            Some(_) => Some(granters::of_draft(&session, entry).await?),
+            Some(_) => granters::of_draft(&session, entry).await.ok(),
             None => None,
         };
         Ok(AtNode {
