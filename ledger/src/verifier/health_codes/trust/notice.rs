@@ -5,11 +5,14 @@ use super::rejections::MAX_REJECTIONS;
 use crate::crypto::hash::Hash;
 use crate::encoding::duration;
 
+/// Without that setting, a gate does not know its own region.
+const UNRELATED_REGION: &str = ". That can close the gate to this ledger. If it should follow another region, set recognitions_of in its policy";
+
 /// Something that whoever looks after a gate has to know about its next trust file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Notice {
     /// The region has ended a rejection, or revoked a recognition.
-    #[error("{0} has ended")]
+    #[error("{0} has ended{advice}", advice = if .0.is_rejection { "" } else { UNRELATED_REGION })]
     Ended(MapKey),
     /// A rejection or recognition lacks a recent proof.
     #[error(

@@ -199,6 +199,25 @@ fn a_revocation_survives_plain_exports_and_the_recognition_of_another_region() {
 }
 
 #[test]
+fn the_revocation_of_an_unrelated_region_closes_no_gate_that_names_its_regions() {
+    let mut cities = Cities::new();
+    cities.export("gate", &[]);
+    cities.toggle_recognition(REGION);
+    cities.toggle_recognition(REGION);
+    let warned = cities.daily_update()["notices"].to_string();
+    assert!(warned.contains("set recognitions_of"), "{warned}");
+    let admits =
+        |cities: &Cities, regions: &[&str]| cities.admits(&format!("regions = {regions:?}"))[2];
+    assert!(admits(&cities, &[OWN]));
+    assert!(!admits(&cities, &[]) && !admits(&cities, &[OWN, REGION]));
+
+    cities.toggle_recognition(OWN);
+    cities.toggle_recognition(OWN);
+    cities.daily_update();
+    assert!(!admits(&cities, &[OWN]));
+}
+
+#[test]
 fn an_update_with_a_node_finds_a_rollback_and_names_a_lost_revocation() {
     let mut cities = Cities::new();
     cities.toggle_recognition(OWN);

@@ -339,7 +339,12 @@ impl Gate {
         let has_ended = |it: &&ProvenRecognition| {
             it.is_revoked || self.is_over(it.recognition.not_after_ms, now_ms)
         };
-        (others.iter().any(|it| it.is_revoked) && others.iter().all(has_ended)).then_some(others)
+        // A policy that accepts only some regions' codes is not concerned by the revocation of any other region.
+        let accepted = &self.policy.regions;
+        let concerns = |it: &&ProvenRecognition| {
+            it.is_revoked && (accepted.is_empty() || accepted.contains(&it.recognition.region))
+        };
+        (others.iter().any(concerns) && others.iter().all(has_ended)).then_some(others)
     }
 
     /// Checks that one of the required recognitions holds, and covers the code.
