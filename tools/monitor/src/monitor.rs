@@ -121,6 +121,12 @@ impl<'a> Monitor<'a> {
             console.note(&format!("verifying all of {} again", path.display()));
         }
         let copy = LedgerCopy::open(path, &settings.pin, options.checks_all)?;
+        if let Some(name) = copy.with(crate::copy::other_name_of_appeals).await? {
+            console.note(&format!(
+                "warning: {} has your own table or view appeals, so the monitor keeps its appeals in {name}",
+                path.display()
+            ));
+        }
         let mut tip = copy.tip().await?;
         if !options.replays && tip.replay_stopped.is_none() {
             if tip.height() > 0 {

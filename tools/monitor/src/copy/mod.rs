@@ -15,10 +15,12 @@
 //! | `public_check` | signers, approvals and mandates in blocks that are not replayed |
 //! | `space` | how large a node's state may be |
 //! | `migrate` | copies of earlier releases |
+//! | `added` | tables that those copies lack |
 //! | `erased` | removes erased bodies from the files |
 //! | `error` | failures |
 
 mod acts;
+mod added;
 mod append;
 mod check;
 pub(crate) mod dropped;
@@ -44,7 +46,7 @@ use cairn_ledger::hash::Hash;
 use cairn_office::audit::replay::Replayer;
 use rusqlite::Connection;
 
-pub(crate) use self::acts::report_overdue;
+pub(crate) use self::acts::{other_name_of_appeals, report_overdue};
 use self::error::Result;
 use self::read::Tip;
 pub use self::state::TemporaryState;

@@ -117,11 +117,11 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
         gaps::CHECKED,
         public_check::SCHEMA,
         acts::LOTTERY_INDEX,
-        acts::APPEALS,
-        acts::CODE_ENDS,
     ] {
         db.execute_batch(added)?;
     }
+    acts::APPEALS.create(&db)?;
+    acts::CODE_ENDS.create(&db)?;
     migrate::from(&db, version)?;
     db.set_prepared_statement_cache_capacity(64);
     Ok((chain, db, lock))

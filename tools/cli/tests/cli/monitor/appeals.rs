@@ -76,6 +76,43 @@ fn a_setting_turns_on_the_events_and_an_appeal_is_overdue_once_for_each_step() {
 }
 
 #[test]
+fn a_user_keeps_the_tables_and_views_whose_names_a_later_release_needs() {
+    for (kind, name) in [
+        ("TABLE", "appeals"),
+        ("VIEW", "Appeals"),
+        ("TABLE", "code_ends"),
+        ("VIEW", "appeals_by_id"),
+    ] {
+        let Case {
+            mut ledger,
+            appeals,
+            ..
+        } = Case::in_edition(8);
+        let auditor = Auditor::of(&ledger);
+        auditor.configure("[appeals]\noverdue_days = 11");
+        assert!(!replayed(&auditor, &ledger).stderr.contains("cairn_"));
+        let earlier_copy = format!(
+            "DROP TABLE appeals; DROP TABLE code_ends; CREATE {kind} {name} AS SELECT 'mine' AS id"
+        );
+        let db = rusqlite::Connection::open(auditor.path("copy"));
+        db.unwrap().execute_batch(&earlier_copy).unwrap();
+
+        decide(&mut ledger, &appeals[1], true);
+        let is_taken = name.eq_ignore_ascii_case("appeals");
+        let table = if is_taken { "cairn_appeals" } else { "appeals" };
+        for events in ["decided", ""] {
+            let run = replayed(&auditor, &ledger);
+            assert_eq!(about_appeals(&run), events);
+            assert_eq!(run.stderr.contains("cairn_"), is_taken, "{}", run.stderr);
+            assert_eq!(auditor.query(&format!("SELECT id FROM {name}")), ["mine"]);
+            let decided =
+                auditor.query(&format!("SELECT id FROM {table} WHERE decided_at NOT NULL"));
+            assert_eq!(decided.len(), 2);
+        }
+    }
+}
+
+#[test]
 fn a_replay_counts_the_green_codes_that_expired_also_if_they_were_renewed_later() {
     let Case { ledger, .. } = Case::in_edition(8);
     let run = replayed(&Auditor::of(&ledger), &ledger);

@@ -11,13 +11,16 @@ use serde_json::json;
 
 use super::act::Act;
 use crate::config::Config;
+use crate::copy::added::AddedTable;
 use crate::copy::error::Result;
 use crate::copy::{outbox, read};
 use crate::event::{Event, EventType};
 
-/// A copy of an earlier release lacks the table, and gets it from its entries.
-pub(in crate::copy) const SCHEMA: &str = "
-    CREATE TABLE IF NOT EXISTS appeals AS
+pub(in crate::copy) const TABLE: AddedTable = AddedTable {
+    name: "appeals",
+    columns: "id,leaf,time,order_id,author,decided_at,granted,is_corrected",
+    indexed_column: "id",
+    rows: "
     WITH decisions AS MATERIALIZED (
         SELECT subject, time, body FROM records JOIN blocks USING (height) WHERE kind = 'decision' AND leaf NOT NULL
     ), corrections AS MATERIALIZED (
@@ -27,8 +30,13 @@ pub(in crate::copy) const SCHEMA: &str = "
         coalesce(c.time >= blocks.time OR d.body ->> 'correcting_order_id' != '', FALSE) AS is_corrected
     FROM records a JOIN blocks USING (height)
     LEFT JOIN decisions d ON d.subject = a.id LEFT JOIN corrections c ON c.corrects = a.subject
-    WHERE a.kind = 'appeal' AND a.leaf NOT NULL;
-    CREATE INDEX IF NOT EXISTS appeals_by_id ON appeals (id);";
+    WHERE a.kind = 'appeal' AND a.leaf NOT NULL",
+};
+
+/// The table's name, if a user has taken the documented one.
+pub(crate) fn other_name_of_appeals(db: &Connection) -> Result<Option<String>> {
+    Ok(Some(TABLE.name_in(db)?).filter(|name| name != TABLE.name))
+}
 
 pub(super) fn entry(act: &Act<'_>) -> Result<()> {
     let (db, author, subject) = (act.db(), &act.signers.author, act.subject());
@@ -41,8 +49,9 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
                 subject,
                 author
             ];
-            db.prepare_cached("INSERT INTO appeals VALUES (?, ?, ?, ?, ?, NULL, NULL, FALSE)")?
-                .execute(row)?;
+            let appeals = TABLE.name_in(db)?;
+            let insert = format!("INSERT INTO {appeals} VALUES (?, ?, ?, ?, ?, NULL, NULL, FALSE)");
+            db.prepare_cached(&insert)?.execute(row)?;
             let what = format!("filed an appeal against the order {subject}");
             (EventType::AppealFiled, what, json!({}))
         }
@@ -51,8 +60,11 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
             let decision = act.body::<v1::Decision>();
             let granted = decision.as_ref().map(|it| it.granted);
             let is_corrected = decision.is_some_and(|it| !it.correcting_order_id.is_empty());
-            let update = "UPDATE appeals SET decided_at = ?, granted = ?, is_corrected = is_corrected OR ? WHERE id = ?";
-            db.prepare_cached(update)?.execute(params![
+            let appeals = TABLE.name_in(db)?;
+            let update = format!(
+                "UPDATE {appeals} SET decided_at = ?, granted = ?, is_corrected = is_corrected OR ? WHERE id = ?"
+            );
+            db.prepare_cached(&update)?.execute(params![
                 act.time(),
                 granted,
                 is_corrected,
@@ -83,8 +95,9 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
 /// Notes that this order has taken effect.
 pub(super) fn corrected_by(db: &Connection, order: &v1::StatusOrder) -> Result<()> {
     if !order.corrects.is_empty() {
-        let update = "UPDATE appeals SET is_corrected = TRUE WHERE order_id = ?";
-        db.execute(update, [hex::encode(&order.corrects)])?;
+        let appeals = TABLE.name_in(db)?;
+        let update = format!("UPDATE {appeals} SET is_corrected = TRUE WHERE order_id = ?");
+        db.execute(&update, [hex::encode(&order.corrects)])?;
     }
     Ok(())
 }
@@ -100,15 +113,16 @@ pub(crate) fn report_overdue(
     let Some(overdue_ms) = config.appeal_overdue_ms else {
         return Ok(false);
     };
-    let mut select = db.prepare_cached(
+    let appeals = TABLE.name_in(db)?;
+    let mut select = db.prepare_cached(&format!(
         "SELECT a.id, a.leaf, order_id, coalesce(o.authority, ''), iif(decided_at NOT NULL, 'correction', 'decision') AS awaited,
             coalesce(decided_at, a.time) AS since
-        FROM appeals a LEFT JOIN orders o ON o.id = order_id
+        FROM {appeals} a LEFT JOIN orders o ON o.id = order_id
         WHERE since BETWEEN ?1 AND ?2
         AND (decided_at IS NULL OR granted AND NOT is_corrected AND NOT (on_lapse IS 'green' AND lapses_at <= ?3))
         AND NOT EXISTS (SELECT 1 FROM events WHERE id = 'appeal-overdue:' || a.id || ':' || awaited)
         ORDER BY a.leaf",
-    )?;
+    ))?;
     let times = [
         config.since_ms,
         as_of_ms.saturating_sub(overdue_ms),
@@ -146,15 +160,16 @@ pub(super) fn report_open_cases(act: &Act<'_>, erasure: &v1::BodyErasure) -> Res
     ))
     .to_string();
     let kind = cairn_json::words::kind_word(erasure.kind());
-    let mut select = act.db().prepare_cached(
+    let appeals = TABLE.name_in(act.db())?;
+    let mut select = act.db().prepare_cached(&format!(
         "SELECT DISTINCT kind = 'appeal', iif(kind = 'appeal', id, subject) FROM records r
         WHERE visibility = 'restricted' AND body_status != 'erased' AND leaf NOT NULL
         AND (id IN (SELECT value FROM json_each(?1)) OR kind = ?2 AND +height <= ?3)
-        AND (kind = 'appeal' AND EXISTS (SELECT 1 FROM appeals WHERE id = r.id AND decided_at IS NULL)
+        AND (kind = 'appeal' AND EXISTS (SELECT 1 FROM {appeals} WHERE id = r.id AND decided_at IS NULL)
             OR kind = 'status-chunk' AND EXISTS (SELECT 1 FROM orders WHERE id = r.subject AND took_effect_at NOT NULL
                 AND (on_lapse != 'green' OR status != 'green' AND coalesce(lapses_at > ?4, TRUE))))
         ORDER BY number",
-    )?;
+    ))?;
     let rows = select.query_map(
         params![named, kind, erasure.through_height, act.time()],
         |row| row.try_into(),

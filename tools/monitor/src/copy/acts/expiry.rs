@@ -16,25 +16,28 @@ use rusqlite::{Connection, params};
 use serde_json::json;
 
 use super::act::{Act, Reporter};
+use crate::copy::added::AddedTable;
 use crate::copy::error::Result;
 use crate::copy::read;
 use crate::event::EventType;
 
-/// The entries that issued or renewed codes up to an end that has not come yet. A copy of an earlier release lacks the table.
-pub(in crate::copy) const SCHEMA: &str = "
-    CREATE TABLE IF NOT EXISTS code_ends AS
+/// The entries that issued or renewed codes up to an end that has not come yet.
+pub(in crate::copy) const TABLE: AddedTable = AddedTable {
+    name: "code_ends",
+    columns: "until_ms,region,leaf",
+    indexed_column: "until_ms",
+    rows: "
     SELECT body ->> 'valid_until_ms' AS until_ms, body ->> 'region' AS region, leaf FROM records
-    WHERE kind = 'code-issue' AND leaf NOT NULL AND until_ms > (SELECT latest_as_of_ms FROM copy);
-    CREATE INDEX IF NOT EXISTS code_ends_by_time ON code_ends (until_ms);";
+    WHERE kind = 'code-issue' AND leaf NOT NULL AND until_ms > (SELECT latest_as_of_ms FROM copy)",
+};
 
 /// Notes the end of the codes of an accepted entry.
 pub(super) fn note(act: &Act<'_>, given: &v1::CodeIssue) -> Result<()> {
     // SQLite has no larger numbers, and such an end never comes.
     if let Ok(until_ms) = i64::try_from(given.valid_until_ms) {
         let row = params![until_ms, given.region, act.entry.outcome.leaf_index];
-        act.db()
-            .prepare_cached("INSERT INTO code_ends VALUES (?, ?, ?)")?
-            .execute(row)?;
+        let insert = format!("INSERT INTO {} VALUES (?, ?, ?)", TABLE.name_in(act.db())?);
+        act.db().prepare_cached(&insert)?.execute(row)?;
     }
     Ok(())
 }
@@ -46,15 +49,15 @@ pub(super) fn report(
     state: Option<&dyn StateRead>,
 ) -> Result<()> {
     let (db, now_ms) = (reporter.db, header.timestamp_ms);
-    let mut select =
-        db.prepare_cached("SELECT until_ms, region, leaf FROM code_ends WHERE until_ms <= ?")?;
+    let ended = format!("FROM {} WHERE until_ms <= ?", TABLE.name_in(db)?);
+    let mut select = db.prepare_cached(&format!("SELECT until_ms, region, leaf {ended}"))?;
     let mut ends: BTreeMap<(u64, String), Vec<u64>> = BTreeMap::new();
     for row in select.query_map([now_ms], |row| row.try_into())? {
         let (until_ms, region, leaf) = row?;
         ends.entry((until_ms, region)).or_default().push(leaf);
     }
     if !ends.is_empty() {
-        db.execute("DELETE FROM code_ends WHERE until_ms <= ?", [now_ms])?;
+        db.execute(&format!("DELETE {ended}"), [now_ms])?;
     }
     let Some(state) = state.filter(|_| RENEWALS.is_in(header.rules_version)) else {
         return Ok(());

@@ -33,9 +33,9 @@ use rusqlite::Connection;
 use serde_json::json;
 
 use self::act::{Act, Reporter};
-pub(super) use self::appeals::SCHEMA as APPEALS;
-pub(crate) use self::appeals::report_overdue;
-pub(super) use self::expiry::SCHEMA as CODE_ENDS;
+pub(super) use self::appeals::TABLE as APPEALS;
+pub(crate) use self::appeals::{other_name_of_appeals, report_overdue};
+pub(super) use self::expiry::TABLE as CODE_ENDS;
 pub(super) use self::later_rules::message as not_enforced;
 pub(super) use self::lotteries::INDEX as LOTTERY_INDEX;
 pub(super) use self::orders::{OrderStates, lapse};
