@@ -111,7 +111,7 @@ impl Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),
             names: names.unwrap_or_default(),
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
-            warnings: Vec::from_iter(for_approver(entry)),
+            warnings: for_approver(entry),
             old_keys: OldKeys::default(),
             granters: match concerns_granters {
                 true => {
@@ -181,13 +181,24 @@ async fn warnings(session: &Session, entry: &v1::SignedEntry) -> Result<Vec<Stri
                 window.map(|window| format!("the contributors have to contribute {window}")),
             )
         }
-        _ => Vec::from_iter(for_approver(entry)),
+        _ => for_approver(entry),
     })
 }
 
-fn for_approver(entry: &v1::SignedEntry) -> Option<String> {
-    let order: v1::StatusOrder = drafts::body_of(entry, EntryKind::StatusOrder).ok()?;
-    Some(effect::for_approver(&order)?.en)
+fn for_approver(entry: &v1::SignedEntry) -> Vec<String> {
+    let order = drafts::body_of::<v1::StatusOrder>(entry, EntryKind::StatusOrder);
+    let warnings = |order: &v1::StatusOrder| {
+        [
+            effect::for_approver(order),
+            effect::holds_up(order.count.into()),
+        ]
+    };
+    order
+        .iter()
+        .flat_map(warnings)
+        .flatten()
+        .map(|it| it.en)
+        .collect()
 }
 
 fn names_node(global: &Global) -> bool {

@@ -332,3 +332,22 @@ fn a_refusal_has_no_advice_to_try_again() {
         );
     }
 }
+
+#[test]
+fn those_who_sign_a_very_large_order_are_told_how_to_divide_it() {
+    let city = city();
+    let node = city.node();
+    for (count, is_large) in [(130_000, false), (130_001, true)] {
+        let mut body = crate::scene::codes::Order::of(CodeStatus::Red, &[]).body;
+        body.count = count;
+        let draft = crate::inbox::draft(&city, v1::EntryKind::StatusOrder, &body, u64::MAX >> 16);
+        let draft = city.write("order.draft", cairn_ledger::entry::write_draft(&draft));
+        let show = ["entry", "show", &draft];
+        for shown in [json(&show), json(&node.args(&show))] {
+            let is_warned = shown
+                .to_string()
+                .contains("into 2 of at most 130,000 codes");
+            assert_eq!(is_warned, is_large, "{shown}");
+        }
+    }
+}

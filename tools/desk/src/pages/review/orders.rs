@@ -90,6 +90,9 @@ pub async fn warnings(
     let without_appeal = effect::without_appeal(session, &order).await?;
     Ok(html! {
         @if let Some(text) = replaces { (notice("care", &html! { p { (fact("may_ease", "", &sentence(msg, &text))) } })) }
+        @if let Some(text) = effect::holds_up(order.count.into()) {
+            (notice("care", &html! { p { (fact("holds_up", "", &sentence(msg, &text))) } }))
+        }
         @if let Some(text) = without_appeal {
             (notice("care", &html! {
                 p { strong { (fact("without_appeal", "", &sentence(msg, &text))) } }

@@ -24,6 +24,9 @@ use crate::text::terms;
 /// So many codes are named in a command's warning.
 const MAX_NAMED: usize = 20;
 
+/// A larger order holds up the ledger noticeably (docs/performance.md).
+const MAX_QUICK_CODES: u64 = 130_000;
+
 /// The present statuses of an order's codes, and the restrictions that it would ease or shorten.
 #[derive(Debug)]
 pub struct Effect {
@@ -146,6 +149,25 @@ pub fn for_approver(order: &v1::StatusOrder) -> Option<Both> {
              请向发码部门核实，对方起草时看到了人数和名单。",
             "this order replaces the present status of each of its codes, also a stricter or a longer one. The \
              draft does not name the codes: ask the issuing authority, which was told whose restriction it eases",
+        )
+    })
+}
+
+/// Says that an order for so many codes holds up all other entries, and how to avoid that. None for a smaller one.
+pub fn holds_up(codes: u64) -> Option<Both> {
+    let parts = codes.div_ceil(MAX_QUICK_CODES);
+    let (all, most) = (count(codes), count(MAX_QUICK_CODES));
+    (parts > 1).then(|| {
+        Both::of(
+            format!(
+                "这 {all} 个码在同一个区块中改变，期间账本的其他记录都要等待：一百万个码约需两分钟。\
+                 如果不必同时改变，请把名单分成 {parts} 份，每份不超过 {most} 个码，分别作出决定。"
+            ),
+            format!(
+                "these {all} codes change in one block, and all other entries of the ledger wait for it: about two \
+                 minutes for a million codes. Unless they must change together, divide the list into {parts} of at \
+                 most {most} codes, and give an order for each"
+            ),
         )
     })
 }

@@ -9,7 +9,7 @@ use cairn_office::problems::Problems;
 use cairn_proto::v1::RejectReason;
 use serde::Serialize;
 
-use super::{Order, warn_without_appeal};
+use super::{Order, warn_before_signing};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
@@ -31,7 +31,7 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     if let Some(warning) = effect.warning(&what.codes) {
         output::note(warning);
     }
-    warn_without_appeal(&session, &what).await?;
+    warn_before_signing(&session, &what).await?;
     let rules = &expected.rules;
     let mut objections = Vec::new();
     if rules.reason() != RejectReason::Unspecified {

@@ -118,7 +118,7 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     let what = args.to_order(List::of(&args.workbook.warning(&args.from, List::headed))?)?;
     let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, v1::EntryKind::StatusOrder, what.visibility);
-    warn_without_appeal(&session, &what).await?;
+    warn_before_signing(&session, &what).await?;
     let bar = progress::bar(global, 0, "changes");
     let ordered = order::order(&session, &signers, &what, &bar).await;
     bar.finish();
@@ -127,8 +127,10 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn warn_without_appeal(session: &Session, what: &order::Order) -> Result<(), Failure> {
-    if let Some(warning) = effect::without_appeal(session, &what.order).await? {
+async fn warn_before_signing(session: &Session, what: &order::Order) -> Result<(), Failure> {
+    let without_appeal = effect::without_appeal(session, &what.order).await?;
+    let holds_up = effect::holds_up(what.codes.codes.len() as u64);
+    for warning in without_appeal.into_iter().chain(holds_up) {
         output::note(format_args!("warning: {}", warning.en));
     }
     Ok(())
