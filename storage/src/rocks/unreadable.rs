@@ -1,8 +1,8 @@
 //! Decides whether a failed read shows a damaged file.
 //!
-//! A disk answers a bad sector with `EIO`, and btrfs and ZFS answer a wrong checksum so. But the same error comes
-//! from a loose cable, or from a network disk that is away. So a file counts as damaged only if reading it fails
-//! again, while the disk still reads another file.
+//! A disk answers a bad sector with `EIO`, and btrfs and ZFS answer a wrong checksum so. Past the page cache, Linux has
+//! two further errors for that. But they also come from a loose cable, or from a network disk that is away. So a file
+//! counts as damaged only if reading it fails again, while the disk still reads another file.
 
 use std::fs::{self, File};
 use std::io;
@@ -33,7 +33,7 @@ pub(super) fn open_direct(path: &Path) -> io::Result<File> {
 
 /// The damage that has caused `error` in the file at `path`, if there is any.
 pub(super) fn after(error: &io::Error, path: &Path) -> Option<DiskError> {
-    is_eio(error).then(|| confirm(path, 0)).flatten()
+    is_of_medium(error).then(|| confirm(path, 0)).flatten()
 }
 
 /// The same for an error of RocksDB, which is only text. The text says where to read, and that read decides.
@@ -45,7 +45,7 @@ pub(super) fn named_in(message: &str) -> Option<DiskError> {
 }
 
 fn confirm(path: &Path, offset: u64) -> Option<DiskError> {
-    let error = read(path, offset..u64::MAX).err().filter(is_eio)?;
+    let error = read(path, offset..u64::MAX).err().filter(is_of_medium)?;
     let files = fs::read_dir(path.parent()?)
         .ok()?
         .flatten()
@@ -62,8 +62,9 @@ fn confirm(path: &Path, offset: u64) -> Option<DiskError> {
         })
 }
 
-fn is_eio(error: &io::Error) -> bool {
-    Errno::from_io_error(error) == Some(Errno::IO)
+fn is_of_medium(error: &io::Error) -> bool {
+    let errors = [Errno::IO, Errno::NODATA, Errno::ILSEQ];
+    Errno::from_io_error(error).is_some_and(|errno| errors.contains(&errno))
 }
 
 /// Reads at least this part of a file, as far as it exists.

@@ -1,4 +1,4 @@
-/* Makes reads fail with EIO, as a bad sector does, and kills a process before one of its steps.
+/* Makes reads fail as a bad sector does, and kills a process before one of its steps.
  *
  * A process is started with this in LD_PRELOAD. CAIRN_TEST_BAD names a link. While that leads to a file, every read
  * of the file's middle byte fails, under any of its names. While it leads to a folder, every read of a file there
@@ -6,6 +6,7 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -30,7 +31,7 @@ static int fails(int file, size_t len, off64_t at) {
   off64_t middle = bad.st_size / 2;
   int is_hit = bad.st_dev == own.st_dev && bad.st_ino == own.st_ino && at <= middle && middle < at + (off64_t)len;
   if (!is_hit && !(S_ISDIR(bad.st_mode) && is_below(file, link))) return 0;
-  errno = EIO;
+  errno = fcntl(file, F_GETFL) & O_DIRECT ? ENODATA : EIO;
   return 1;
 }
 
