@@ -17,7 +17,7 @@ use prost::Message as _;
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::messages::{MAX_PART_BYTES, MAX_PART_RECORDS, Offer, Part, Request, time_for};
+use super::messages::{MAX_PART_BYTES, MAX_PART_RECORDS, Offer, Part, Request, patience, time_for};
 use super::own_log::Offered;
 use super::{Attempt, Obstacle};
 use crate::cosign::others;
@@ -34,8 +34,8 @@ use crate::types::{Payload, Position, from_bytes, log_id, to_bytes};
 /// Parts begin with this size, and grow while the link is fast enough.
 const MIN_PART_BYTES: usize = 16 << 10;
 const FAST_PART: Duration = Duration::from_secs(1);
-/// How often a request is sent if no answer arrives.
-const TRIES: usize = 4;
+/// How long the first request is repeated if no answer arrives. Nothing is lost yet by asking the next member.
+const OFFER_PATIENCE: Duration = Duration::from_secs(2);
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 /// The sender may have a block a moment before this node.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -114,7 +114,9 @@ impl Attempt {
             return Err(Failure::Unavailable("it is not connected".to_owned()));
         }
         let known_epoch = self.epochs.newest().epoch;
-        let offer: Offer = self.ask(sender, &Request::Open { known_epoch }).await?;
+        let offer: Offer = self
+            .ask(sender, &Request::Open { known_epoch }, OFFER_PATIENCE)
+            .await?;
         let (certified, position) = self.check_offer(&offer).await?;
         let height = certified.header().height;
         let own_bytes = (self.old.as_ref()).and_then(|old| old.disk().approximate_bytes().ok());
@@ -152,9 +154,14 @@ impl Attempt {
         }
     }
 
-    async fn ask<T: DeserializeOwned>(&self, sender: u64, request: &Request) -> Result<T, Failure> {
+    async fn ask<T: DeserializeOwned>(
+        &self,
+        sender: u64,
+        request: &Request,
+        patience: Duration,
+    ) -> Result<T, Failure> {
         let request = RequestKind::State.frame(&to_bytes(request)?);
-        let mut tries = 1..TRIES;
+        let until = Instant::now() + patience;
         loop {
             match self
                 .network
@@ -169,7 +176,7 @@ impl Attempt {
                 Err(NetworkError::Rejected { detail, .. }) => {
                     return Err(Failure::Unavailable(detail));
                 }
-                Err(_) if tries.next().is_some() => sleep(RETRY_INTERVAL).await,
+                Err(_) if Instant::now() < until => sleep(RETRY_INTERVAL).await,
                 Err(error) => return Err(Failure::Unavailable(error.to_string())),
             }
         }
@@ -224,6 +231,7 @@ impl Attempt {
         free: u64,
     ) -> Result<(), Failure> {
         let (mut from, mut bytes, mut done) = (Bytes::new(), MIN_PART_BYTES, 0);
+        let began = Instant::now();
         loop {
             let request = Request::Read {
                 height,
@@ -231,7 +239,7 @@ impl Attempt {
                 bytes: u32::try_from(bytes).unwrap_or(u32::MAX),
             };
             let asked = Instant::now();
-            let part: Part = self.ask(sender, &request).await?;
+            let part: Part = self.ask(sender, &request, patience(asked - began)).await?;
             let is_fast = asked.elapsed() < FAST_PART;
             bytes =
                 if is_fast { bytes * 2 } else { bytes / 2 }.clamp(MIN_PART_BYTES, MAX_PART_BYTES);

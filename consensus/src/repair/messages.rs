@@ -18,6 +18,12 @@ pub(super) fn time_for(bytes: u64) -> Duration {
     Duration::from_secs(600 + bytes / MIN_BYTES_PER_SECOND)
 }
 
+/// How long both sides wait for a broken link, when the transfer has `lasted` so long. A longer wait would cost more
+/// than a new beginning with another member. The minimum is twice the lane's deadline.
+pub(super) fn patience(lasted: Duration) -> Duration {
+    lasted.clamp(Duration::from_secs(30), Duration::from_secs(600))
+}
+
 /// A request of the receiver.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Request {

@@ -14,7 +14,7 @@ use prost::Message as _;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::messages::{MAX_PART_BYTES, MAX_PART_RECORDS, Offer, Part, Request, time_for};
+use super::messages::{MAX_PART_BYTES, MAX_PART_RECORDS, Offer, Part, Request, patience, time_for};
 use crate::cosign::Cosigner;
 use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
@@ -27,8 +27,6 @@ use crate::types::{Payload, Position, from_bytes, to_bytes};
 const BYTES_PER_SECOND: u32 = 32 << 20;
 /// Even an empty request counts as so many bytes.
 const MIN_COST: usize = 64 << 10;
-/// A receiver that asks for nothing during this time is gone. It is twice the lane's deadline.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// The most changes of members in an offer. Each has at most 15 kB.
 const MAX_CHANGES: usize = 256;
@@ -39,6 +37,7 @@ struct Transfer {
     view: Arc<View>,
     /// The view has no body of the pending erasures up to this height.
     compacted: u64,
+    began: Instant,
     last_request: Instant,
     deadline: Instant,
 }
@@ -129,6 +128,7 @@ impl Sender {
         let transfer = Transfer {
             view,
             compacted,
+            began: Instant::now(),
             last_request: Instant::now(),
             deadline: Instant::now() + time_for(bytes),
         };
@@ -190,7 +190,8 @@ impl Sender {
             }
             sleep(CHECK_INTERVAL).await;
             locked(&self.transfers).retain(|to, transfer| {
-                Instant::now() < transfer.deadline.min(transfer.last_request + IDLE_TIMEOUT)
+                let patience = patience(transfer.last_request - transfer.began);
+                Instant::now() < transfer.deadline.min(transfer.last_request + patience)
                     && self.guard.check_state(*to, transfer.compacted).is_ok()
             });
         }

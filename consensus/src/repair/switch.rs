@@ -16,8 +16,10 @@ use tokio_util::sync::CancellationToken;
 
 use super::fetch::Fetched;
 use super::{Attempt, Node, Obstacle};
+use crate::cosign::stored_epochs;
 use crate::damage::DataError;
 use crate::recovery::replay::{CACHE_BYTES, Replay, position_of};
+use crate::snapshot::verify::check_certificate;
 use crate::stop::StopCause;
 use crate::threads::run_blocking;
 use crate::types::{Position, to_bytes};
@@ -109,8 +111,8 @@ impl Attempt {
         Ok(())
     }
 
-    /// Copies what no block computes, as far as it can be read: the evidence of equivocation, and the certificates from the
-    /// height `first` on, which have this node's first cosignatures. Returns the height of the newest one.
+    /// Copies what no block computes, as far as it can be read: the evidence of equivocation, and the valid certificates
+    /// from the height `first` on, which have this node's first cosignatures. Returns the height of the newest.
     fn copy_readable(
         &self,
         old: &StateStore,
@@ -118,11 +120,24 @@ impl Attempt {
         first: u64,
     ) -> Result<u64, DataError> {
         let (last, mut newest) = (apply::tip(new)?.map_or(0, |tip| tip.header.height), first);
+        let mut epochs = self.epochs.clone();
+        // A record can be wrong under a valid checksum, and would then replace one that was verified.
+        let mut is_valid = |height, certificate: &_| {
+            let verifies = |epochs: &_| {
+                check_certificate(&self.chain, epochs, new, height, certificate).is_ok()
+            };
+            // The members may have changed during the repair.
+            verifies(&epochs)
+                || stored_epochs(&self.chain, new).is_ok_and(|stored| {
+                    epochs = stored;
+                    verifies(&epochs)
+                })
+        };
         for page in (first..=last).step_by(CERTIFICATES as usize) {
             let heights = page..=last.min(page + CERTIFICATES - 1);
             let found = old.checkpoints_from(page, CERTIFICATES as usize);
             for (height, certificate) in found.unwrap_or_default() {
-                if heights.contains(&height) {
+                if heights.contains(&height) && is_valid(height, &certificate) {
                     new.put_checkpoint(height, &certificate)?;
                     newest = height;
                 }

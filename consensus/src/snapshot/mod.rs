@@ -22,7 +22,7 @@ pub(crate) mod verify;
 use std::fmt;
 use std::sync::{Arc, Mutex};
 
-use cairn_ledger::apply;
+use cairn_ledger::apply::{self, Place};
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, StateStore};
 use openraft::storage::Snapshot;
@@ -31,11 +31,11 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use crate::damage::{DataError, invalid_data};
+use crate::damage::DataError;
 use crate::locked;
 use crate::snapshot::erasures::{Erasures, PendingErasures};
 use crate::snapshot::rules::SnapshotRules;
-use crate::types::{Position, SnapshotMeta, from_bytes, to_bytes};
+use crate::types::{Position, SnapshotMeta, from_bytes, log_id, to_bytes};
 
 /// How many snapshots are kept. The newest is sent, and the log is purged below the oldest.
 const SNAPSHOTS: usize = 2;
@@ -63,6 +63,16 @@ impl StoredSnapshot {
 pub(crate) struct Note {
     pub(crate) position: Position,
     pub(crate) certificate: Vec<u8>,
+}
+
+/// The position and certificate in the note of the snapshot at `height`. None if it is damaged: it has no checksum,
+/// and with a wrong position, Raft would purge entries that the state lacks.
+fn read_note(height: u64, note: &[u8]) -> Option<(Position, v1::Checkpoint)> {
+    let note: Note = from_bytes(note).ok()?;
+    let certificate = v1::Checkpoint::decode(&note.certificate[..]).ok()?;
+    let header = v1::Header::decode(&certificate.header[..]).ok()?;
+    let is_at_block = note.position.last_applied == Some(log_id(Place::of(&header)));
+    (header.height == height && is_at_block).then_some((note.position, certificate))
 }
 
 /// openraft's snapshot data. It refers to a state on disk, and does not contain it.
@@ -153,7 +163,7 @@ pub(crate) fn meta_of(position: &Position) -> SnapshotMeta {
 /// The positions of the snapshots whose notes can be read.
 pub(crate) fn stored_positions(versions: &dyn DatabaseVersions) -> impl Iterator<Item = Position> {
     let notes = versions.snapshots().unwrap_or_default().into_iter();
-    notes.filter_map(|(_, note)| Some(from_bytes::<Note>(&note).ok()?.position))
+    notes.filter_map(|(height, note)| Some(read_note(height, &note)?.0))
 }
 
 impl Snapshots {
@@ -169,12 +179,18 @@ impl Snapshots {
     ) -> Result<Self, DataError> {
         let mut snapshots = Vec::new();
         for (height, note) in versions.snapshots()? {
-            let note: Note = from_bytes(&note)?;
-            let certificate = v1::Checkpoint::decode(&note.certificate[..]);
+            let Some((position, certificate)) = read_note(height, &note) else {
+                tracing::warn!(
+                    height,
+                    "removing a snapshot whose note is damaged; the disk may be failing"
+                );
+                versions.remove_snapshot(height)?;
+                continue;
+            };
             let snapshot = StoredSnapshot {
                 height,
-                meta: meta_of(&note.position),
-                certificate: certificate.map_err(invalid_data)?,
+                meta: meta_of(&position),
+                certificate,
                 compacted: 0,
                 unwanted: CancellationToken::new(),
             };

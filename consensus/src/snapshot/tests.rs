@@ -2,13 +2,11 @@
 
 #![allow(clippy::unwrap_used)]
 
-use cairn_ledger::apply::Place;
 use cairn_sim::fixture;
 use cairn_storage::SimDatabaseVersions;
 
 use super::*;
 use crate::apply::applier::ensure_genesis;
-use crate::types::log_id;
 
 fn position(index: u64) -> Position {
     Position {
@@ -19,12 +17,49 @@ fn position(index: u64) -> Position {
 
 fn note(versions: &SimDatabaseVersions, height: u64, index: u64) {
     versions.create_snapshot(height).unwrap();
+    let header = v1::Header {
+        height,
+        term: 1,
+        raft_index: index,
+        ..Default::default()
+    };
+    let certificate = v1::Checkpoint {
+        header: header.encode_to_vec().into(),
+        ..Default::default()
+    };
     let note = Note {
         position: position(index),
-        certificate: Vec::new(),
+        certificate: certificate.encode_to_vec(),
     };
     let note = to_bytes(&note).unwrap();
     versions.put_note(height, &note).unwrap();
+}
+
+#[test]
+fn no_damage_of_a_note_moves_its_snapshot_or_prevents_the_start() {
+    let ledger = fixture::Ledger::new(3, None);
+    let versions = SimDatabaseVersions::new();
+    let store = Arc::new(StateStore::open(versions.current().unwrap(), &ledger.chain.id).unwrap());
+    ensure_genesis(&ledger.chain, &store).unwrap();
+    note(&versions, 2, 6);
+    let intact = versions.snapshots().unwrap()[0].1.to_vec();
+    let flipped = (0..8 * intact.len()).map(|bit| {
+        let mut note = intact.clone();
+        note[bit / 8] ^= 1 << (bit % 8);
+        note
+    });
+    for damaged in flipped.chain((0..intact.len()).map(|end| intact[..end].to_vec())) {
+        if versions.snapshots().unwrap().is_empty() {
+            versions.create_snapshot(2).unwrap();
+        }
+        versions.put_note(2, &damaged).unwrap();
+        let disks = Arc::new(versions.clone());
+        let snapshots = Snapshots::open(disks, store.clone(), SnapshotRules::default(), None);
+        match snapshots.unwrap().newest() {
+            Some(kept) => assert_eq!(kept.meta.last_log_id, position(6).last_applied),
+            None => assert!(versions.snapshots().unwrap().is_empty()),
+        }
+    }
 }
 
 /// The power fails after an install has replaced the state, and before the new state has a

@@ -10,6 +10,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::foreign::{Checked, Plan, Tally};
+use cairn_proto::v1;
 use cairn_storage::erased::Purged;
 use cairn_storage::{Disk, StateStore};
 
@@ -114,7 +115,7 @@ pub(crate) fn check_all(
     Ok((plan.finish(&all)?, all))
 }
 
-/// Verifies the certificates of one page of heights, and that each belongs to the block at its height.
+/// Verifies the certificates of one page of heights.
 fn check_certificates(
     chain: &Chain,
     epochs: &Epochs,
@@ -126,16 +127,26 @@ fn check_certificates(
         .into_iter()
         .take_while(|(height, _)| *height < first + PAGE_SIZE as u64)
     {
-        let hash = epochs
-            .certify_once(chain, &proto)
-            .map_err(invalid_data)?
-            .header_hash();
-        let ours = apply::header_at(state, height)?;
-        if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
-            return Err(other_block(height));
-        }
+        check_certificate(chain, epochs, state, height, &proto)?;
     }
     Ok(())
+}
+
+/// Verifies a certificate, and that it belongs to the state's block at `height`.
+pub(crate) fn check_certificate(
+    chain: &Chain,
+    epochs: &Epochs,
+    state: &StateStore,
+    height: u64,
+    certificate: &v1::Checkpoint,
+) -> Result<(), DataError> {
+    let certified = epochs.certify_once(chain, certificate);
+    let hash = certified.map_err(invalid_data)?.header_hash();
+    let ours = apply::header_at(state, height)?;
+    match ours.map(|ours| checkpoint::header_hash(&ours)) == Some(hash) {
+        true => Ok(()),
+        false => Err(other_block(height)),
+    }
 }
 
 fn other_block(height: u64) -> DataError {

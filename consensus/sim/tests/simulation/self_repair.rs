@@ -76,6 +76,45 @@ fn a_follower_and_a_leader_repair_themselves_under_writes_and_keep_their_evidenc
 }
 
 #[test]
+fn a_copy_continues_after_a_break_of_the_link() {
+    run_with(7, Setup::THREE, |world| async move {
+        grown(&world).await;
+        let (id, attempt) = (world.leader().unwrap() % 3 + 1, Repair::default());
+        let interrupt = async {
+            while attempt.progress().is_none() {
+                sleep(Duration::from_millis(1)).await;
+            }
+            assert!(attempt.progress().unwrap().contains("copying the state"));
+            world.network.partition(&[id].into(), &world.ids());
+            sleep(Duration::from_secs(25)).await;
+            assert!(attempt.progress().is_some());
+            world.network.heal();
+        };
+        let (repaired, ()) = tokio::join!(repair(&world, id, &attempt), interrupt);
+        assert_eq!(repaired.unwrap().sender, id % 3 + 1);
+    });
+}
+
+#[test]
+fn a_repair_keeps_no_certificate_that_is_wrong_under_a_valid_checksum() {
+    run_with(8, Setup::THREE, |world| async move {
+        grown(&world).await;
+        let store = |id| StateStore::new_unchecked(Arc::new(world.disks(id).1.disk()));
+        let first = store(1).checkpoints_from(1, 2).unwrap();
+        let [(forged_at, mut forged), (moved_to, _)] = first.try_into().unwrap();
+        store(1).put_checkpoint(moved_to, &forged).unwrap();
+        forged.cosignatures[0].signature = vec![7; 64].into();
+        store(1).put_checkpoint(forged_at, &forged).unwrap();
+
+        let sender = repair(&world, 1, &Repair::default()).await.unwrap().sender;
+        for height in [forged_at, moved_to] {
+            let [own, sent] = [1, sender].map(|id| store(id).checkpoint_at(height).unwrap());
+            assert_eq!(own, sent);
+        }
+    });
+}
+
+#[test]
 fn a_false_sender_is_named_and_one_with_a_damaged_disk_is_not() {
     run_with(2, Setup::FIVE, |world| async move {
         grown(&world).await;
