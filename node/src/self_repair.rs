@@ -2,7 +2,7 @@
 //! `cairn_consensus::repair`.
 //!
 //! A disk that damages one file may be failing, and a node that hid this by repairing again and again would lose its Raft
-//! log in the end. So one repair a day is automatic, and each raises an alert.
+//! log in the end. So one repair of the state a day is automatic, and each raises an alert.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -25,9 +25,12 @@ use crate::disk::scrubber::Scrubber;
 
 /// The file in the data folder with the [`History`].
 const HISTORY: &str = "repairs";
+/// The file with a count of the history, and the time from which the limit runs at that count. It exists beside the
+/// history because earlier releases read that.
+const LIMIT: &str = "repair-limit";
 const MIN_INTERVAL_MS: u64 = 86_400_000;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The pause after a failed attempt doubles up to this, unless the attempt itself took longer.
+/// The pause after a failed attempt doubles up to this.
 const MAX_PAUSE: Duration = Duration::from_secs(60);
 /// Members need some seconds to connect, or to finish an erasure. Only after this time is the operator asked to act.
 const STUCK_AFTER: Duration = Duration::from_secs(20);
@@ -62,18 +65,49 @@ impl History {
         }
     }
 
-    /// When the last repair ended, if that was within a day. A clock that was wrong blocks repairs for no longer.
-    pub fn recent(&self) -> Option<impl std::fmt::Display + use<>> {
-        let is_recent = SystemClock.now_ms().abs_diff(self.last_ms) < MIN_INTERVAL_MS;
-        let time = || UNIX_EPOCH + Duration::from_millis(self.last_ms);
-        is_recent.then(|| humantime::format_rfc3339_seconds(time()))
+    /// Like [`History::add`], but the replacement of a snapshot does not use up the day's repair.
+    fn add_snapshot(data: &Path) {
+        let (count, since_ms) = (History::read(data).count + 1, limited_since_ms(data));
+        History::add(data, BTreeSet::new());
+        if let Err(error) = write_durably(data, &data.join(LIMIT), &format!("{count} {since_ms}")) {
+            tracing::warn!(%error, "cannot record the repair in the data folder");
+        }
     }
+}
+
+/// The time, if it is within a day. A clock that was wrong blocks repairs for no longer.
+fn recent(ms: u64) -> Option<impl std::fmt::Display> {
+    let is_recent = SystemClock.now_ms().abs_diff(ms) < MIN_INTERVAL_MS;
+    is_recent.then(|| humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(ms)))
+}
+
+/// The end of the last repair that counts for the daily limit, or 0.
+fn limited_since_ms(data: &Path) -> u64 {
+    let history = History::read(data);
+    let text = own_file::read_to_string(data.join(LIMIT)).unwrap_or_default();
+    let since_ms = text.trim().strip_prefix(&format!("{} ", history.count));
+    (since_ms.and_then(|it| it.parse().ok())).unwrap_or(history.last_ms)
+}
+
+fn is_automatic(config: &Config) -> bool {
+    config.member().is_ok_and(|member| member.auto_repair)
+}
+
+/// Whether only the daily limit keeps this node from repairing its state.
+pub fn is_limited(config: &Config) -> bool {
+    is_automatic(config) && refusal(config).is_some()
+}
+
+/// Lifts the daily limit for one repair. A running node notices that by itself.
+pub fn permit(data: &Path) -> std::io::Result<()> {
+    let line = format!("{} 0", History::read(data).count);
+    write_durably(data, &data.join(LIMIT), &line)
 }
 
 /// What the operator should know for a day after a repair.
 pub fn warning(data: &Path) -> Option<String> {
     let history = History::read(data);
-    let (last, count) = (history.recent()?, history.count);
+    let (last, count) = (recent(history.last_ms)?, history.count);
     let mut text = format!(
         "this node has repaired its state at {last} (repair number {count}), so its disk may be failing"
     );
@@ -86,10 +120,10 @@ pub fn warning(data: &Path) -> Option<String> {
 
 /// Why this node would not repair its state by itself now.
 pub fn refusal(config: &Config) -> Option<String> {
-    if !config.member().is_ok_and(|member| member.auto_repair) {
+    if !is_automatic(config) {
         return Some("auto_repair is off".to_owned());
     }
-    let last = History::read(&config.data).recent()?;
+    let last = recent(limited_since_ms(&config.data))?;
     Some(format!(
         "it has done so at {last}, and only one repair a day is automatic"
     ))
@@ -185,7 +219,8 @@ impl SelfRepair {
             let Some(Damage { is_in_state, .. }) = damage() else {
                 continue;
             };
-            if let Some(refusal) = refusal(&config) {
+            let is_allowed = !is_in_state && is_automatic(&config);
+            if let Some(refusal) = refusal(&config).filter(|_| !is_allowed) {
                 if refused.replace(refusal.clone()).as_ref() != Some(&refusal) {
                     tracing::error!("{}; run cairn-node doctor", not_repaired(&refusal));
                 }
@@ -208,7 +243,8 @@ impl SelfRepair {
                         tracing::warn!(
                             "a snapshot had a damaged file, and was replaced; the disk may be failing"
                         );
-                        History::add(&config.data, BTreeSet::new());
+                        scrubber.forget_snapshots(&config.data);
+                        History::add_snapshot(&config.data);
                     }
                     Err(error) => sleep(self.note(&error.into(), MAX_PAUSE)).await,
                 }
@@ -230,11 +266,10 @@ impl SelfRepair {
         tracing::warn!("the state is damaged: replacing it by another member's");
         let (began, mut pause) = (Instant::now(), POLL_INTERVAL);
         let repaired = loop {
-            let attempted = Instant::now();
             match attempt().await {
                 Ok(repaired) => break repaired,
                 Err(obstacle) => {
-                    pause = (pause * 2).min(MAX_PAUSE).max(attempted.elapsed());
+                    pause = (pause * 2).min(MAX_PAUSE);
                     sleep(self.note(&obstacle, pause)).await;
                 }
             }
@@ -297,7 +332,7 @@ mod tests {
     #[test]
     fn a_repair_is_recent_for_a_day_also_if_its_clock_was_wrong() {
         let folder = tempfile::tempdir().unwrap();
-        assert!(History::read(folder.path()).recent().is_none());
+        assert!(recent(History::read(folder.path()).last_ms).is_none());
         History::add(folder.path(), [2].into());
         History::add(folder.path(), [3, 4].into());
         let history = History::read(folder.path());
@@ -310,11 +345,25 @@ mod tests {
             (25, false),
         ] {
             let last_ms = history.last_ms.saturating_add_signed(hours * 3_600_000);
-            let moved = History {
-                last_ms,
-                ..History::default()
-            };
-            assert_eq!(moved.recent().is_some(), is_recent, "{hours}");
+            assert_eq!(recent(last_ms).is_some(), is_recent, "{hours}");
+        }
+    }
+
+    #[test]
+    fn only_a_repair_of_the_state_is_limited_and_the_operator_permits_one_more() {
+        let folder = tempfile::tempdir().unwrap();
+        let data = folder.path();
+        let is_limited = || recent(limited_since_ms(data)).is_some();
+        History::add_snapshot(data);
+        assert!(!is_limited() && warning(data).is_some());
+        for _ in 0..2 {
+            History::add(data, BTreeSet::new());
+            let since_ms = limited_since_ms(data);
+            History::add_snapshot(data);
+            assert!(is_limited() && limited_since_ms(data) == since_ms);
+            permit(data).unwrap();
+            History::add_snapshot(data);
+            assert!(!is_limited());
         }
     }
 }

@@ -26,6 +26,9 @@ pub fn state_advice(config: &Config) -> String {
         None => format!(
             "start the node, which then repairs its state by itself. If it cannot, {from_backup}"
         ),
+        Some(_) if self_repair::is_limited(config) => {
+            "permit one more repair with cairn-node repair, and start the node".to_owned()
+        }
         Some(reason) => format!("{from_backup}. The node does not repair it by itself ({reason})"),
     }
 }

@@ -207,9 +207,9 @@ enum Command {
     #[command(
         after_help = "Keeps the member, with its votes and its sign guard, or refuses and changes nothing. The Raft \
                       log can be repaired if its damage lies before a certified block that the node has.\n\nA node \
-                      repairs a damaged state by itself. Use --from only if no member can send it a state. The \
-                      damaged state is then kept in the data folder. While the node runs, --from only checks whether \
-                      the backup will do.\n\n  cairn-node repair --config node.toml\n  cairn-node repair --config \
+                      repairs a damaged state by itself, once a day. This command permits one more repair, also \
+                      while the node runs. Use --from only if no member can send it a state. The damaged state is then \
+                      kept in the data folder. While the node runs, --from only checks whether the backup will do.\n\n  cairn-node repair --config node.toml\n  cairn-node repair --config \
                       node.toml --from /mnt/backup"
     )]
     Repair {

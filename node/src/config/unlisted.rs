@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::io::ErrorKind;
 use std::os::unix::net::UnixStream;
 
-use anyhow::{bail, ensure};
+use anyhow::bail;
 use cairn_ledger::epochs::Standing;
 use cairn_ledger::{checkpoint, header, members};
 use cairn_proto::v1;
@@ -16,6 +16,7 @@ use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateS
 
 use super::setup::{KeyRefusal, Setup};
 use super::{Config, Role, next_keys};
+use crate::cause::Cause;
 use crate::disk::data_folder::{self, DataError, DataFolder, NO_NUMBER};
 use crate::disk::mount;
 use crate::peers::enquiry::{self, Answers};
@@ -95,12 +96,13 @@ impl Setup {
             self.settings.raft_id = raft_id;
         }
         // The rollback check would stop this node, too, but only after it has filled the folder below a mount.
-        ensure!(
-            mount::holds(&self.data, "raft") || !self.has_cosigned(&answers),
-            "member {} has cosigned before, and this node has no record of that. {}",
-            self.settings.raft_id,
-            mount::advice(&self.data)
-        );
+        if !mount::holds(&self.data, "raft") && self.has_cosigned(&answers) {
+            return Err(Cause::DataLost.error(format!(
+                "member {} has cosigned before, and this node has no record of that. {}",
+                self.settings.raft_id,
+                mount::advice(&self.data)
+            )));
+        }
         Ok(())
     }
 

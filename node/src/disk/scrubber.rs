@@ -63,6 +63,13 @@ impl Scrubber {
         self.locked().clone()
     }
 
+    /// Forgets the damage in snapshots that were replaced. On an idle ledger, the new files have the same names.
+    pub fn forget_snapshots(&self, data: &Path) {
+        let ledger = data.join("ledger");
+        (self.locked().damaged)
+            .retain(|path| !RocksDatabaseVersions::is_of_snapshot(&ledger, path));
+    }
+
     fn locked(&self) -> MutexGuard<'_, Findings> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }

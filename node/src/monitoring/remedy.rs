@@ -134,6 +134,10 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
         Cause::StateDamaged if !deployment.is_running && config.is_some_and(|it| self_repair::refusal(it).is_none()) => {
             return plan(Cause::Repairing, deployment, config);
         }
+        Cause::StateDamaged if config.is_some_and(self_repair::is_limited) => (
+            "If dmesg shows errors of the disk, move the data to another one first. Then permit one more repair",
+            vec![Node("repair"), Start],
+        ),
         Cause::StateDamaged => (
             "If dmesg shows errors of the disk, move the data to another one first. A recent backup of any member will \
              do for the repair",

@@ -310,6 +310,8 @@ fn sockets(config: &Config) -> anyhow::Result<String> {
     for (key, address) in ports {
         match try_port(address) {
             Err(error) if is_running && error.kind() == ErrorKind::AddrInUse => {}
+            // The service may have a capability that this command lacks. The node's own bind tells.
+            Err(error) if error.kind() == ErrorKind::PermissionDenied => {}
             tried => tried.map_err(|error| cannot_listen(key, address, &error))?,
         }
     }
@@ -342,9 +344,11 @@ pub(super) fn cannot_listen(key: &str, address: SocketAddr, error: &io::Error) -
         ErrorKind::AddrInUse => Cause::PortUnusable.error(format!(
             "{what}; another process has this port: stop it or change the setting"
         )),
-        ErrorKind::PermissionDenied => {
-            anyhow!("{what}; ports below 1024 need privileges: choose a higher one")
-        }
+        // No check finds this, so it needs a cause that the data folder remembers.
+        ErrorKind::PermissionDenied => Cause::Failed.error(format!(
+            "{what}; ports below 1024 need privileges: choose a higher one, or give the service the capability \
+             (docs/service.md)"
+        )),
         _ => anyhow!(what),
     }
 }

@@ -11,6 +11,6 @@ healthy
 
 at 3
 section emergencies.md#run-doctor
-await damage "$ledger/$(cat "$ledger/current")" says "repair --from" step doctor
+await damage "$ledger/$(cat "$ledger/current")" says "permit one more repair" step doctor
 section emergencies.md#repair-the-state-from-a-backup
 step repair

@@ -25,8 +25,8 @@ use crate::commands::fsck;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{self, DataFolder};
 use crate::disk::{backup_lock, mount};
-use crate::log;
 use crate::monitoring::last_fault;
+use crate::{log, self_repair};
 
 /// The flags of a repair.
 #[derive(Debug, clap::Args)]
@@ -51,14 +51,28 @@ impl RepairArgs {
     }
 }
 
-/// Repairs the Raft log with the node's own snapshots or state.
+/// Repairs the Raft log with the node's own snapshots or state. If that log is intact or in use, lifts the daily limit
+/// of repairs of the state instead.
 pub fn repair_log(config: &Config) -> anyhow::Result<()> {
     let (chain, data) = (setup::chain(config)?, &config.data);
     check_has_log(data)?;
-    let _folder = DataFolder::of_stopped(data, &chain.id, config.member()?.raft_id)?;
+    let (me, is_limited) = (config.member()?.raft_id, self_repair::is_limited(config));
+    let permit = || {
+        self_repair::permit(data).context("cannot write in the data folder")?;
+        log::print("permitted  the node may repair its state once more today, by itself");
+        anyhow::Ok(())
+    };
+    let is_in_use = |error| matches!(error, data_folder::DataError::InUse { .. });
+    if is_limited && DataFolder::open(data, &chain.id, me).is_err_and(is_in_use) {
+        return permit();
+    }
+    let _folder = DataFolder::of_stopped(data, &chain.id, me)?;
     match fsck::read_raft_log(data)? {
         Ok(intact) => {
             intact.check_guard()?;
+            if is_limited {
+                return permit();
+            }
             log::print("raft       is intact, so nothing was changed");
             log::print(format_args!(
                 "if the state is damaged, {}",

@@ -99,8 +99,12 @@ CAIRN_DATA=roots cannot write in
 CAIRN_DATA=frozen Read-only file system
 CAIRN_DATA=newer a newer version
 CAIRN_ADMIN=roots/admin.sock cannot make the socket
-CAIRN_GRPC=127.0.0.11:80 ports below 1024
 END
+# Only the service may have the capability for such a port.
+install -d -o 990 low
+with=(CAIRN_DATA=low CAIRN_GRPC=127.0.0.11:80)
+says "fit together" node 1 check --strict
+for command in run doctor; do refuses "ports below 1024" node 1 $command; done
 # The data disk is missing, and root asks about a node whose keys are not its own.
 echo "volume $here/roots tmpfs defaults" > fstab && mount --bind fstab /etc/fstab
 for command in status doctor; do refuses "mount $here/roots" env CAIRN_DATA=roots cairn-node $command -c made1/node/node.toml --genesis genesis.bin; done

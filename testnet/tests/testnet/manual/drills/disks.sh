@@ -9,7 +9,7 @@ systemctl start cairn-backup
 record
 
 section emergencies.md#run-doctor
-await damage "var/lib/cairn/ledger/$(cat var/lib/cairn/ledger/current)" says "repair --from" step doctor
+await damage "var/lib/cairn/ledger/$(cat var/lib/cairn/ledger/current)" says "permit one more repair" step doctor
 section emergencies.md#repair-the-state-from-a-backup
 step repair
 healthy 4
