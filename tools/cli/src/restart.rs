@@ -6,7 +6,7 @@ use cairn_client::session::read_genesis;
 use cairn_ledger::epochs::{self, RestartBase};
 use cairn_ledger::policy;
 use cairn_monitor::Dropped;
-use cairn_office::granters::review::may_concern;
+use cairn_office::members::granter_review::may_concern;
 use cairn_office::members::restart_review;
 use cairn_proto::v1;
 use serde::Serialize;

@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
-use cairn_office::granters;
 use cairn_office::language::Both;
+use cairn_office::members::granter_review;
 use cairn_office::members::review::Review;
 use serde::Serialize;
 
@@ -37,7 +37,7 @@ pub struct Granters {
 }
 
 impl Granters {
-    pub fn of(review: granters::review::Review) -> Granters {
+    pub fn of(review: granter_review::Review) -> Granters {
         Granters {
             granters: review.changes.into_iter().map(|it| it.en).collect(),
             granters_warning: review.warning.map(|it| it.en),

@@ -25,7 +25,8 @@
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
 //! | | `inbox` | drafts and tags that travel through the nodes |
 //! | | `draft_state` | what a draft waits for |
-//! | | `admin` | creating a ledger, changes of members, restarts, new rules, granters, erasures |
+//! | | `admin` | creating a ledger, changes of members, restarts, new rules |
+//! | | `erasure` | the erasure of the bodies of a kind |
 //! | checks | `audit` | replaying the ledger, and the acts of authorities |
 //! | | `transparency` | the log for other tools, proofs of equivocation |
 //! | input and output | `keys` | key files, USB tokens, cards |
@@ -43,6 +44,8 @@ pub mod cores;
 #[doc(hidden)]
 pub mod draft_state;
 pub mod entries;
+#[doc(hidden)]
+pub mod erasure;
 pub mod evidence;
 mod files;
 mod gate;
@@ -57,8 +60,6 @@ mod text;
 mod transparency;
 mod wait;
 
-#[doc(hidden)]
-pub use admin::{erasure, granters};
 pub use admin::{genesis, members, rules};
 #[doc(hidden)]
 pub use files::csv_writer::CsvWriter;

@@ -13,10 +13,10 @@ use cairn_client::submit::entry_id;
 use cairn_client::{drafts, system};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
-use cairn_office::granters::review as granters;
 use cairn_office::language::Both;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{open, told};
+use cairn_office::members::granter_review;
 use cairn_office::members::{old_keys, review};
 use cairn_office::{entries, erasure};
 use cairn_proto::v1::{self, EntryKind};
@@ -73,7 +73,7 @@ impl Context {
             review,
             restart: None,
             old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
-            granters: Granters::of(granters::of_draft(session, entry).await?),
+            granters: Granters::of(granter_review::of_draft(session, entry).await?),
             names: entries::names(session, entry).await?,
             unnamed: "no registered author",
             warnings,
@@ -104,7 +104,7 @@ impl Context {
             matches!(
                 drafts::envelope(entry)?.kind(),
                 EntryKind::AuthorRevoke | EntryKind::RulesChange
-            ) && granters::may_concern(chain.as_ref().map(|it| &it.genesis), entry);
+            ) && granter_review::may_concern(chain.as_ref().map(|it| &it.genesis), entry);
         let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
         let erasure = erasure::of_draft(entry);
         let mut offline = Context {

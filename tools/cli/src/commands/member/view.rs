@@ -8,8 +8,8 @@ use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_office::gate_needs;
-use cairn_office::granters::review as granters;
 use cairn_office::language::Both;
+use cairn_office::members::granter_review;
 use cairn_office::members::prepared::Ended;
 use cairn_office::members::{self, losses, old_keys, review};
 use cairn_proto::v1;
@@ -52,7 +52,7 @@ pub(super) async fn print_change(
         gates: Gates::of(gate_needs::of_draft(entry)),
         review: ReviewView::of(&review::review(session, entry).await?),
         old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
-        granters: Granters::of(granters::of_draft(session, entry).await?),
+        granters: Granters::of(granter_review::of_draft(session, entry).await?),
     };
     output::print(global, &view, |view| {
         let mut lines = view.review.table();

@@ -14,8 +14,8 @@ use cairn_ledger::{canonical, kinds};
 use cairn_office::gate_needs;
 use cairn_office::language::Both;
 use cairn_office::lottery::state::{Proven, winners};
-use cairn_office::members::old_keys;
-use cairn_office::{erasure, evidence, granters, terms};
+use cairn_office::members::{granter_review, old_keys};
+use cairn_office::{erasure, evidence, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
@@ -129,7 +129,7 @@ pub async fn explain(
         explanation.consequences.push(effects::effect(msg, kind));
     }
     if leaf.is_none() {
-        let review = granters::review::of_draft(session, entry).await?;
+        let review = granter_review::of_draft(session, entry).await?;
         let told = |note: &Both| note.told(msg.0).to_owned();
         let consequences = &mut explanation.consequences;
         consequences.splice(0..0, review.warning.iter().map(told));

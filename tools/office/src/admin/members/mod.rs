@@ -7,10 +7,14 @@
 //! - `proposal`: the entry for such a change.
 //! - `review`: what a draft changes, and whether the ledger would go on; `old_keys`: what the keys that it
 //!   drops can still do.
+//! - `granters`: who they are; `granter_review`: whether a draft leaves enough of them.
 //! - `losses`: whose loss stops a ledger.
 //! - `prepared`: makes or withdraws a prepared change.
 //! - `recovery`: restarts; `restart_review`: who may sign one, and what it drops; `status`: who takes part.
 
+#[doc(hidden)]
+pub mod granter_review;
+pub(crate) mod granters;
 #[doc(hidden)]
 pub mod losses;
 #[doc(hidden)]

@@ -12,9 +12,9 @@ use cairn_client::{authors, drafts};
 use cairn_ledger::{epochs, signers};
 use cairn_proto::v1::{self, EntryKind};
 
+use super::granters::Situation;
 use super::proposal::history;
 use super::{in_force, proposed};
-use crate::admin::granters::Situation;
 use crate::text::language::Both;
 
 /// What the keys can still do that a draft replaces or drops. Empty for other drafts, and for an outdated one.

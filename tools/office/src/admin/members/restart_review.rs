@@ -13,9 +13,8 @@ use cairn_ledger::{file as text_form, signers};
 use cairn_proto::v1;
 use futures::future::join_all;
 
-use super::in_force;
 use super::recovery::ANSWERS_WITHIN;
-use crate::admin::granters::review as granters;
+use super::{granter_review, in_force};
 
 /// What one node shows.
 #[derive(Debug)]
@@ -25,7 +24,7 @@ pub struct AtNode {
     /// Who may sign, if the base is its newest block.
     pub base: Option<RestartBase>,
     /// What becomes of the granters, if the base is its newest block and the node has proven them.
-    pub granters: Option<granters::Review>,
+    pub granters: Option<granter_review::Review>,
 }
 
 /// Asks each node and replica of the settings about the `restart`, which is the body of `entry`.
@@ -48,7 +47,7 @@ pub async fn ask_nodes(
             .await?
             .and_then(|proof| RestartBase::verify(restart, proof));
         let granters = match base {
-            Some(_) => granters::of_draft(&session, entry).await.ok(),
+            Some(_) => granter_review::of_draft(&session, entry).await.ok(),
             None => None,
         };
         Ok(AtNode {

@@ -15,7 +15,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, Role};
 
 use super::changes::{Change, Code, current_changes};
-use crate::admin::granters::Situation;
+use crate::admin::members::granters::Situation;
 use crate::code::codes_file::{List, Listed};
 use crate::code::mandate::region_rule;
 use crate::text::language::Both;

@@ -13,8 +13,8 @@ use cairn_ledger::edition::MEMBERS_GRANT;
 use cairn_ledger::epochs;
 use cairn_proto::v1::{self, EntryKind};
 
-use super::Situation;
-use crate::admin::members::{old_keys, prepared};
+use super::granters::Situation;
+use super::{old_keys, prepared};
 use crate::admin::rules;
 use crate::text::language::Both;
 

@@ -1,8 +1,4 @@
 //! The granters as a node proves them. `cairn_ledger::code::granters` says who they are.
-//!
-//! - [`review`]: what a draft changes about them, and whether enough remain.
-
-pub mod review;
 
 use std::collections::BTreeSet;
 
@@ -14,17 +10,18 @@ use cairn_ledger::signers;
 use cairn_proto::v1;
 use futures::future::try_join_all;
 
-use super::{members, rules};
+use super::in_force;
+use crate::admin::rules;
 use crate::text::language::Both;
 
 /// All that decides who grants: now, or after a draft.
 #[derive(Debug, Clone)]
 pub(crate) struct Situation<'a> {
-    genesis: &'a v1::Genesis,
-    edition: u32,
-    members: v1::MemberSet,
+    pub(super) genesis: &'a v1::Genesis,
+    pub(super) edition: u32,
+    pub(super) members: v1::MemberSet,
     /// The registered ones among the members' offices and the granters.
-    authors: Authors,
+    pub(super) authors: Authors,
 }
 
 impl<'a> Situation<'a> {
@@ -36,9 +33,7 @@ impl<'a> Situation<'a> {
             members: v1::MemberSet::default(),
             authors: Authors::new(),
         };
-        first
-            .with_members(session, members::in_force(session).await?)
-            .await
+        first.with_members(session, in_force(session).await?).await
     }
 
     /// This situation with other members.
@@ -65,7 +60,7 @@ impl<'a> Situation<'a> {
     }
 
     /// This situation in the same or a later edition, whose granters are among the authors that it has.
-    fn in_edition(&self, edition: u32) -> Situation<'a> {
+    pub(super) fn in_edition(&self, edition: u32) -> Situation<'a> {
         Situation {
             edition,
             ..self.clone()
@@ -76,18 +71,18 @@ impl<'a> Situation<'a> {
         Granters::of(self.genesis, self.edition, &self.members, &self.authors)
     }
 
-    fn is_revoked(&self, id: &Bytes) -> bool {
+    pub(super) fn is_revoked(&self, id: &Bytes) -> bool {
         let author = self.authors.get(id);
         author.is_some_and(|author| author.public_key.is_empty())
     }
 
-    fn member(&self, office: &Bytes) -> Option<&v1::Member> {
+    pub(super) fn member(&self, office: &Bytes) -> Option<&v1::Member> {
         let mut members = self.members.members.iter();
         members.find(|member| member.office_key == office)
     }
 
     /// The name of a granter. A new member's office is no author yet, and will have its member's name.
-    fn name(&self, id: &Bytes) -> &str {
+    pub(super) fn name(&self, id: &Bytes) -> &str {
         let author = self.authors.get(id).map(|author| &author.name);
         let name = author.or(self.member(id).map(|member| &member.institution));
         name.map_or("", String::as_str)
