@@ -248,7 +248,8 @@ async fn unregistered_authors(
             if known.await?.is_none() {
                 notes.push(format!(
                     "note: the change does not register the card's {role}. For that, fill in the form of cairn entry \
-                     new author-register with public_key = \"{}\", name = \"{}\" and role = \"{role}\" \
+                     new author-register with public_key = \"{}\", name = \"{}\" and role = \"{role}\". \
+                     The card's digits do not cover its authors, so each signer confirms this key by telephone \
                      (docs/members.md#authors)",
                     hex::encode(key),
                     author.name,
