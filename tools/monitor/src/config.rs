@@ -382,7 +382,7 @@ mod tests {
                 "[[webhook]]\nurl_file = 'missing'",
                 "webhook 1: cannot read",
             ),
-            ("\n\nsilence = 60", "line 3: "),
+            ("\n\nsilence = 60", "line 3, column 11, in `silence`: "),
         ] {
             let error = parse(text).unwrap_err();
             assert!(error.contains(said), "{text}: {error}");

@@ -84,17 +84,21 @@ until = 2027-01-31T08:00:00+08:00
                 "max_age = 600\n",
                 "unknown field `max_age`",
             ),
-            ("max_age_s = 600\n", "max_age_s = 0\n", "max_age_s = 0"),
-            ("max_age_s = 600\n", "max_age_s = 1e9\n", "max_age_s = 1e9"),
-            ("_s = 30", "_s = 90000", "clock_tolerance_s = 90000"),
+            (
+                "max_age_s = 600\n",
+                "max_age_s = 0\n",
+                "in `max_age_s`: must be",
+            ),
+            ("max_age_s = 600\n", "max_age_s = 1e9\n", "in `max_age_s`"),
+            ("_s = 30", "_s = 90000", "in `clock_tolerance_s`"),
             (
                 "\"green\", \"yellow\"",
                 "\"blue\"",
                 "unknown variant `blue`",
             ),
-            ("\"green\", \"yellow\"", "", "accept = []"),
-            ("\"0707", "\"07", "chain_id = "),
-            ("+08:00", "", "until = 2027"),
+            ("\"green\", \"yellow\"", "", "in `accept`"),
+            ("\"0707", "\"07", "in `recognised.chain_id`"),
+            ("+08:00", "", "in `recognised.until`"),
             (
                 "until = 2027-01-31T08:00:00+08:00",
                 "",
@@ -103,7 +107,7 @@ until = 2027-01-31T08:00:00+08:00
             (
                 "2027-01-31T08:00:00+08:00",
                 "1960-01-31T08:00:00Z",
-                "until = 1960",
+                "in `recognised.until`",
             ),
             (
                 "[paper]\nmax_age_s = 604800",

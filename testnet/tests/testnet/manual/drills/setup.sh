@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A new ledger, and daily work on it.
 # For some seconds, a node still shows that the others were started after it.
-settled() { step status > status && ! grep "recent error" status && cat status; }
+settled() { step status > shown && ! grep "recent error" shown && cat shown; }
 
 ledger 4
 for n in 1 2 3 4; do at $n; await settled; done

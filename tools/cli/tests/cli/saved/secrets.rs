@@ -98,6 +98,12 @@ pub fn all(server: &str) -> Vec<SecretFile> {
     add("passphrase", format!("{phrase}\n").as_bytes(), &[phrase]);
     let several = format!("{phrase}\noffice.key = {phrase}\n");
     add("passphrases", several.as_bytes(), &[phrase]);
+    let unnamed = format!("{phrase}\noffice=other\n");
+    add(
+        "passphrases of files without an ending",
+        unnamed.as_bytes(),
+        &[phrase],
+    );
     add("PIN", b"739184620557\n", &["739184620557"]);
     // A parser of JSON reads its beginning as a number.
     let seed = format!("8301957264418a{}", &digits("seed")[14..]);

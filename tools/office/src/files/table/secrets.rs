@@ -15,11 +15,11 @@ pub fn may_be_secret(text: &str) -> bool {
     words.any(|word| word.len() >= LONG_WORD && word.contains(|c: char| c.is_ascii_digit()))
 }
 
-/// The name, if a field begins like a setting: `NAME = VALUE`.
-fn setting(field: &str) -> Option<&str> {
-    let (name, _) = field.split_once('=')?;
+/// Whether a field begins like a setting: `NAME = VALUE`.
+fn is_setting(field: &str) -> bool {
+    let (name, _) = field.split_once('=').unwrap_or_default();
     let is_of_name = |c: char| c.is_alphanumeric() || " ._-/\\:".contains(c);
-    (!name.is_empty() && name.chars().all(is_of_name)).then_some(name)
+    !name.is_empty() && name.chars().all(is_of_name)
 }
 
 impl Table {
@@ -29,12 +29,11 @@ impl Table {
     pub fn headings(&self) -> Result<String, TableError> {
         if let Source::Text(_) = self.source {
             let rows = self.first_rows()?;
-            let firsts = rows.iter().filter_map(|row| row.fields.first());
-            let mut settings = firsts.filter_map(|field| setting(field));
+            let mut firsts = rows.iter().filter_map(|row| row.fields.first());
             let first = self.header().first().map_or("", String::as_str);
             if rows.len() == 1
-                || settings.any(|name| name.to_lowercase().contains("key"))
-                || setting(first).is_some()
+                || firsts.any(|field| is_setting(field))
+                || is_setting(first)
                 || may_be_secret(first)
             {
                 return Err(TableError::no_list());

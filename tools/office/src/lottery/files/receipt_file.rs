@@ -227,7 +227,7 @@ mod tests {
         file("a").write(&path).unwrap();
         let good = std::fs::read_to_string(&path).unwrap();
         for (text, expected) in [
-            (String::new(), "EOF"),
+            (String::new(), "not a JSON object"),
             (good.replace(FORMAT, "other"), "its format is other"),
             (
                 good.replace(&"07".repeat(32), &"08".repeat(32)),

@@ -361,8 +361,7 @@ fn no_command_for_entries_or_audits_shows_a_secret() {
     run.walk(ENTRIES);
 
     // Passphrases and tokens look like any value.
-    let entries = run.live.node.requests::<v1::SubmitEntryRequest>();
-    let entries = Vec::from_iter(entries.iter().map(|it| hex::encode(&it.entry))).concat();
+    let entries = run.make("kv history file --author HEALTH").to_string();
     for secret in run.secrets.iter().filter(|it| it.is_key) {
         assert!(!secret.is_in(&entries), "the {} was recorded", secret.kind);
     }
@@ -407,11 +406,11 @@ fn no_command_for_the_results_of_lotteries_shows_a_secret() {
 
 #[test]
 fn no_setting_of_the_monitor_shows_a_secret() {
-    // Its file for events is opened only for an event.
+    // Its files for events and tokens are opened only for an event.
     let mut lottery = Lottery::open(Ledger::current()).contributed();
     lottery.void();
     let mut run = Run::of(lottery.ledger);
-    let webhook = format!("[[webhook]]\nevents = []\nurl = '{}'\n", dead_url());
+    let webhook = format!("[[webhook]]\nurl = '{}'\n", dead_url());
     let settings = [
         ("path", "[[file]]\n"),
         ("secret_file", &webhook),
@@ -489,7 +488,7 @@ fn a_key_is_named_as_such_and_an_ordinary_mistake_by_its_place() {
         ),
         (
             list,
-            "名称,性别(1=男)\na=b,1\n",
+            "名称,性别(1=男)\na,b=1\n",
             "there is no column \"name\"; the file has: 名称, 性别(1=男)",
         ),
         (list, "title\nlicence\n", "the file has: title"),

@@ -544,6 +544,18 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
         &card,
         &["members"],
     );
+    let all = "--card card-1 --card card-2 --card card-3";
+    walk.run(
+        &format!("genesis new --name a {all} --out founded.bin"),
+        &[],
+        &[],
+    );
+    walk.toml(
+        "genesis show --card",
+        "genesis show founded.bin --card input",
+        &card,
+        &["matching_cards"],
+    );
     walk.toml(
         "member recover --card",
         &format!("member recover --key notary.key {cards}"),
