@@ -25,6 +25,7 @@ use std::time::{Duration, Instant};
 use anyhow::anyhow;
 
 use super::{MAX_WRITER_PAUSE_MS, Options};
+use crate::harness::cluster::Cluster;
 use crate::harness::institutions::Role::{self, Government, Institute, Notary};
 use crate::harness::layout::Layout;
 use crate::harness::operator::{self, MACHINES, Operator};
@@ -88,6 +89,9 @@ pub(super) async fn run(
         };
         let exits = cluster.describe_exits().unwrap_or_default();
         cluster.stop_all().await?;
+        // After an interruption, only its folder shows the replica that the steps have started.
+        let mut left = Cluster::new(layout, &programs.node, cluster.plan.clone(), None)?;
+        left.stop_all().await?;
         done.map_err(|error| anyhow!("{error:#}{exits}"))?;
         layout.delete()?;
     }
