@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A member loses its disk and its keys, and the ledger is restarted under the packaged monitor.
 at 3; replace_disk
-rm ../etc/cairn/keys/*.key
+rm ../etc/cairn/keys/{cosign,network}.key
 sed -i '1i raft_id = 3' ../etc/cairn/node.toml
 
 section restart.md#1-make-new-keys

@@ -307,11 +307,8 @@ impl Run {
         let faults = rows(table).flat_map(|(flag, others)| {
             let (command, flag) = flag.rsplit_once(' ').unwrap();
             let flag = if flag.starts_with('<') { "" } else { flag };
-            self.faults(
-                &format!("{} {others} {flag} input", command.trim_matches('*'))
-                    .trim_start()
-                    .to_owned(),
-            )
+            let line = format!("{} {others} {flag} input", command.trim_matches('*'));
+            self.faults(line.trim_start())
         });
         let faults = Vec::from_iter(faults);
         assert!(faults.is_empty(), "{}", faults.join("\n"));
