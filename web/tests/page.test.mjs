@@ -348,7 +348,7 @@ screens(world);
 test("a ledger that others went on with says so on every page", async () => {
   await closeAll();
   await net.stop();
-  net = new Testnet("scenario-new");
+  net = new Testnet("scenario");
   await net.manage("scenario", "lost", "--keep");
   browser = visitors(await launch(), net);
   const context = await phone();
