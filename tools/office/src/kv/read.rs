@@ -14,6 +14,7 @@ use super::{doubts, headings};
 use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Part, Reading, Rows, Table, TableError};
+use crate::lottery::receipts;
 
 /// So many bad lines are shown, and offered for skipping. A ministry's register has dozens of section titles.
 const MAX_SHOWN: usize = 100;
@@ -118,7 +119,12 @@ fn open(
     encoding: Option<Encoding>,
     headings: &Headings,
 ) -> Result<(Table, Columns), Failure> {
-    let found = Table::open(list, encoding).and_then(|table| Columns::find(table, headings));
+    let table = Table::open(list, encoding).map_err(|error| error.failure(&list.path))?;
+    let first = table.header().first().map_or("", String::as_str);
+    receipts::refuse(first.as_bytes()).map_err(|what| {
+        Failure::Failed(format!("{}: {what}; nothing was put", list.path.display()))
+    })?;
+    let found = Columns::find(table, headings);
     found.map_err(|error| match error {
         TableError::ColumnMissing { .. } => Failure::Failed(format!(
             "{}; name the columns with --name-column and --value-column",

@@ -12,6 +12,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::kv::{Headings, List, Previous};
 use cairn_office::lottery::receipt_file::ReceiptFile;
+use cairn_office::lottery::receipts;
 use cairn_office::{key_file, scanner};
 use clap::ArgGroup;
 
@@ -199,12 +200,13 @@ impl Args {
     }
 }
 
-/// The content of a file, unless that is a key or an applicant's receipt. The operators of all nodes can read even
-/// a restricted value.
+/// The content of a file, unless that is a key or has applicants' receipts. The operators of all nodes can read
+/// even a restricted value.
 fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
     let (name, bytes) = (path.display(), file::read(path)?);
     let refused = |what: &dyn Display| Failure::Failed(format!("{name}: {what}; nothing was put"));
     Flaw::refuse_key(&bytes).map_err(|flaw| refused(&flaw))?;
+    receipts::refuse(&bytes).map_err(|what| refused(&what))?;
     // A pipe can be read only once.
     match path.is_file() && ReceiptFile::read(path).is_ok() {
         true => Err(refused(&"this is an applicant's receipt, which is secret")),

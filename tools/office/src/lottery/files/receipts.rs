@@ -396,6 +396,18 @@ impl Lines<File> {
     }
 }
 
+/// Fails if a text begins like a file of receipts, also like the copy for auditors.
+#[doc(hidden)]
+pub fn refuse(text: &[u8]) -> Result<(), &'static str> {
+    let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
+    let text = text.strip_prefix(b"\"").unwrap_or(text);
+    let id = text.strip_prefix(HEADER[0].as_bytes());
+    match id.and_then(|id| digits(id.get(..64)?, "").ok()) {
+        Some(_) => Err("these are the receipts of a lottery's applicants, which are secret"),
+        None => Ok(()),
+    }
+}
+
 /// What a header says. None if it is not a header of receipts.
 fn about(header: &ByteRecord) -> Option<About> {
     let id = header.get(0)?.strip_prefix(HEADER[0].as_bytes())?;

@@ -506,6 +506,15 @@ fn a_key_is_named_as_such_and_an_ordinary_mistake_by_its_place() {
             "{said}"
         );
     }
+    let receipts = run.secrets.iter().find(|it| it.kind == "receipts");
+    run.live.write("input", &receipts.unwrap().content);
+    for flags in [
+        "a --file",
+        "--name-column identity --value-column salt --from",
+    ] {
+        let said = run.said(&format!("kv put --key health.key --public {flags} input"));
+        assert!(said.contains("which are secret; nothing was put"), "{said}");
+    }
     // Neither a mention of keys nor rows that look like settings keep a list from being put.
     run.live.write(
         "input",
