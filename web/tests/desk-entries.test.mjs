@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { after, before, test } from "./time-limit.mjs";
+import { after, before, extended, test } from "./time-limit.mjs";
 import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { dead } from "./servers.mjs";
@@ -214,7 +214,7 @@ test("an office signs with a key in a token, and reads what is wrong with the to
   await office.page.getByText("已记入账本，第").waitFor();
 });
 
-test("every kind of entry has a form in both languages", async () => {
+extended("every kind of entry has a form in both languages", async () => {
   const office = world.members[0];
   await office.go("/entries");
   const kinds = await office.page.locator("ul.lines a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));

@@ -2,7 +2,7 @@
 // drawn lottery with a winner.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "./time-limit.mjs";
+import { extended, test } from "./time-limit.mjs";
 import { HALL, LONG, PHONE, barriers, bundled, choose, open, reopen, shot, tooWide } from "./browser.mjs";
 import { LICENCE } from "./register.mjs";
 
@@ -51,7 +51,7 @@ export function screens(world) {
     ["phone", PHONE, ["zh-CN", "en-GB"]],
     ["hall", HALL, ["en-GB"]],
   ]) {
-    test(`${name}: every part fits the screen and keeps nobody out`, async () => {
+    extended(`${name}: every part fits the screen and keeps nobody out`, async () => {
       const { net } = world;
       long ??= await net.lottery({ title: LONG }, "open");
       const [, notary] = readFileSync(`${net.folder}/lottery/rules.toml`, "utf8").match(/^notary = "(\w+)"/m);

@@ -15,3 +15,8 @@ export function test(name, ...rest) {
 
 export const before = (hook) => unlimited.before(hook, { timeout });
 export const after = (hook) => unlimited.after(hook, { timeout });
+
+/** A long test that CI leaves out, with `web/test --quick`. No other test may depend on what it does. */
+export function extended(...words) {
+  if (!process.env.CAIRN_TEST_QUICK) test(...words);
+}

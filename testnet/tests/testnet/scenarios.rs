@@ -57,6 +57,10 @@ mod faults {
     fn a_ledger_of_one_disk_goes_on_with_other_nodes() {
         scenario("lost");
     }
+}
+
+mod long {
+    use super::*;
 
     #[test]
     fn nodes_are_replaced_by_newer_ones_and_rules_change_while_documents_are_recorded() {

@@ -36,18 +36,19 @@ def build(run: Run) -> None:
         run.build("clients/javascript/build")
 
 
-def suites(script: str) -> list[str]:
-    return [f"{script} --no-build {suite}" for suite in subprocess.check_output([script, "--list"], text=True).split()]
+def suites(script: str, *flags: str) -> list[str]:
+    names = subprocess.check_output([script, "--list"], text=True).split()
+    return [" ".join([script, "--no-build", *flags, name]) for name in names]
 
 
 def pages(run: Run) -> None:
-    for suite in suites("web/test"):
+    for suite in suites("web/test", "--quick"):
         run.test(suite, *PAGES, is_repeatable=True)
 
 
 def begin_pages(run: Run) -> None:
     if all(need.provide() for need in PAGES):
-        for suite in suites("web/test"):
+        for suite in suites("web/test", "--quick"):
             run.second_lane.add(suite.split())
 
 

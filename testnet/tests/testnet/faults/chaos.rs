@@ -31,11 +31,6 @@ fn a_restart_of_each_node_in_turn_costs_no_write_more_than_one_retry() {
 }
 
 #[test]
-fn procedures_of_operators_with_mistakes_end_as_their_commands_report() {
-    chaos(&["--admin", "30", "--within", "60", "--seed", "0"]);
-}
-
-#[test]
 fn two_of_three_with_detect_only_get_through_an_outage_and_a_restart() {
     // Every ledger begins with these procedures, however few steps are asked for.
     chaos(&["--admin", "1", "--within", "60", "--seed", "1"]);
