@@ -5,6 +5,7 @@
 //! time between the threads, so no pool can block another.
 
 use std::io;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -13,6 +14,9 @@ use tokio::runtime::{Builder, Handle, Runtime};
 
 /// Interval between two measurements of the load.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(20);
+/// The same for a listener without calls and without a delay.
+const IDLE_INTERVAL: Duration = Duration::from_millis(200);
+const IDLE_DELAY_US: i64 = 1_000;
 /// Above this waiting time, long reads are rejected with a retry time.
 const BUSY: Duration = Duration::from_millis(100);
 /// Above this waiting time, other reads are rejected, too. A rejection costs a quarter of an
@@ -75,7 +79,15 @@ pub fn thread(name: &str) -> io::Result<Runtime> {
 /// calls would not show the load: most reads end in the poll that begins them, and waiting ones are
 /// still in sockets.
 #[derive(Debug, Clone, Default)]
-pub struct SchedulingDelay(pub Gauge, Arc<Mutex<Vec<i64>>>);
+pub struct SchedulingDelay(pub Gauge, Arc<Measured>);
+
+#[derive(Debug, Default)]
+struct Measured {
+    /// The delay of each thread.
+    threads: Mutex<Vec<i64>>,
+    /// Counts the calls.
+    calls: AtomicU64,
+}
 
 impl SchedulingDelay {
     /// A delay that is shown in `gauge`. With several threads, it is that of the slowest.
@@ -85,12 +97,18 @@ impl SchedulingDelay {
 
     /// Measures the delay on this thread. It never returns.
     pub async fn measure(self) {
-        let threads = || self.1.lock().unwrap_or_else(PoisonError::into_inner);
+        let threads = || {
+            self.1
+                .threads
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+        };
         let own = {
             let mut threads = threads();
             threads.push(0);
             threads.len() - 1
         };
+        let mut calls = 0;
         loop {
             let start = Instant::now();
             tokio::task::yield_now().await;
@@ -100,12 +118,20 @@ impl SchedulingDelay {
                 threads[own] = took.max(threads[own] / 8 * 7);
                 self.0.set(threads.iter().copied().max().unwrap_or(0));
             }
-            tokio::time::sleep(SAMPLE_INTERVAL).await;
+            let before = std::mem::replace(&mut calls, self.1.calls.load(Ordering::Relaxed));
+            let is_idle = calls == before && self.0.get() < IDLE_DELAY_US;
+            tokio::time::sleep(if is_idle {
+                IDLE_INTERVAL
+            } else {
+                SAMPLE_INTERVAL
+            })
+            .await;
         }
     }
 
     /// Whether this kind of work must be shed at the current load.
     pub fn rejects(&self, work: Work) -> bool {
+        self.1.calls.fetch_add(1, Ordering::Relaxed);
         let max = match work {
             // Writes have their own thread and their own limits.
             Work::Write => return false,
