@@ -159,7 +159,7 @@ def main(arguments: list[str]) -> None:
         case ["replace", "-f", "-"]:
             sys.stdin.read()
         # The commands above have waited, and a claim is made when a pod needs it.
-        case ["wait" | "rollout", *_] | ["apply", "-f", _, "--selector", "part=data"]:
+        case ["wait" | "rollout" | "logs", *_] | ["apply", "-f", _, "--selector", "part=data"]:
             pass
         case _:
             sys.exit(f"kubectl.py has no stand-in for: {arguments}")

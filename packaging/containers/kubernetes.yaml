@@ -1,7 +1,7 @@
 # One institution's node. Enter your image once, and see docs/containers.md, "In Kubernetes".
 #
 # Never restore a snapshot of the volume cairn-data: with an old copy, the node could vote and sign twice, so it stops.
-# Use the backups.
+# Use the backups. `kubectl delete -f` with this file deletes both volumes, unless you add: --selector '!part'
 #
 # It is a list, so that the pods can share settings: *name repeats what &name marks.
 apiVersion: v1
@@ -25,6 +25,8 @@ items:
             # Kubernetes would set a variable CAIRN_… for each service.
             enableServiceLinks: false
             securityContext:
+              runAsNonRoot: true
+              seccompProfile: { type: RuntimeDefault }
               runAsUser: 990
               runAsGroup: 990
               fsGroup: 990
@@ -37,6 +39,8 @@ items:
             - <<: &container
                 image: registry.example/cairn
                 securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+                # A resource quota admits no pod without these.
+                resources: { requests: { cpu: 250m }, limits: { memory: 2Gi } }
               name: node
               env: &variables
                 - { name: CAIRN_NETWORK_KEY, value: /keys/network.key }
@@ -84,7 +88,8 @@ items:
             spec:
               <<: &job
                 <<: *pod
-                restartPolicy: OnFailure
+                # With OnFailure, Kubernetes would delete a failed pod together with its log.
+                restartPolicy: Never
                 # It uses the node's volume and socket, so it runs on the same machine.
                 affinity:
                   podAffinity:
@@ -138,7 +143,6 @@ items:
               name: shell
               command: [sleep, infinity]
               env: *variables
-              resources: { limits: { memory: 2Gi } }
               volumeMounts: [*at-settings, *at-keys, *at-data, *at-backup]
           volumes: [*settings, *keys, *data, *backup]
 
@@ -151,7 +155,7 @@ items:
   # On other disks, and encrypted: backups have restricted bodies in clear text.
   - apiVersion: v1
     kind: PersistentVolumeClaim
-    metadata: { name: cairn-backup }
+    metadata: { name: cairn-backup, labels: { part: backup } }
     spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 200Gi } } }
 
   # The address on the institution's card. Members must reach the node before it is ready.
