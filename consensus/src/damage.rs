@@ -1,4 +1,4 @@
-//! Errors of work on a node's data, and whether they show damage. The advice for damage cannot be undone, so every
+//! Errors of work on a node's data, and whether they show damage or a full disk. The advice for damage cannot be undone, so every
 //! match here is exhaustive: a new variant has to be decided.
 //!
 //! A file that the disk cannot read is damaged, too. Only storage can tell that from a disk that is away, by reading
@@ -14,7 +14,7 @@ use cairn_ledger::state::StateError;
 use cairn_storage::{DiskError, GuardError, LogError, StoreError};
 
 use crate::cosign::CosignError;
-use crate::stop::StopCause;
+use crate::stop::{StopCause, StopSignal};
 
 /// Why the state, the Raft log, a snapshot or a backup could not be used.
 #[derive(Debug, thiserror::Error)]
@@ -60,11 +60,11 @@ impl DataError {
     /// Why the node stops if it cannot apply an entry or install a snapshot.
     pub(crate) fn stop_cause(&self) -> StopCause {
         if let Self::Cosign(error) = self {
-            error.cause()
+            StopCause::of(error, error.cause())
         } else if let Self::Rules(ApplyError::CertifiedOtherwise { .. }) = self {
             StopCause::Diverged
         } else {
-            StopCause::Apply
+            StopCause::of(self, StopCause::Apply)
         }
     }
 }
@@ -78,120 +78,168 @@ impl From<DataError> for io::Error {
 
 /// Whether an error that a command has collected shows damaged data. One of another type does not.
 pub fn is_damage(error: &(dyn Error + 'static)) -> bool {
-    fn of<T: Damage + Error + 'static>(error: &(dyn Error + 'static)) -> bool {
-        error.downcast_ref().is_some_and(T::is_damage)
-    }
-    of::<DataError>(error)
-        || of::<DiskError>(error)
-        || of::<LogError>(error)
-        || of::<StoreError>(error)
-        || of::<StateError>(error)
-        || of::<io::Error>(error)
+    kind_of(error) == Kind::Damage
 }
 
-trait Damage {
-    fn is_damage(&self) -> bool;
+/// The same for a full disk.
+pub fn is_disk_full(error: &(dyn Error + 'static)) -> bool {
+    kind_of(error) == Kind::DiskFull
 }
 
-impl Damage for DataError {
-    fn is_damage(&self) -> bool {
-        match self {
-            Self::Rules(error) => error.is_damage(),
-            Self::Cosign(error) => error.is_damage(),
-            Self::Log(error) => error.is_damage(),
-            Self::Guard(error) => error.is_damage(),
-            Self::Disk(error) => error.is_damage(),
-            Self::Store(error) => error.is_damage(),
-            Self::State(error) => error.is_damage(),
-            Self::Io(error) => error.is_damage(),
-            Self::Invalid(_) => true,
-            Self::Unsuitable(_) => false,
+impl StopCause {
+    /// The cause of a stop for a failed read or write: a full disk, or `otherwise`.
+    pub fn of(error: &(dyn Error + 'static), otherwise: StopCause) -> StopCause {
+        match is_disk_full(error) {
+            true => StopCause::DiskFull,
+            false => otherwise,
         }
     }
 }
 
-impl Damage for io::Error {
-    fn is_damage(&self) -> bool {
-        self.kind() == io::ErrorKind::InvalidData || self.get_ref().is_some_and(|it| is_damage(it))
+impl StopSignal {
+    /// Stops the node for a failed read or write.
+    pub(crate) fn stop_for(&self, error: &(dyn Error + 'static)) {
+        self.stop(StopCause::of(error, StopCause::Storage), error);
     }
 }
 
-impl Damage for DiskError {
-    fn is_damage(&self) -> bool {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Damage,
+    DiskFull,
+    Other,
+}
+
+fn kind_of(error: &(dyn Error + 'static)) -> Kind {
+    fn of<T: HasKind + Error + 'static>(error: &(dyn Error + 'static)) -> Option<Kind> {
+        error.downcast_ref().map(T::kind)
+    }
+    let types = [
+        of::<DataError>,
+        of::<DiskError>,
+        of::<LogError>,
+        of::<StoreError>,
+        of::<StateError>,
+        of::<CosignError>,
+        of::<io::Error>,
+    ];
+    let kind = types.iter().find_map(|of| of(error));
+    kind.unwrap_or(Kind::Other)
+}
+
+trait HasKind {
+    fn kind(&self) -> Kind;
+}
+
+impl HasKind for DataError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::Corrupt { .. } => true,
+            Self::Rules(error) => error.kind(),
+            Self::Cosign(error) => error.kind(),
+            Self::Log(error) => error.kind(),
+            Self::Guard(error) => error.kind(),
+            Self::Disk(error) => error.kind(),
+            Self::Store(error) => error.kind(),
+            Self::State(error) => error.kind(),
+            Self::Io(error) => HasKind::kind(error),
+            Self::Invalid(_) => Kind::Damage,
+            Self::Unsuitable(_) => Kind::Other,
+        }
+    }
+}
+
+impl HasKind for io::Error {
+    fn kind(&self) -> Kind {
+        let kind = io::Error::kind(self);
+        if kind == io::ErrorKind::InvalidData {
+            Kind::Damage
+        } else if [io::ErrorKind::StorageFull, io::ErrorKind::QuotaExceeded].contains(&kind) {
+            Kind::DiskFull
+        } else {
+            self.get_ref().map_or(Kind::Other, |inner| kind_of(inner))
+        }
+    }
+}
+
+impl HasKind for DiskError {
+    fn kind(&self) -> Kind {
+        match self {
+            Self::Corrupt { .. } => Kind::Damage,
+            Self::Full { .. } => Kind::DiskFull,
+            Self::Latched { first } if first.kind() == Kind::DiskFull => Kind::DiskFull,
             Self::Io { .. }
-            | Self::Full { .. }
             | Self::Latched { .. }
             | Self::InUse { .. }
-            | Self::Unsupported { .. } => false,
+            | Self::Unsupported { .. } => Kind::Other,
         }
     }
 }
 
-impl Damage for LogError {
-    fn is_damage(&self) -> bool {
+impl HasKind for LogError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::Disk(error) => error.is_damage(),
-            Self::Damaged { .. } | Self::LostTail { .. } | Self::NoTailMarker { .. } => true,
+            Self::Disk(error) => error.kind(),
+            Self::Damaged { .. } | Self::LostTail { .. } | Self::NoTailMarker { .. } => {
+                Kind::Damage
+            }
             // The caller has asked for the wrong index.
-            Self::Gap { .. } | Self::Purged { .. } => false,
+            Self::Gap { .. } | Self::Purged { .. } => Kind::Other,
         }
     }
 }
 
-impl Damage for GuardError {
-    fn is_damage(&self) -> bool {
+impl HasKind for GuardError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::Log(error) => error.is_damage(),
-            Self::Conflict { .. } | Self::Below { .. } | Self::NotDescendant { .. } => false,
+            Self::Log(error) => error.kind(),
+            Self::Conflict { .. } | Self::Below { .. } | Self::NotDescendant { .. } => Kind::Other,
         }
     }
 }
 
-impl Damage for StoreError {
-    fn is_damage(&self) -> bool {
+impl HasKind for StoreError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::Disk(error) => error.is_damage(),
-            Self::Corrupt { .. } => true,
-            Self::OtherLedger { .. } | Self::ForeignKey { .. } => false,
+            Self::Disk(error) => error.kind(),
+            Self::Corrupt { .. } => Kind::Damage,
+            Self::OtherLedger { .. } | Self::ForeignKey { .. } => Kind::Other,
         }
     }
 }
 
-impl Damage for StateError {
-    fn is_damage(&self) -> bool {
+impl HasKind for StateError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::Corrupt { .. } => true,
-            Self::Io(_) => false,
+            Self::Corrupt { .. } => Kind::Damage,
+            Self::Io(_) => Kind::Other,
         }
     }
 }
 
-impl Damage for ApplyError {
-    fn is_damage(&self) -> bool {
+impl HasKind for ApplyError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::State(error) => error.is_damage(),
+            Self::State(error) => error.kind(),
             Self::NoGenesis
             | Self::RulesVersion { .. }
             | Self::Restart(_)
-            | Self::CertifiedOtherwise { .. } => false,
+            | Self::CertifiedOtherwise { .. } => Kind::Other,
         }
     }
 }
 
-impl Damage for CosignError {
-    fn is_damage(&self) -> bool {
+impl HasKind for CosignError {
+    fn kind(&self) -> Kind {
         match self {
-            Self::Log(error) => error.is_damage(),
-            Self::Guard(error) => error.is_damage(),
-            Self::State(error) => error.is_damage(),
-            Self::Store(error) => error.is_damage(),
+            Self::Log(error) => error.kind(),
+            Self::Guard(error) => error.kind(),
+            Self::State(error) => error.kind(),
+            Self::Store(error) => error.kind(),
             // Such data are evidence, and have to be kept.
             Self::Contradiction { .. }
             | Self::Diverged { .. }
             | Self::Older { .. }
-            | Self::ResumedOnCopy { .. } => false,
+            | Self::ResumedOnCopy { .. } => Kind::Other,
         }
     }
 }
@@ -232,6 +280,29 @@ mod tests {
             ] {
                 assert_eq!(is_damage(&wrapped), expected, "{wrapped:?}");
                 assert_eq!(is_damage(&io::Error::from(wrapped)), expected);
+            }
+        }
+    }
+
+    #[test]
+    fn a_full_disk_is_known_by_its_type_also_after_the_latch() {
+        let detail = "the disk is full".to_owned();
+        let (doing, full) = (
+            "",
+            DiskError::Full {
+                detail: String::new(),
+            },
+        );
+        for (first, expected) in [(full, true), (DiskError::Io { doing, detail }, false)] {
+            let latched = DiskError::Latched {
+                first: first.clone().into(),
+            };
+            for error in [first, latched] {
+                let cosign = CosignError::Guard(GuardError::Log(error.clone().into()));
+                assert_eq!(is_disk_full(&cosign), expected);
+                let store = DataError::Store(error.into());
+                assert_eq!(store.stop_cause() == StopCause::DiskFull, expected);
+                assert_eq!(is_disk_full(&io::Error::from(store)), expected);
             }
         }
     }

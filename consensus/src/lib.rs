@@ -25,7 +25,7 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | `core` | [`Core`]: the start, requests of other members, the status |
+//! | `core` | [`Core`]: the start, requests of other members, the status; [`SelfRepair`] |
 //! | `ordering` | the write path: submitting, forwarding, overdue entries, the sequencer |
 //! | `leadership` | elections after a lost leader, stepping down, deposing a leader, leadership transfer |
 //! | [`repair`] | replacing a damaged state by another member's |
@@ -71,11 +71,12 @@ pub use crate::core::backlog::Backlog;
 pub use crate::core::compact::CompactError;
 pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;
+pub use crate::core::self_repair::{RepairHost, SelfRepair};
 pub use crate::core::start::check_log_has;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
 pub use crate::cosign::stored_epochs;
-pub use crate::damage::{DataError, is_damage};
+pub use crate::damage::{DataError, is_damage, is_disk_full};
 pub use crate::leadership::leadership_transfer::TransferError;
 pub use crate::map_changes::MapChanges;
 pub use crate::meter::Meter;

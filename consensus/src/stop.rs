@@ -11,6 +11,8 @@ use tokio::sync::watch;
 pub enum StopCause {
     /// The Raft log, the sign guard, the state or a snapshot could not be read or written.
     Storage,
+    /// The same, because no space is left.
+    DiskFull,
     /// A committed entry could not be applied, or a snapshot not be installed.
     Apply,
     /// The node has another block than the members certified, or than it signed before.
@@ -32,7 +34,10 @@ pub enum StopCause {
 impl StopCause {
     /// Whether a failed read or write may be all that is wrong, so that another state could help.
     pub fn is_of_storage(self) -> bool {
-        matches!(self, StopCause::Storage | StopCause::Apply)
+        matches!(
+            self,
+            StopCause::Storage | StopCause::DiskFull | StopCause::Apply
+        )
     }
 }
 
@@ -61,7 +66,8 @@ impl StopSignal {
         self.reason.borrow().clone()
     }
 
-    pub(crate) fn subscribe(&self) -> watch::Receiver<Option<String>> {
+    /// The same, for whoever waits for a stop.
+    pub fn subscribe(&self) -> watch::Receiver<Option<String>> {
         self.reason.subscribe()
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cairn_consensus::{Clock as _, Core, MapChanges, SystemClock};
+use cairn_consensus::{Clock as _, Core, MapChanges, StopCause, SystemClock};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::state::StateError;
@@ -95,6 +95,14 @@ impl Backend {
         match self {
             Backend::Member(core) => core.stopped(),
             Backend::Replica(replica) => replica.stopped(),
+        }
+    }
+
+    /// The kind of that reason.
+    pub fn stop_cause(&self) -> Option<StopCause> {
+        match self {
+            Backend::Member(core) => core.stop_signal().cause(),
+            Backend::Replica(replica) => replica.stop_cause(),
         }
     }
 

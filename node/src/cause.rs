@@ -14,6 +14,8 @@ pub enum Cause {
     DiskNotMounted,
     ForeignFiles,
     OtherFolder,
+    /// A small file that the node writes again if it is missing.
+    FileDamaged,
     /// A repair or a restart could destroy the evidence.
     TwoHistories,
     Removed,

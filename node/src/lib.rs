@@ -15,7 +15,7 @@
 //! - `api`: gRPC and HTTP for clients, with access control and limits. An entry arrives in
 //!   `api::services::submit`, and its receipt is made in `api::services::ledger`.
 //! - `monitoring`: metrics for Prometheus, and the faults that are reported to the operator.
-//! - `self_repair`: when a member replaces its damaged state without a command.
+//! - `self_repair`: the files and settings of a member's own repairs, and what its operator is told of them.
 //! - `inbox`: drafts on their way between institutions, outside of the ledger.
 //! - `index`: the index of entries by kind, subject and signer.
 //! - `transparency`: checkpoints for transparency-log tools (C2SP), and their witnesses.

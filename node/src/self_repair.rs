@@ -1,115 +1,158 @@
-//! Decides when a member replaces its damaged state without a command, and keeps count. The steps of a repair are in
-//! `cairn_consensus::repair`.
-//!
-//! A disk that damages one file may be failing, and a node that hid this by repairing again and again would lose its Raft
-//! log in the end. So one repair of the state a day is automatic, and each raises an alert.
+//! Gives `cairn_consensus::SelfRepair` the node's settings, its scrubber and its files, and words its results for the
+//! operator. Also puts back the tables that a command has staged.
 
-use std::collections::BTreeSet;
-use std::path::Path;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, UNIX_EPOCH};
 
-use cairn_consensus::repair::{Obstacle, Repair, Repaired, Unstarted};
-use cairn_consensus::{Clock as _, Core, SystemClock};
+use anyhow::Context as _;
+use cairn_consensus::repair::{History, Refusal};
+use cairn_consensus::{Clock as _, RepairHost, SelfRepair, SystemClock};
 use cairn_platform::own_file;
 use cairn_proto::v1::Fault;
-use cairn_storage::RocksDatabaseVersions;
-use tokio::sync::Notify;
-use tokio::time::sleep;
+use cairn_storage::DiskError;
 
 use crate::cause::Cause;
 use crate::config::Config;
+use crate::disk::damage;
 use crate::disk::data_folder::write_durably;
-use crate::disk::fsck_finding;
 use crate::disk::scrubber::Scrubber;
 
-/// The file in the data folder with the [`History`].
+/// The file in the data folder with the count of repairs, the time of the last one, and its false senders.
 const HISTORY: &str = "repairs";
 /// The file with a count of the history, and the time from which the limit runs at that count. It exists beside the
-/// history because earlier releases read that.
+/// history because earlier releases read and write that.
 const LIMIT: &str = "repair-limit";
-const MIN_INTERVAL_MS: u64 = 86_400_000;
-const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The pause after a failed attempt doubles up to this.
-const MAX_PAUSE: Duration = Duration::from_secs(60);
-/// Members need some seconds to connect, or to finish an erasure. Only after this time is the operator asked to act.
-const STUCK_AFTER: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// The automatic repairs of one data folder.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct History {
-    pub count: u64,
-    /// The end of the last one, in Unix milliseconds.
-    pub last_ms: u64,
-    /// The members that sent a false state during the last one.
-    pub false_senders: BTreeSet<u64>,
+struct Host {
+    data: PathBuf,
+    is_automatic: bool,
+    scrubber: Scrubber,
 }
 
-impl History {
-    pub fn read(data: &Path) -> History {
-        let text = own_file::read_to_string(data.join(HISTORY)).unwrap_or_default();
-        let mut numbers = text.split_whitespace().map_while(|it| it.parse().ok());
-        History {
-            count: numbers.next().unwrap_or(0),
-            last_ms: numbers.next().unwrap_or(0),
-            false_senders: numbers.collect(),
+impl Host {
+    fn of(config: &Config, scrubber: Scrubber) -> Host {
+        Host {
+            data: config.data.clone(),
+            is_automatic: config.member().is_ok_and(|member| member.auto_repair),
+            scrubber,
         }
     }
+}
 
-    fn add(data: &Path, false_senders: BTreeSet<u64>) {
-        let numbers = [History::read(data).count + 1, SystemClock.now_ms()];
-        let numbers = numbers.into_iter().chain(false_senders);
-        let line = Vec::from_iter(numbers.map(|it| it.to_string())).join(" ");
-        if let Err(error) = write_durably(data, &data.join(HISTORY), &line) {
+impl RepairHost for Host {
+    fn is_automatic(&self) -> bool {
+        self.is_automatic
+    }
+
+    fn now_ms(&self) -> u64 {
+        SystemClock.now_ms()
+    }
+
+    fn history(&self) -> History {
+        history(&self.data)
+    }
+
+    fn set_history(&self, history: History) {
+        if let Err(error) = store(&self.data, &history) {
             tracing::warn!(%error, "cannot record the repair in the data folder");
         }
     }
 
-    /// Like [`History::add`], but the replacement of a snapshot does not use up the day's repair.
-    fn add_snapshot(data: &Path) {
-        let (count, since_ms) = (History::read(data).count + 1, limited_since_ms(data));
-        History::add(data, BTreeSet::new());
-        if let Err(error) = write_durably(data, &data.join(LIMIT), &format!("{count} {since_ms}")) {
-            tracing::warn!(%error, "cannot record the repair in the data folder");
-        }
+    fn state_findings(&self) -> Vec<DiskError> {
+        self.scrubber.in_ledger(&self.data, false)
+    }
+
+    fn snapshot_finding(&self) -> Option<DiskError> {
+        self.scrubber.in_ledger(&self.data, true).pop()
+    }
+
+    fn forget_snapshots(&self) {
+        self.scrubber.forget_snapshots(&self.data);
     }
 }
 
-/// The time, if it is within a day. A clock that was wrong blocks repairs for no longer.
-fn recent(ms: u64) -> Option<impl std::fmt::Display> {
-    let is_recent = SystemClock.now_ms().abs_diff(ms) < MIN_INTERVAL_MS;
-    is_recent.then(|| humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(ms)))
+/// The repairs of a process with this scrubber.
+pub fn new(config: &Config, scrubber: Scrubber) -> Arc<SelfRepair> {
+    Arc::new(SelfRepair::new(Arc::new(Host::of(config, scrubber))))
 }
 
-/// The end of the last repair that counts for the daily limit, or 0.
-fn limited_since_ms(data: &Path) -> u64 {
-    let history = History::read(data);
-    let text = own_file::read_to_string(data.join(LIMIT)).unwrap_or_default();
-    let since_ms = text.trim().strip_prefix(&format!("{} ", history.count));
-    (since_ms.and_then(|it| it.parse().ok())).unwrap_or(history.last_ms)
+/// Why this node would not repair its state by itself now.
+pub fn refusal(config: &Config) -> Option<Refusal> {
+    Host::of(config, Scrubber::default()).refusal()
 }
 
-fn is_automatic(config: &Config) -> bool {
-    config.member().is_ok_and(|member| member.auto_repair)
+/// The repairs of this data folder.
+pub fn history(data: &Path) -> History {
+    let [text, limit] =
+        [HISTORY, LIMIT].map(|it| own_file::read_to_string(data.join(it)).unwrap_or_default());
+    let mut numbers = text.split_whitespace().map_while(|it| it.parse().ok());
+    let (count, last_ms) = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
+    let since_ms = limit.trim().strip_prefix(&format!("{count} "));
+    History {
+        count,
+        last_ms,
+        false_senders: numbers.collect(),
+        limited_since_ms: since_ms.and_then(|it| it.parse().ok()).unwrap_or(last_ms),
+    }
 }
 
-/// Whether only the daily limit keeps this node from repairing its state.
-pub fn is_limited(config: &Config) -> bool {
-    is_automatic(config) && refusal(config).is_some()
+fn store(data: &Path, history: &History) -> io::Result<()> {
+    let numbers = [&history.count, &history.last_ms]
+        .into_iter()
+        .chain(&history.false_senders);
+    let line = Vec::from_iter(numbers.map(u64::to_string)).join(" ");
+    write_durably(data, &data.join(HISTORY), &line)?;
+    let line = format!("{} {}", history.count, history.limited_since_ms);
+    write_durably(data, &data.join(LIMIT), &line)
 }
 
 /// Lifts the daily limit for one repair. A running node notices that by itself.
-pub fn permit(data: &Path) -> std::io::Result<()> {
-    let line = format!("{} 0", History::read(data).count);
-    write_durably(data, &data.join(LIMIT), &line)
+pub fn permit(data: &Path) -> io::Result<()> {
+    store(data, &history(data).permitted())
+}
+
+/// Returns when the node should restart to put back tables. That also ends a full repair.
+pub async fn tables_staged(data: &Path) {
+    while !damage::has_staged(data) {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    tracing::info!("a backup has the damaged tables: restarting to put them back");
+}
+
+/// Puts back what is staged. The data folder is locked, and the state is not open.
+pub fn put_back_tables(config: &Config) -> anyhow::Result<()> {
+    let (Some(version), host) = (
+        damage::version(&config.data),
+        Host::of(config, Scrubber::default()),
+    ) else {
+        return Ok(());
+    };
+    let put_back = version.put_back(|tables| {
+        tracing::warn!(
+            ?tables,
+            "damaged tables were put back from a backup; the disk may be failing"
+        );
+        host.set_history(host.history().with_file(host.now_ms()));
+    });
+    put_back.with_context(|| {
+        format!(
+            "cannot put back the tables in {}",
+            version.staged().display()
+        )
+    })
 }
 
 /// What the operator should know for a day after a repair.
 pub fn warning(data: &Path) -> Option<String> {
-    let history = History::read(data);
-    let (last, count) = (recent(history.last_ms)?, history.count);
+    let history = Some(history(data)).filter(|it| it.is_recent(SystemClock.now_ms()))?;
+    let last =
+        humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(history.last_ms));
     let mut text = format!(
-        "this node has repaired its state at {last} (repair number {count}), so its disk may be failing"
+        "this node has repaired its state at {last} (repair number {}), so its disk may be failing",
+        history.count
     );
     for sender in history.false_senders {
         text +=
@@ -118,209 +161,22 @@ pub fn warning(data: &Path) -> Option<String> {
     Some(text)
 }
 
-/// Why this node would not repair its state by itself now.
-pub fn refusal(config: &Config) -> Option<String> {
-    if !is_automatic(config) {
-        return Some("auto_repair is off".to_owned());
-    }
-    let last = recent(limited_since_ms(&config.data))?;
-    Some(format!(
-        "it has done so at {last}, and only one repair a day is automatic"
-    ))
-}
-
 /// The message for a state that stays damaged for this reason.
-pub fn not_repaired(reason: &str) -> String {
+pub fn not_repaired(reason: impl std::fmt::Display) -> String {
     format!("the state is damaged, and this node does not repair it by itself ({reason})")
 }
 
-/// What a running member knows of damage in `ledger/`.
-pub struct Damage {
-    /// The first finding, for its operator.
-    pub text: String,
-    /// False if only a snapshot is affected.
-    is_in_state: bool,
-}
-
-/// The damage that the node's reads, its scrubber or `fsck` have shown.
-pub fn damage(core: &Core, scrubber: &Scrubber, data: &Path) -> Option<Damage> {
-    let ledger = data.join("ledger");
-    // The scrubber takes a while to notice that a file is gone.
-    let files = scrubber.findings().damaged.into_iter();
-    let files = files.filter(|file| file.starts_with(&ledger) && file.exists());
-    let of_files = files.map(|file| Damage {
-        text: format!("the file {} is damaged", file.display()),
-        is_in_state: !RocksDatabaseVersions::is_of_snapshot(&ledger, &file),
-    });
-    let of_read = core.state_damage().or_else(|| fsck_finding::current(data));
-    let of_read = of_read.map(|text| Damage {
-        text,
-        is_in_state: true,
-    });
-    of_files.chain(of_read).min_by_key(|it| !it.is_in_state)
-}
-
-/// A handle to a member's repairs. Its clones share the progress.
-#[derive(Clone, Default)]
-pub struct SelfRepair {
-    repair: Repair,
-    /// The last attempt's obstacle, and the time of the first.
-    obstacle: Arc<Mutex<Option<(String, Instant)>>>,
-    /// Set from the switch until the damaged state is deleted.
-    is_repaired: Arc<Mutex<bool>>,
-    needs_restart: Arc<Notify>,
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-impl SelfRepair {
-    /// The fault of a node with this `damage` in its state: what it does about that, or why its operator has to act.
-    pub fn fault(&self, config: &Config, damage: &str) -> Fault {
-        match self.step(config) {
-            Ok(step) => Cause::Repairing.fault(
-                "账本状态已损坏，这个节点正在自动修复，不需要操作。",
-                format!("{damage}. This node is repairing its state by itself: {step}"),
-            ),
-            Err(reason) => Cause::StateDamaged.fault(
-                "账本状态已损坏，这个节点无法自动修复。请运维人员运行 cairn-node doctor。",
-                format!("{}: {damage}", not_repaired(&reason)),
-            ),
-        }
-    }
-
-    /// The present step, or why the repair is stuck. The node may keep trying nevertheless.
-    fn step(&self, config: &Config) -> Result<String, String> {
-        if *locked(&self.is_repaired) {
-            return Ok("the new state is in use, and the old one is being deleted".to_owned());
-        }
-        if let Some(step) = self.repair.progress() {
-            return Ok(step);
-        }
-        match (refusal(config), locked(&self.obstacle).clone()) {
-            (Some(refusal), _) => Err(refusal),
-            (None, Some((obstacle, since))) if since.elapsed() > STUCK_AFTER => Err(obstacle),
-            (None, Some((obstacle, _))) => Ok(format!("so far, {obstacle}")),
-            (None, None) => Ok("asking the other members".to_owned()),
-        }
-    }
-
-    /// Returns when the state of a node that had stopped is repaired.
-    pub async fn needs_restart(&self) {
-        self.needs_restart.notified().await;
-    }
-
-    /// Repairs the state of a running node whenever its reads or its scrubber show damage.
-    pub async fn follow(self, core: Core, scrubber: Scrubber, config: Arc<Config>) {
-        let (damage, mut refused) = (|| damage(&core, &scrubber, &config.data), None);
-        loop {
-            sleep(POLL_INTERVAL).await;
-            let Some(Damage { is_in_state, .. }) = damage() else {
-                continue;
-            };
-            let is_allowed = !is_in_state && is_automatic(&config);
-            if let Some(refusal) = refusal(&config).filter(|_| !is_allowed) {
-                if refused.replace(refusal.clone()).as_ref() != Some(&refusal) {
-                    tracing::error!("{}; run cairn-node doctor", not_repaired(&refusal));
-                }
-            } else if is_in_state {
-                // The leader's snapshot may replace the state first.
-                let attempt = || async {
-                    match damage() {
-                        Some(it) if it.is_in_state => {
-                            core.repair_state(&self.repair).await.map(Some)
-                        }
-                        _ => Ok(None),
-                    }
-                };
-                if self.run(&config.data, attempt).await {
-                    self.finish(&core).await;
-                }
-            } else {
-                match core.replace_snapshots().await {
-                    Ok(()) => {
-                        tracing::warn!(
-                            "a snapshot had a damaged file, and was replaced; the disk may be failing"
-                        );
-                        scrubber.forget_snapshots(&config.data);
-                        History::add_snapshot(&config.data);
-                    }
-                    Err(error) => sleep(self.note(&error.into(), MAX_PAUSE)).await,
-                }
-            }
-        }
-    }
-
-    /// Returns when the state of a node that cannot start is repaired.
-    pub async fn before_start(&self, node: &Unstarted, data: &Path) {
-        let attempt = || async { self.repair.before_start(node).await.map(Some) };
-        self.run(data, attempt).await;
-    }
-
-    /// Repeats `attempt` until it has repaired the state, or returns `None` because nothing is left to repair.
-    async fn run<F>(&self, data: &Path, attempt: impl Fn() -> F) -> bool
-    where
-        F: Future<Output = Result<Option<Repaired>, Obstacle>>,
-    {
-        tracing::warn!("the state is damaged: replacing it by another member's");
-        let (began, mut pause) = (Instant::now(), POLL_INTERVAL);
-        let repaired = loop {
-            match attempt().await {
-                Ok(repaired) => break repaired,
-                Err(obstacle) => {
-                    pause = (pause * 2).min(MAX_PAUSE);
-                    sleep(self.note(&obstacle, pause)).await;
-                }
-            }
-        };
-        *locked(&self.obstacle) = None;
-        let Some(Repaired { sender, height }) = repaired else {
-            return false;
-        };
-        *locked(&self.is_repaired) = true;
-        History::add(data, self.repair.false_senders());
-        tracing::warn!(
-            sender,
-            height,
-            took = ?began.elapsed(),
-            "the state was repaired; the disk may be failing"
-        );
-        true
-    }
-
-    /// Notes why an attempt failed, and returns how long to wait.
-    fn note(&self, obstacle: &Obstacle, pause: Duration) -> Duration {
-        let (text, known) = (obstacle.to_string(), &mut *locked(&self.obstacle));
-        let (before, since) = known.take().unzip();
-        if before.as_ref() != Some(&text) {
-            tracing::warn!("the state is not repaired yet: {text}");
-        }
-        *known = Some((text, since.unwrap_or_else(Instant::now)));
-        match obstacle {
-            // Another attempt would end the same way.
-            Obstacle::Diverged { .. } | Obstacle::Stopped => Duration::MAX,
-            _ => pause,
-        }
-    }
-
-    async fn finish(&self, core: &Core) {
-        // A read of the old state that was under way can still stop the node.
-        let mut stopped = core.stopped();
-        let has_stopped = async { drop(stopped.wait_for(Option::is_some).await) };
-        tokio::select! {
-            biased;
-            () = has_stopped => {
-                if core.stop_signal().cause().is_some_and(|cause| cause.is_of_storage()) {
-                    self.needs_restart.notify_one();
-                    std::future::pending::<()>().await;
-                }
-            }
-            removed = core.remove_replaced_state() => if let Err(error) = removed {
-                tracing::warn!(%error, "the damaged state could not be deleted; the next start does that");
-            }
-        }
-        *locked(&self.is_repaired) = false;
+/// The fault of a node with this `damage` in its state: what it does about that, or why its operator has to act.
+pub fn fault(repair: &SelfRepair, damage: &str) -> Fault {
+    match repair.step() {
+        Ok(step) => Cause::Repairing.fault(
+            "账本状态已损坏，这个节点正在自动修复，不需要操作。",
+            format!("{damage}. This node is repairing its state by itself: {step}"),
+        ),
+        Err(reason) => Cause::StateDamaged.fault(
+            "账本状态已损坏，这个节点无法自动修复。请运维人员运行 cairn-node doctor。",
+            format!("{}: {damage}", not_repaired(reason)),
+        ),
     }
 }
 
@@ -330,40 +186,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_repair_is_recent_for_a_day_also_if_its_clock_was_wrong() {
-        let folder = tempfile::tempdir().unwrap();
-        assert!(recent(History::read(folder.path()).last_ms).is_none());
-        History::add(folder.path(), [2].into());
-        History::add(folder.path(), [3, 4].into());
-        let history = History::read(folder.path());
-        assert_eq!((history.count, &history.false_senders), (2, &[3, 4].into()));
-        for (hours, is_recent) in [
-            (-25, false),
-            (-23, true),
-            (0, true),
-            (23, true),
-            (25, false),
-        ] {
-            let last_ms = history.last_ms.saturating_add_signed(hours * 3_600_000);
-            assert_eq!(recent(last_ms).is_some(), is_recent, "{hours}");
-        }
-    }
-
-    #[test]
-    fn only_a_repair_of_the_state_is_limited_and_the_operator_permits_one_more() {
+    fn the_history_is_stored_and_a_repair_by_an_earlier_release_counts_for_the_limit() {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path();
-        let is_limited = || recent(limited_since_ms(data)).is_some();
-        History::add_snapshot(data);
-        assert!(!is_limited() && warning(data).is_some());
-        for _ in 0..2 {
-            History::add(data, BTreeSet::new());
-            let since_ms = limited_since_ms(data);
-            History::add_snapshot(data);
-            assert!(is_limited() && limited_since_ms(data) == since_ms);
-            permit(data).unwrap();
-            History::add_snapshot(data);
-            assert!(!is_limited());
-        }
+        assert_eq!(history(data), History::default());
+        let stored = History {
+            count: 2,
+            last_ms: 90,
+            false_senders: [3, 4].into(),
+            limited_since_ms: 70,
+        };
+        store(data, &stored).unwrap();
+        assert_eq!(history(data), stored);
+        permit(data).unwrap();
+        assert_eq!(history(data), stored.permitted());
+        std::fs::write(data.join(HISTORY), "3 95\n").unwrap();
+        assert_eq!(history(data).limited_since_ms, 95);
     }
 }

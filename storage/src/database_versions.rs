@@ -49,6 +49,11 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     /// or when the folder is opened again.
     fn adopt(&self) -> Result<Arc<dyn Disk>, DiskError>;
 
+    /// If the current version has shown damage, or one of the errors in `found` is about its files, suspends its
+    /// compactions for as long as it exists, also after a restart: one that reads the damage ends all writes. Its
+    /// [`Disk::damage`] then has the finding. Returns true if a compaction has failed, so that it has to be opened again.
+    fn contain_damage(&self, found: &[DiskError]) -> Result<bool, DiskError>;
+
     /// Keeps a durable snapshot of the current version under a height, and replaces one with the
     /// same height. When this returns, the version itself is synced, too.
     fn create_snapshot(&self, height: u64) -> Result<(), DiskError>;

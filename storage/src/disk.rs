@@ -19,9 +19,6 @@ use std::sync::Arc;
 use bytes::Bytes;
 use cairn_ledger::state::Writes;
 
-/// The prefix of the message of [`DiskError::Full`]. It also appears in the errors that this one causes.
-pub const DISK_FULL: &str = "the disk is full";
-
 /// Why a disk operation failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DiskError {
@@ -42,7 +39,7 @@ pub enum DiskError {
         detail: String,
     },
     /// No space is left. Reads go on; free some space and start the node again.
-    #[error("{}: {detail}", DISK_FULL)]
+    #[error("the disk is full: {detail}")]
     Full {
         /// The system's message.
         detail: String,
@@ -51,7 +48,7 @@ pub enum DiskError {
     #[error("writes are disabled, because an earlier write or sync failed: {first}")]
     Latched {
         /// The first failure.
-        first: String,
+        first: Box<DiskError>,
     },
     /// Another process has this folder open. Stop it, or use another folder.
     #[error("another process uses the folder {}", path.display())]
@@ -245,8 +242,8 @@ pub trait Disk: DiskRead {
         Activity::default()
     }
 
-    /// The first error that has shown damaged data, to any reader or writer since the database was opened. Only the
-    /// versions of the state remember it.
+    /// The first error that has shown damaged data, to any reader or writer. Only the versions of the state remember
+    /// it. From then on, [`Self::compact`] fails with it, and no tables are merged.
     fn damage(&self) -> Option<DiskError> {
         None
     }

@@ -48,7 +48,7 @@ mod watched;
 
 pub use damaged_log::DamagedLog;
 pub use database_versions::{DatabaseVersions, SnapshotFile};
-pub use disk::{Activity, Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
+pub use disk::{Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit};
 pub use evidence::EquivocationKey;
 pub use guard::{GuardError, LastSigned, SignGuard};
 pub use held_pages::HeldPages;

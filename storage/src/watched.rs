@@ -24,9 +24,13 @@ impl<D: ?Sized> Watched<D> {
         }
     }
 
+    pub(crate) fn set_damage(&self, error: DiskError) {
+        self.damage.get_or_init(|| error);
+    }
+
     fn note<T>(&self, result: Result<T, DiskError>) -> Result<T, DiskError> {
         if let Err(error @ DiskError::Corrupt { .. }) = &result {
-            self.damage.get_or_init(|| error.clone());
+            self.set_damage(error.clone());
         }
         result
     }
@@ -90,11 +94,16 @@ impl<D: Disk> Disk for Watched<D> {
     }
 
     fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
-        self.note(self.disk.compact(first, last))
+        match self.damage() {
+            Some(damage) => Err(damage),
+            None => self.note(self.disk.compact(first, last)),
+        }
     }
 
     fn merge_small_tables(&self) {
-        self.disk.merge_small_tables();
+        if self.damage().is_none() {
+            self.disk.merge_small_tables();
+        }
     }
 
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {

@@ -154,6 +154,10 @@ impl DatabaseVersions for FaultyDatabaseVersions {
         self.disks.remove_unused()
     }
 
+    fn contain_damage(&self, found: &[DiskError]) -> Result<bool, DiskError> {
+        self.disks.contain_damage(found)
+    }
+
     fn free_bytes(&self) -> Result<u64, DiskError> {
         self.disks.free_bytes()
     }

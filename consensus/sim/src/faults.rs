@@ -61,6 +61,8 @@ impl World {
                 continue;
             };
             self.notes.fault("crash");
+            node.repairs.take().inspect(|task| task.abort());
+            locked(&node.findings).end_process();
             if core.raft_members().0.len() > 1 {
                 self.notes.mark(Mark::JointConfigurationInterrupted);
             }
@@ -251,14 +253,14 @@ impl World {
 
     /// Switches off nodes that stopped. An unexpected stop is a violation.
     pub async fn reap(&self) {
-        self.reap_except(None).await;
+        self.reap_except(&[]).await;
     }
 
-    /// Like [`World::reap`], but lets one node go on although it has stopped.
-    pub async fn reap_except(&self, spared: Option<u64>) {
+    /// Like [`World::reap`], but lets some nodes go on although they have stopped.
+    pub async fn reap_except(&self, spared: &[u64]) {
         self.reap_triggered().await;
         for (id, core) in self.running() {
-            if core.stop_signal().cause().is_none() || spared == Some(id) {
+            if core.stop_signal().cause().is_none() || spared.contains(&id) {
                 continue;
             }
             self.trace.event(format_args!("{id} has stopped"));

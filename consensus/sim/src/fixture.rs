@@ -8,8 +8,10 @@ use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint;
 use cairn_ledger::entry::{self, Draft};
-use cairn_ledger::hash;
+use cairn_ledger::kv::{self, Put};
+use cairn_ledger::{hash, map};
 use cairn_proto::v1;
+use cairn_storage::StateSnapshot;
 use ed25519_dalek::SigningKey;
 
 /// 2026-01-01: the time of the genesis and the beginning of every simulation.
@@ -39,8 +41,29 @@ pub(crate) const AUTHOR: u64 = 1_000;
 pub(crate) const OFFICES: u64 = 2_000;
 /// The offices that may erase bodies.
 pub const GRANTERS: [u64; 2] = [1, 2];
+const AUTHORITY: u64 = 1_500;
+const REGION: &str = "lakeside";
 /// Begins the title of a restricted document.
 const SECRET: &str = "secret ";
+
+fn add_authority(genesis: &mut v1::Genesis) {
+    genesis.authors.push(v1::Author {
+        public_key: public(&key(AUTHORITY)),
+        name: "authority".to_owned(),
+        role: v1::Role::Authority as i32,
+        ..Default::default()
+    });
+    genesis
+        .authors
+        .sort_by(|a, b| a.public_key.cmp(&b.public_key));
+    genesis.mandates = vec![v1::Mandate {
+        authority: public(&key(AUTHORITY)),
+        region: REGION.to_owned(),
+        reasons: vec!["contact".to_owned()],
+        statuses: vec![v1::CodeStatus::Yellow as i32],
+        ..Default::default()
+    }];
+}
 
 impl Ledger {
     /// Creates a ledger with this many members. `threshold` cosignatures certify; the default is
@@ -127,7 +150,7 @@ impl Ledger {
         Self { chain }
     }
 
-    /// The same ledger in this edition, with granters. Half of its documents are restricted.
+    /// The same ledger in this edition, with granters and an authority. Half of its documents are restricted.
     pub fn with_erasures(self, edition: u32) -> Self {
         let mut genesis = self.chain.genesis.clone();
         let mut granters = Vec::from(GRANTERS.map(|id| public(&key(OFFICES + id))));
@@ -137,6 +160,7 @@ impl Ledger {
             required: 2,
         });
         genesis.rules_version = edition;
+        add_authority(&mut genesis);
         let chain = Arc::new(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
         Self { chain }
     }
@@ -291,6 +315,55 @@ impl Ledger {
         let keys: Vec<SigningKey> = signers.iter().map(|id| key(OFFICES + id)).collect();
         let approvers: Vec<&SigningKey> = keys[1..].iter().collect();
         let signed = entry::compose(&self.chain.id, draft, &keys[0], &approvers);
+        admission::admit(&self.chain, signed).unwrap()
+    }
+
+    /// Issues so many health codes, which differ for each `number`.
+    pub(crate) fn codes(&self, number: u64, count: u64) -> Admitted {
+        let code = |at: u64| hash::plain(&[number, at].map(u64::to_be_bytes).concat()).0;
+        let mut codes = Vec::from_iter((0..count).map(code));
+        codes.sort_unstable();
+        let body = canonical::encode(&v1::CodeIssue {
+            region: REGION.to_owned(),
+            codes: codes.concat().into(),
+            valid_until_ms: EPOCH_MS + LIFETIME_MS,
+            ..Default::default()
+        });
+        let draft = Draft {
+            kind: v1::EntryKind::CodeIssue,
+            visibility: v1::Visibility::Restricted,
+            subject: Bytes::new(),
+            nonce: [0; 16],
+            not_after_ms: 0,
+            body,
+        };
+        self.signed_alone(draft, AUTHORITY, number)
+    }
+
+    /// Puts `number` under a name, as the version after the one in `state`.
+    pub(crate) fn next_value(
+        &self,
+        state: &StateSnapshot,
+        name: String,
+        number: u64,
+    ) -> Option<Admitted> {
+        let (key, author) = (key(AUTHOR), public(&key(AUTHOR)));
+        let latest = map::get(state, &kv::latest_key(&kv::name_hash(&author, &name))).ok()?;
+        let latest: v1::KvState = canonical::decode(&latest.unwrap_or_default()).ok()?;
+        let put = Put {
+            name,
+            value: number.to_string().into(),
+            is_public: number.is_multiple_of(2),
+            if_version: None,
+        };
+        let draft = put.draft(&self.chain.id, &author, &key, latest.version + 1);
+        Some(self.signed_alone(draft.unwrap(), AUTHOR, number))
+    }
+
+    fn signed_alone(&self, mut draft: Draft, author: u64, nonce: u64) -> Admitted {
+        (draft.nonce, draft.not_after_ms) =
+            (u128::from(nonce).to_be_bytes(), EPOCH_MS + LIFETIME_MS / 2);
+        let signed = entry::compose(&self.chain.id, draft, &key(author), &[]);
         admission::admit(&self.chain, signed).unwrap()
     }
 

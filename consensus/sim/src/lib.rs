@@ -16,7 +16,7 @@
 //! - **Checks.** `invariants`: what must always hold. `observer`: sees every message. `notes`: faults,
 //!   marks and violations. `mechanisms`: what a storm combines. `trace`: a hash of all events.
 //! - **The cluster.** `world`: its members. `faults`: crashes and damaged disks. `folders`: copied
-//!   and wiped data folders. `repairs`: what a repair needs beside `Core`.
+//!   and wiped data folders. `repairs`: what a node's repairs need beside `Core`.
 //! - **What a node runs on.** `network`, `port`, `clock`, `disks`, `database_versions`.
 //! - **Misbehaviour.** `failpoints`: power failures inside an operation. `planted`: known bugs.
 //!   `lies`, `tampering`: messages of a lying member.

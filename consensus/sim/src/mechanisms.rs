@@ -37,6 +37,8 @@ pub enum Mechanism {
     Transfer,
     HeldPages,
     LongLog,
+    HealthCodes,
+    Register,
 }
 
 impl fmt::Display for Mechanism {

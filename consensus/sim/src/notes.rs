@@ -48,10 +48,14 @@ pub enum Mark {
     RepairedBeforeTheStart,
     LogRepaired,
     KeysSwitched,
+    CompactionReadDamage,
+    TwoStatesDamaged,
+    CodesIssued,
+    ValuePut,
 }
 
 impl Mark {
-    pub const ALL: [Mark; 34] = [
+    pub const ALL: [Mark; 38] = [
         Mark::ElectedDuringInstall,
         Mark::CrashBetweenGuardAndSend,
         Mark::CrashBeforeThePointerMoved,
@@ -86,6 +90,10 @@ impl Mark {
         Mark::RepairedBeforeTheStart,
         Mark::LogRepaired,
         Mark::KeysSwitched,
+        Mark::CompactionReadDamage,
+        Mark::TwoStatesDamaged,
+        Mark::CodesIssued,
+        Mark::ValuePut,
     ];
 
     pub fn name(self) -> &'static str {
@@ -123,6 +131,10 @@ impl Mark {
             Mark::RepairedWhileTakingPart => "state repaired by a node that takes part",
             Mark::RepairedAfterAStop => "state repaired by a node that has stopped",
             Mark::RepairedBeforeTheStart => "state repaired by a node that cannot start",
+            Mark::CompactionReadDamage => "compaction read damage first",
+            Mark::TwoStatesDamaged => "states of two members damaged at once",
+            Mark::CodesIssued => "health codes issued",
+            Mark::ValuePut => "value put into a register",
             Mark::LogRepaired => "Raft log repaired",
             Mark::KeysSwitched => "node switched to its next keys by itself",
             Mark::TransferContinued => "interrupted transfer kept what it had received",

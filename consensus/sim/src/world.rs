@@ -18,6 +18,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::{apply, checkpoint};
 use cairn_proto::v1;
 use cairn_storage::{DiskError, LogStore, SimDatabaseVersions, SimDisk, StateStore};
+use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use crate::clock::SimClock;
@@ -31,6 +32,7 @@ use crate::notes::{Mark, Notes};
 use crate::observer::{Disks, Observer};
 use crate::planted::Planted;
 use crate::port::Port;
+use crate::repairs::Findings;
 use crate::rng::Rng;
 use crate::trace::Trace;
 
@@ -132,6 +134,9 @@ pub(crate) struct Node {
     /// The duration of a sync of its Raft log.
     pub(crate) sync: Duration,
     pub(crate) running: Option<(Core, Port)>,
+    /// The loop of its repairs, while it runs.
+    pub(crate) repairs: Option<JoinHandle<()>>,
+    pub(crate) findings: Arc<Mutex<Findings>>,
     /// The height up to which its blocks were compared with those of the others.
     pub(crate) compared: u64,
 }
@@ -184,6 +189,8 @@ impl Node {
             clock: SimClock::new(start, 0),
             sync: SYNC,
             running: None,
+            repairs: None,
+            findings: Arc::default(),
             compared: 0,
         }
     }
@@ -406,8 +413,9 @@ impl World {
         };
         self.watch(id, &core);
         self.network.plug_in(id, core.clone());
+        let repairs = self.follow_damage(id, &core);
         if let Some(node) = locked(&self.nodes).get_mut(&id) {
-            node.running = Some((core, port));
+            (node.running, node.repairs) = (Some((core, port)), repairs);
         }
         Ok(())
     }

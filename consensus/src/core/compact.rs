@@ -28,6 +28,11 @@ pub enum CompactError {
         "no snapshot was made: the newest block is not certified, or nothing was recorded since the members changed; see cairn-node status"
     )]
     NotCertified,
+    /// A new snapshot would have the damage, and the repair needs the log.
+    #[error(
+        "the state is damaged, so compactions are suspended until it is repaired; run cairn-node doctor"
+    )]
+    Damaged,
     /// Another member is catching up.
     #[error(
         "the snapshot was made, but an older one or the log is still being sent to a member; try again later"
@@ -40,6 +45,9 @@ pub enum CompactError {
 
 /// Keeps only a snapshot of the block at `height` or a later one, and the log after it. Returns the snapshot's height.
 pub(super) async fn run(shared: &Shared, height: u64) -> Result<u64, CompactError> {
+    if shared.store.disk().damage().is_some() {
+        return Err(CompactError::Damaged);
+    }
     let deadline = Instant::now() + TIMEOUT;
     let repeat = |step: fn(&Snapshots, u64) -> Result<bool, DataError>, late: CompactError| async move {
         loop {

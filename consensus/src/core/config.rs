@@ -175,11 +175,11 @@ impl StartError {
     /// Wraps this error in [`Self::DamagedState`] if the state has caused it.
     pub(super) fn blame_state(self, ledger: &dyn DatabaseVersions) -> Self {
         let is_of_state = match &self {
-            Self::DamagedState(_) => false,
+            Self::DamagedState(_) | Self::Log(_) => false,
             Self::Store(error) => is_damage(error),
             Self::State(error) => is_damage(error),
             _ => {
-                self.cause().is_some_and(StopCause::is_of_storage)
+                matches!(self.cause(), Some(StopCause::Storage | StopCause::Apply))
                     && ledger.current().is_ok_and(|disk| disk.damage().is_some())
             }
         };
@@ -193,11 +193,12 @@ impl StartError {
     /// The cause for which the same failure stops a running node. `None`: it occurs only at a start.
     pub fn cause(&self) -> Option<StopCause> {
         match self {
-            Self::Log(_) | Self::Store(_) | Self::State(_) | Self::Io(_) => {
-                Some(StopCause::Storage)
-            }
+            Self::Log(error) => Some(StopCause::of(error, StopCause::Storage)),
+            Self::Store(error) => Some(StopCause::of(error, StopCause::Storage)),
+            Self::Io(error) => Some(StopCause::of(error, StopCause::Storage)),
+            Self::State(_) => Some(StopCause::Storage),
             Self::DamagedState(error) => error.cause(),
-            Self::Cosign(error) => Some(error.cause()),
+            Self::Cosign(error) => Some(StopCause::of(error, error.cause())),
             Self::Raft { cause, .. } => Some(*cause),
             _ => None,
         }

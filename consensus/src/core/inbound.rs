@@ -20,7 +20,6 @@ use cairn_ledger::apply::Proposal;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
-use cairn_storage::DISK_FULL;
 use openraft::EntryPayload;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
@@ -67,12 +66,13 @@ fn is_catching_up(recovery: &Recovery) -> bool {
     matches!(recovery, Recovery::CatchingUp { .. })
 }
 
-/// The answer of a node that has stopped taking part, for `reason`.
-fn stopped_for(reason: Option<String>) -> String {
-    match reason.is_some_and(|reason| reason.contains(DISK_FULL)) {
-        true => format!("its node has stopped taking part: {DISK_FULL}"),
-        false => "its node has stopped taking part; its log says why".to_owned(),
+/// The answer of a node that has stopped taking part.
+fn stopped_for(shared: &Shared) -> String {
+    match shared.stopped.cause() {
+        Some(StopCause::DiskFull) => "its node has stopped taking part: the disk is full",
+        _ => "its node has stopped taking part; its log says why",
     }
+    .to_owned()
 }
 
 pub(crate) async fn handle(
@@ -309,7 +309,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
     shared.links.heights.heard(from, notice.height);
     match shared.cosigner.receive(from, &notice) {
         // A node that takes no part returns an error, because members that answer are counted as available.
-        Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared.stopped.reason())),
+        Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared)),
         Ok(mut answer) => {
             check_ready(shared, |_| false)?;
             answer.keys = Some(shared.submitter.presence.own_keys.clone());
@@ -317,7 +317,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
         }
         Err(error) => {
             gossip::stop(&shared.stopped, &error);
-            Err(stopped_for(None))
+            Err(stopped_for(shared))
         }
     }
 }
@@ -350,7 +350,7 @@ fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
         return Err(RECOVERING.to_owned());
     }
     if shared.stopped.cause().is_some() {
-        return Err(stopped_for(shared.stopped.reason()));
+        return Err(stopped_for(shared));
     }
     let request = v1::TreeHeadRequest::decode(body).map_err(|error| error.to_string())?;
     let signed = shared.cosigner.sign_tree_head(request.height);
@@ -376,7 +376,7 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
         GuardState::ResumedOnCopy { .. }
     );
     if !is_copy && cause.is_some_and(|cause| cause != StopCause::Diverged) {
-        return Err(stopped_for(shared.stopped.reason()));
+        return Err(stopped_for(shared));
     }
     // Read before the log, so that the log has their blocks.
     let (is_ready, signed) = (*shared.ready.borrow(), shared.cosigner.last_signed());

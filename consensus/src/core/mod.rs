@@ -6,7 +6,8 @@
 //!
 //! - `config`: what a start needs, and why it fails.
 //! - `start`: opens the disks and starts Raft. `tasks` spawns every task, and `shared` holds the result.
-//! - `compact`: shortens the Raft log for the operator. `repair`: replaces a damaged state.
+//! - `compact`: shortens the Raft log for the operator.
+//! - `self_repair`: what a node does about a damaged state. `repair`: replaces that state.
 //! - `key_switch`: when a node may switch to its next keys.
 //! - `inbound`: answers the requests of other members.
 //! - `status`, `lag`, `backlog`, `quorum_monitor`: what operators and clients learn of this node.
@@ -19,6 +20,7 @@ mod key_switch;
 pub(crate) mod lag;
 mod quorum_monitor;
 mod repair;
+pub(crate) mod self_repair;
 mod shared;
 pub(crate) mod start;
 pub(crate) mod status;

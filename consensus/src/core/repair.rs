@@ -3,30 +3,38 @@
 use std::time::Duration;
 
 use cairn_ledger::epochs::Epochs;
+use cairn_storage::DiskError;
+use openraft::async_runtime::watch::WatchReceiver as _;
 
 use super::Core;
 use crate::damage::DataError;
 use crate::repair::{Attempt, Node, Obstacle, Repair, Repaired};
 use crate::threads::run_blocking;
 
-/// How long a leader tries to hand over. If nobody takes over, it repairs its state as the leader.
-const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 impl Core {
-    /// The first error of a read or write that has shown damage in the state that is in use.
-    pub fn state_damage(&self) -> Option<String> {
-        self.shared.store.disk().damage().map(|it| it.to_string())
+    /// The first damage that is known in the state that is in use.
+    pub fn state_damage(&self) -> Option<DiskError> {
+        self.shared.store.disk().damage()
+    }
+
+    /// See [`cairn_storage::DatabaseVersions::contain_damage`].
+    pub(super) async fn contain_damage(&self, found: Vec<DiskError>) -> Result<bool, DataError> {
+        let versions = self.shared.snapshots.versions().clone();
+        let contain = move || Ok(versions.contain_damage(&found)?);
+        run_blocking(self.shared.receiver.io, contain).await
+    }
+
+    pub(super) fn leads(&self) -> bool {
+        let state = self.shared.raft.metrics().borrow_watched().state;
+        state.is_leader() && self.shared.stopped.cause().is_none()
     }
 
     /// Makes one attempt to replace the state by another member's. A node that takes part goes on doing so. One that has
     /// stopped must be started again afterwards.
     pub async fn repair_state(&self, repair: &Repair) -> Result<Repaired, Obstacle> {
         let shared = &self.shared;
-        // The damage can stop this node at any moment.
-        if shared.stopped.cause().is_none() {
-            shared.transfer.to_best(HANDOVER_TIMEOUT).await;
-        }
         let reserved = shared.receiver.reserve_for_repair().await;
         let attempt = Attempt {
             _reserved: Some(reserved.ok_or(Obstacle::SnapshotArrives)?),
@@ -45,7 +53,7 @@ impl Core {
     }
 
     /// Replaces all snapshots by one of the present state, because only they have a damaged file.
-    pub async fn replace_snapshots(&self) -> Result<(), DataError> {
+    pub(super) async fn replace_snapshots(&self) -> Result<(), DataError> {
         let snapshots = self.shared.snapshots.clone();
         let replace = move || {
             let state_lock = snapshots.lock_state();

@@ -204,7 +204,7 @@ async fn start_raft(
     let mut log = RaftLog::new(ledger.log.clone(), io)?;
     log.end_leadership_of(me).await?;
     let (hashes, sync_times, durable) = (log.hashes(), log.sync_times(), log.durable());
-    let (applier, stopped) = (ledger.applier.clone(), StopSignal::default());
+    let (applier, stopped) = (ledger.applier.clone(), log.stopped.clone());
     let machine = StateMachine::new(
         applier,
         log.clone(),

@@ -17,7 +17,7 @@ use crate::cosign::{CosignError, Cosigner};
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::links::Links;
 use crate::peers::request_kind::RequestKind;
-use crate::stop::StopSignal;
+use crate::stop::{StopCause, StopSignal};
 
 /// The interval at which a peer receives the same cosignature again. It is shorter than the time
 /// after which followers replace a leader, so all others know of a changed clock before that.
@@ -100,5 +100,5 @@ pub(crate) async fn renew(cosigner: Arc<Cosigner>, every: Duration, failed: Stop
 /// Stops the node after a cosigning error.
 pub(crate) fn stop(failed: &StopSignal, error: &CosignError) {
     tracing::error!(%error, "cosigning failed; this node stops");
-    failed.stop(error.cause(), error);
+    failed.stop(StopCause::of(error, error.cause()), error);
 }

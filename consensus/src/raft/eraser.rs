@@ -11,7 +11,7 @@
 //! 4. Earlier database versions are deleted.
 //!
 //! Each round does what can be done now, so a step that waits does not keep a later erasure from step 1.
-//! After a restart, all steps are repeated, except for the stretches that were finished.
+//! While the state has known damage, all steps wait. After a restart, all steps are repeated, except for the stretches that were finished.
 //!
 //! A sweep begins where the kind's previous erasure ended, except for the lists of orders, for which it reads all
 //! envelopes again. A state from another node or a backup keeps that progress, up to the first erased body that its
@@ -24,14 +24,14 @@ use cairn_ledger::code::erasures::Sweep;
 use cairn_storage::{LogStore, StateStore, erased};
 
 use crate::cosign::Cosigner;
-use crate::damage::DataError;
+use crate::damage::{DataError, is_damage};
 use crate::network::Clock;
 use crate::raft::erasure_guard::has_erased_body;
 use crate::raft::handle::RaftHandle;
 use crate::raft::purge;
 use crate::snapshot::Snapshots;
 use crate::snapshot::erasures::{ErasureStep, PAGES_PER_STRETCH};
-use crate::stop::{StopCause, StopSignal};
+use crate::stop::StopSignal;
 use crate::threads::{Io, run_blocking};
 use crate::types::from_bytes;
 
@@ -77,15 +77,27 @@ impl Eraser {
             if erasures.requested() == 0 {
                 erasures.request();
             }
-            match self.round(&mut searched).await {
+            let (is_damaged, installs) = (
+                || self.store.disk().damage().is_some(),
+                self.snapshots.installs(),
+            );
+            let step = match is_damaged() {
+                true => Ok(Some(ErasureStep::Damage)),
+                false => self.round(&mut searched).await,
+            };
+            match step {
                 Ok(None) => {}
+                // The next round waits for the repair, or works on its result.
+                Err(error)
+                    if is_damage(&error)
+                        && (is_damaged() || self.snapshots.installs() != installs) => {}
                 Ok(Some(step)) => {
                     erasures.set_step(step);
                     tokio::time::sleep(POLL_INTERVAL).await;
                 }
                 Err(error) => {
                     tracing::error!(%error, "erased bodies cannot be removed; this node stops");
-                    return failed.stop(StopCause::Storage, error);
+                    return failed.stop_for(&error);
                 }
             }
         }

@@ -23,6 +23,7 @@ use tokio::sync::watch;
 use crate::locked;
 use crate::raft::entry_cache::EntryCache;
 use crate::raft::log_hashes::LogHashes;
+use crate::stop::StopSignal;
 use crate::threads::Io;
 use crate::types::{
     Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, log_id, place_of, to_bytes, to_record,
@@ -65,6 +66,16 @@ pub struct RaftLog {
     syncs: Syncs,
     durable: watch::Sender<Durable>,
     sync_times: SyncTimes,
+    /// The node's signal. A failed write raises it here, because openraft keeps only the text of an error.
+    pub(crate) stopped: StopSignal,
+}
+
+/// Stops the node, and returns the error for openraft.
+fn failed(stopped: &StopSignal) -> impl Fn(LogError) -> io::Error {
+    |error| {
+        stopped.stop_for(&error);
+        io::Error::other(error)
+    }
 }
 
 /// How far the log is synced. Apply waits for it, because a node could not recover from a state
@@ -126,15 +137,15 @@ impl RaftLog {
                 entry_cache_bytes, ..
             } => entry_cache_bytes,
         });
-        let sync_times = SyncTimes::default();
+        let (sync_times, stopped) = (SyncTimes::default(), StopSignal::default());
         let syncs = match io {
             Io::Threads => {
                 let (sender, receiver) = sync_channel(MAX_WAITING_SYNCS);
                 let (synced, durable) = (store.clone(), durable.clone());
-                let times = sync_times.clone();
+                let (times, stopped) = (sync_times.clone(), stopped.clone());
                 std::thread::Builder::new()
                     .name("raft-sync".to_owned())
-                    .spawn(move || sync_all(&synced, &durable, &receiver, &times))?;
+                    .spawn(move || sync_all(&synced, &durable, &receiver, &times, &stopped))?;
                 Syncs::Thread(sender)
             }
             Io::Simulated { sync, .. } => Syncs::Task(sync),
@@ -146,6 +157,7 @@ impl RaftLog {
             syncs,
             durable,
             sync_times,
+            stopped,
         };
         log.load_newest_hash()?;
         Ok(log)
@@ -241,6 +253,7 @@ fn sync_all(
     durable: &watch::Sender<Durable>,
     waiting: &Receiver<IOFlushed<Types>>,
     times: &SyncTimes,
+    stopped: &StopSignal,
 ) {
     while let Ok(first) = waiting.recv() {
         let mut callbacks = vec![first];
@@ -252,6 +265,7 @@ fn sync_all(
             Ok(()) => callbacks.into_iter().for_each(|c| c.io_completed(Ok(()))),
             Err(error) => {
                 tracing::error!(%error, "the Raft log could not be synced; this node stops");
+                stopped.stop_for(&error);
                 for callback in callbacks {
                     callback.io_completed(Err(io::Error::other(error.to_string())));
                 }
@@ -324,7 +338,7 @@ impl RaftLogStorage<Types> for RaftLog {
         let bytes = to_bytes(vote)?;
         self.store
             .put_meta(Slot::Vote, &bytes, Durability::Synced)
-            .map_err(io::Error::other)
+            .map_err(failed(&self.stopped))
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
@@ -334,7 +348,7 @@ impl RaftLogStorage<Types> for RaftLog {
         let bytes = to_bytes(&committed)?;
         self.store
             .put_meta(Slot::Committed, &bytes, Durability::Buffered)
-            .map_err(io::Error::other)
+            .map_err(failed(&self.stopped))
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
@@ -359,7 +373,7 @@ impl RaftLogStorage<Types> for RaftLog {
             .iter()
             .map(|entry| Ok((entry.log_id.index, to_record(entry)?)))
             .collect::<io::Result<_>>()?;
-        self.store.append(records).map_err(io::Error::other)?;
+        self.store.append(records).map_err(failed(&self.stopped))?;
         let mut cache = locked(&self.cache);
         entries.into_iter().for_each(|entry| cache.push(entry));
         drop(cache);
@@ -369,9 +383,10 @@ impl RaftLogStorage<Types> for RaftLog {
                 .map_err(|_| io::Error::other("the sync thread has ended")),
             Syncs::Task(time) => {
                 let (store, durable, time) = (self.store.clone(), self.durable.clone(), *time);
+                let stopped = self.stopped.clone();
                 tokio::spawn(async move {
                     tokio::time::sleep(time).await;
-                    callback.io_completed(sync(&store, &durable).map_err(io::Error::other));
+                    callback.io_completed(sync(&store, &durable).map_err(failed(&stopped)));
                 });
                 Ok(())
             }
@@ -384,7 +399,7 @@ impl RaftLogStorage<Types> for RaftLog {
         self.hashes.keep_below(first_removed);
         self.store
             .truncate_from(first_removed)
-            .map_err(io::Error::other)?;
+            .map_err(failed(&self.stopped))?;
         // This comes after the truncation. Otherwise, a sync that began before it would count
         // removed entries as synced.
         self.durable.send_modify(|now| {
@@ -403,6 +418,6 @@ impl RaftLogStorage<Types> for RaftLog {
         }
         self.store
             .purge_to(log_id.index, &record)
-            .map_err(io::Error::other)
+            .map_err(failed(&self.stopped))
     }
 }

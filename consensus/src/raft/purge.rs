@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use crate::damage::DataError;
 use crate::raft::handle::RaftHandle;
 use crate::snapshot::Snapshots;
-use crate::stop::{StopCause, StopSignal};
+use crate::stop::StopSignal;
 use crate::threads::{Io, run_blocking};
 use crate::types::{LogId, Types};
 
@@ -39,10 +39,10 @@ pub(crate) async fn run(
         match run_blocking(io, move || excess(&settled, &log)).await {
             Ok(None) => {}
             // If Raft has ended, this is reported elsewhere.
-            Ok(Some(upto)) => drop(purge(&snapshots, &raft, upto).await),
+            Ok(Some(upto)) => drop(purge_now(&snapshots, &raft, upto).await),
             Err(error) => {
                 tracing::error!(%error, "snapshots of the state cannot be stored; this node stops");
-                return failed.stop(StopCause::Storage, error);
+                return failed.stop_for(&error);
             }
         }
     }
@@ -54,6 +54,12 @@ fn excess(snapshots: &Snapshots, log: &LogStore) -> Result<Option<u64>, DataErro
         return Ok(None);
     };
     let free = snapshots.versions().free_bytes()?;
+    if snapshots.is_repairing() {
+        // A repair replays the log. It has to begin again only if the log would otherwise fill the disk.
+        let excess = log.before_newest(free / FREE_SPACE_DIVISOR);
+        let is_due = log.first_index().is_some_and(|first| first < excess);
+        return Ok(is_due.then_some(excess.min(covered)));
+    }
     let excess = log.before_newest(snapshots.rules.log_bytes.min(free / FREE_SPACE_DIVISOR));
     // The first entries always go, so that an empty node gets a snapshot, which is many times faster.
     Ok(Some(excess.max(1).min(covered)))
@@ -65,9 +71,20 @@ pub(crate) async fn purge(
     raft: &RaftHandle,
     upto: u64,
 ) -> Result<(), Fatal<Types>> {
+    match snapshots.is_repairing() {
+        true => Ok(()),
+        false => purge_now(snapshots, raft, upto).await,
+    }
+}
+
+async fn purge_now(
+    snapshots: &Snapshots,
+    raft: &RaftHandle,
+    upto: u64,
+) -> Result<(), Fatal<Types>> {
     let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= upto);
     let mut metrics = raft.metrics();
-    if snapshots.is_repairing() || covers(metrics.borrow_watched().purged) {
+    if covers(metrics.borrow_watched().purged) {
         return Ok(());
     }
     raft.trigger().snapshot().await?;

@@ -51,6 +51,11 @@ pub enum StageError {
         "this node is removing erased bodies from its state, so that the backup does not contain them"
     )]
     Erasing,
+    /// The same, but that may take hours.
+    #[error(
+        "this node's state has erased bodies, and cannot remove them until its damage is repaired: run cairn-node doctor"
+    )]
+    Suspended,
     /// The node is computing the state of its newest certified block. Ask again.
     #[error(
         "later blocks have no certificate, so this node is rebuilding the state of its newest certified block"
@@ -85,6 +90,9 @@ pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoin
             .as_ref()
             .is_some_and(|erasure| erasures.compacted() < erasure.height)
         {
+            if store.disk().damage().is_some() {
+                return Err(StageError::Suspended);
+            }
             erasures.request();
             waits_for = StageError::Erasing;
         } else {

@@ -2,7 +2,7 @@
 //!
 //! The node copies a member's newest certified state record by record, verifies it, applies its own Raft log to it, and
 //! switches with one rename. Until then it changes nothing, and a running node takes part as before. The vote, the sign
-//! guard and the Raft log are only read. When a repair is due is decided by the caller.
+//! guard and the Raft log are only read. `crate::SelfRepair` decides when a repair is due.
 //!
 //! Records are sent, and not files as for Raft's snapshots. So RocksDB opens nothing of an untrusted member, and a sender
 //! whose own disk is damaged notices that, instead of being taken for a liar.
@@ -12,12 +12,14 @@
 //! Raft snapshot. It takes the list of voters from the sender only then, or if neither its state nor a snapshot has
 //! one. No entry after that block is dropped.
 //!
+//! - `history`: the repairs so far, and their daily limit.
 //! - `messages`, `send`: the protocol, and the side of the member that is asked.
 //! - `fetch`: asks the members in turn, and verifies what they send.
 //! - `own_log`: where that state lies in this node's Raft log.
 //! - `switch`: brings it up to date, and makes it the state in use.
 
 mod fetch;
+mod history;
 mod messages;
 mod own_log;
 pub(crate) mod send;
@@ -31,6 +33,7 @@ use cairn_ledger::epochs::Epochs;
 use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
 use tokio::sync::OwnedMutexGuard;
 
+pub use self::history::{History, Refusal};
 use crate::apply::installer::Installer;
 use crate::cosign::stored_epochs;
 use crate::damage::DataError;
@@ -47,7 +50,7 @@ use crate::types::Position;
 #[derive(Debug, thiserror::Error)]
 pub enum Obstacle {
     /// The reason for each member. Try again later.
-    #[error("no member can send its state{}", list(.0))]
+    #[error("no member can send its state, for which it needs release 0.1.3 or later{}", list(.0))]
     NoSender(BTreeMap<u64, String>),
     /// Try again once there is space.
     #[error(

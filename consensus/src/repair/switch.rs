@@ -20,7 +20,6 @@ use crate::cosign::stored_epochs;
 use crate::damage::DataError;
 use crate::recovery::replay::{CACHE_BYTES, Replay, position_of};
 use crate::snapshot::verify::check_certificate;
-use crate::stop::StopCause;
 use crate::threads::run_blocking;
 use crate::types::{Position, to_bytes};
 
@@ -72,7 +71,7 @@ impl Attempt {
             installer.snapshots.snapshot_idle_tip()
         });
         // It is unknown which of the two states the folder names.
-        Ok(switched.inspect_err(|error| stopped.stop(StopCause::Storage, error))?)
+        Ok(switched.inspect_err(|error| stopped.stop_for(error))?)
     }
 
     /// Applies the entries that the node has applied, and returns the position of `new`.

@@ -30,6 +30,8 @@ pub(crate) const PAGES_PER_STRETCH: usize = 256;
 /// What the removal of erased bodies is doing, or waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ErasureStep {
+    /// The state is damaged, so its compactions are suspended.
+    Damage,
     /// The state before the erasure is still being read.
     Readers,
     /// The bodies of a kind are being removed from the state and its tables.

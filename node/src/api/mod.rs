@@ -73,7 +73,6 @@ use crate::inbox::Inbox;
 use crate::index::Index;
 use crate::monitoring::metrics::Metrics;
 use crate::peers::Peers;
-use crate::self_repair::SelfRepair;
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Newest;
 
@@ -100,7 +99,7 @@ pub struct ApiServer {
     /// Knows which files are damaged.
     pub scrubber: Scrubber,
     /// What a member does about damage in its state.
-    pub repair: SelfRepair,
+    pub repair: Arc<cairn_consensus::SelfRepair>,
     /// Ends listeners and streams.
     pub stop: CancellationToken,
 }

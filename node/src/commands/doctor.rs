@@ -2,7 +2,7 @@
 //!
 //! It changes nothing, and works whether the node runs or not. Each line is one check, and those of the start come
 //! first. A finding that may be intended is shown as `check`, and is not a failure. The last lines say what to do about
-//! the foremost cause only, because the others may follow from it.
+//! the foremost cause only, because the others may follow from it. Failures come before such findings.
 
 use std::net::{TcpStream, ToSocketAddrs as _};
 use std::os::unix::fs::PermissionsExt as _;
@@ -57,7 +57,10 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     }
     let remedy = |cause| Remedy::of(cause, &deployment, config.as_ref().ok());
     let checks = report.checks.iter();
-    let next = checks.clone().filter_map(|it| it.cause).min().map(remedy);
+    let causes = checks
+        .clone()
+        .filter_map(|it| Some((it.result == CHECK, it.cause?)));
+    let next = causes.min().map(|(_, cause)| remedy(cause));
     for line in next.iter().flat_map(Remedy::lines) {
         output.line(line);
     }
@@ -222,7 +225,8 @@ async fn check_replica(config: &Config, follow: &FollowConfig, report: &mut Repo
     };
     match running.await {
         Ok(status) => {
-            let mut faults = replica_faults::of_replica(&status);
+            let is_disk_full = (status.faults.iter()).any(|it| it.cause == Cause::DiskFull.key());
+            let mut faults = replica_faults::of_replica(&status, is_disk_full);
             // Only the replica knows of these.
             let is_damage = |fault: &&Fault| fault.cause == Cause::CopyDamaged.key();
             faults.extend(status.faults.iter().filter(is_damage).cloned());

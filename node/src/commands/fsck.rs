@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use anyhow::bail;
 use cairn_consensus::fsck::{self, RaftReport};
+use cairn_consensus::repair::Refusal;
 use cairn_consensus::{DataError, LogRepair, is_damage};
 use cairn_ledger::chain::Chain;
 use cairn_storage::rocks::{self, StoppedState};
@@ -15,18 +16,21 @@ use cairn_storage::{DamagedLog, DiskError, Memory, Purpose, RocksDisk, StateStor
 use crate::cause::Cause;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::DataFolder;
-use crate::disk::{fsck_finding, mount};
+use crate::disk::{damage, mount};
 use crate::monitoring::last_fault;
 use crate::{log, self_repair};
 
 /// What to do about the damaged state of a stopped node.
 pub fn state_advice(config: &Config) -> String {
+    if damage::can_put_back(&config.data) {
+        return "put the damaged table back with cairn-node repair --from and this node's own backups, and start the node".to_owned();
+    }
     let from_backup = "use cairn-node repair --from with a backup of any member";
     match self_repair::refusal(config) {
         None => format!(
             "start the node, which then repairs its state by itself. If it cannot, {from_backup}"
         ),
-        Some(_) if self_repair::is_limited(config) => {
+        Some(Refusal::Limited) => {
             "permit one more repair with cairn-node repair, and start the node".to_owned()
         }
         Some(reason) => format!("{from_backup}. The node does not repair it by itself ({reason})"),
@@ -79,16 +83,17 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     });
     raft.check_guard()?;
     let check_state = || {
-        let disk =
-            StoppedState::new(&ledger, &Memory::within(config.memory.databases())).open(None)?;
-        check_tables()?;
+        let record = |error: &DiskError| damage::record_table(&config.data, error);
+        let states = StoppedState::new(&ledger, &Memory::within(config.memory.databases()));
+        let disk = states.open(None).inspect_err(record)?;
+        check_tables(record)?;
         let state = StateStore::open(disk, &chain.id)?;
         let found = fsck::ledger(&chain, &raft, &state, &log::meter());
         match &found {
-            Ok(_) => fsck_finding::forget(&config.data),
+            Ok(_) => damage::forget(&config.data),
             Err(error) if is_damage(error) => {
                 let text = format!("cairn-node fsck has found damage: {error}");
-                fsck_finding::record(&config.data, &text);
+                damage::record_of_fsck(&config.data, &text);
             }
             Err(_) => {}
         }
@@ -126,7 +131,7 @@ pub fn open_raft_log(data: &Path) -> Result<RocksDisk, DiskError> {
 pub fn read_raft_log(data: &Path) -> anyhow::Result<Result<RaftReport, DataError>> {
     let read = || {
         let disk = open_raft_log(data)?;
-        check_tables()?;
+        check_tables(|_| {})?;
         fsck::raft(Arc::new(disk), &log::meter())
     };
     match read() {
@@ -148,7 +153,7 @@ pub fn with_slots<T>(
         "the Raft log or the sign guard is damaged in {}, and cannot be repaired: {LOST_ADVICE}",
         data.join("raft").display()
     );
-    let failed = |error: DataError| verdict(error.into(), "the Raft log", &advice);
+    let failed = |error| unrepairable(data, error, "the Raft log", &advice);
     let disk = open_raft_log(data).map_err(|error| failed(error.into()))?;
     then(&DamagedLog::open(&disk).map_err(|error| failed(error.into()))?)
 }
@@ -175,16 +180,26 @@ pub fn with_log_repair<T>(
             |it| states.open(it),
             &log::meter(),
         );
-        then(&plan.map_err(|error| verdict(error.into(), "the repair of the Raft log", &advice))?)
+        then(&plan.map_err(|error| {
+            unrepairable(&config.data, error, "the repair of the Raft log", &advice)
+        })?)
     })
 }
 
-/// Checks the tables of the open database, of which reading all records skips some parts.
-fn check_tables() -> Result<(), DiskError> {
-    let tables = rocks::files_in_use();
-    tables
-        .iter()
-        .try_for_each(|path| rocks::check_file(path, &mut |_| {}))
+/// Like [`verdict`], for a Raft log that no repair keeps. Otherwise `doctor` would advise the same repair again.
+fn unrepairable(data: &Path, error: DataError, what: &str, advice: &str) -> anyhow::Error {
+    if is_damage(&error) {
+        last_fault::record(data, Cause::DataLost, advice);
+    }
+    verdict(error.into(), what, advice)
+}
+
+/// Checks the tables of the open database, of which reading all records skips some parts. `found` gets each error.
+fn check_tables(found: impl Fn(&DiskError)) -> Result<(), DiskError> {
+    let tables = rocks::files_in_use().into_iter();
+    let errors = tables.filter_map(|path| rocks::check_file(&path, &mut |_| {}).err());
+    let first = errors.inspect(found).reduce(|first, _| first);
+    first.map_or(Ok(()), Err)
 }
 
 /// Gives the advice for damage only if the failed check of `what` shows damage.

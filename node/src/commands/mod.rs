@@ -46,6 +46,7 @@ use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
 use crate::disk::last_runs::{self, Job};
 use crate::disk::mount;
 use crate::log;
+use crate::monitoring::deployment::Deployment;
 use crate::server::process;
 
 /// One institution's node of a Cairn ledger.
@@ -203,14 +204,15 @@ enum Command {
                       is false.\n\n  cairn-node fsck --config node.toml"
     )]
     Fsck(Flags),
-    /// Repair the damaged Raft log of a stopped node, or replace its state with a backup
+    /// Repair a damaged Raft log, or a damaged state with a backup
     #[command(
         after_help = "Keeps the member, with its votes and its sign guard, or refuses and changes nothing. The Raft \
                       log can be repaired if its damage lies before a certified block that the node has.\n\nA node \
                       repairs a damaged state by itself, once a day. This command permits one more repair, also \
-                      while the node runs. Use --from only if no member can send it a state. The damaged state is then \
-                      kept in the data folder. While the node runs, --from only checks whether the backup will do.\n\n  cairn-node repair --config node.toml\n  cairn-node repair --config \
-                      node.toml --from /mnt/backup"
+                      while the node runs.\n\nWith --from, it first tries to put back only the damaged tables, from \
+                      this node's own backups; a running node then restarts itself. Otherwise it replaces the whole \
+                      state of a stopped node, and keeps the damaged one in the data folder.\n\n  cairn-node repair \
+                      --config node.toml\n  cairn-node repair --config node.toml --from /mnt/backup"
     )]
     Repair {
         #[command(flatten)]
@@ -359,10 +361,9 @@ pub fn main() -> ExitCode {
             restart,
         } => restore(flags, &source, &restart),
         Command::Fsck(flags) => load_for_data(flags).and_then(|config| fsck::run(&config)),
-        Command::Repair { flags, args } => match args.source() {
-            Some(source) => repair(flags, &source),
-            None => load_for_data(flags).and_then(|config| backup::repair_log(&config)),
-        },
+        Command::Repair { flags, args } => {
+            load_for_data(flags).and_then(|config| backup::repair(&config, &args))
+        }
         Command::Recover { flags, args } => {
             load_for_data(flags).and_then(|config| recover::run(config, &args))
         }
@@ -513,11 +514,6 @@ fn backups(
     shown
 }
 
-fn repair(flags: Flags, source: &backup::Source) -> anyhow::Result<()> {
-    let config = load_for_data(flags)?;
-    process::runtime()?.block_on(backup::repair(&config, source))
-}
-
 fn uncertified(flags: Flags, args: &backup::UncertifiedArgs) -> anyhow::Result<()> {
     let config = load_for_data(flags)?;
     backup::uncertified(&config, args)
@@ -530,5 +526,6 @@ fn restore(flags: Flags, source: &backup::Source, restart: &backup::Restart) -> 
         Err(error) if matches!(error.downcast_ref(), Some(KeyRefusal::NotListed { .. })) => {}
         found => drop(found?),
     }
-    process::runtime()?.block_on(backup::restore(config, source, restart))
+    let start = Deployment::find(Some(&config)).start();
+    process::runtime()?.block_on(backup::restore(config, source, restart, &start))
 }

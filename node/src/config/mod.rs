@@ -137,7 +137,8 @@ struct File {
     /// needs `raft_id`. It has no effect once the ledger lists the node, and can stay.
     /// Default: false.
     joining: Option<bool>,
-    /// Whether the node replaces a damaged state by another member's without a command.
+    /// Whether a damaged state is repaired without a command: by the backup job from the backup, or by the node from
+    /// another member.
     /// Default: true.
     auto_repair: Option<bool>,
     /// Threads for the public's reads and TLS handshakes, from 1 to 256. Writes, offices and auditors keep their own

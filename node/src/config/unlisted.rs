@@ -67,7 +67,7 @@ impl Setup {
 
     /// Fails unless the members list this node, or a recorded or prepared change does.
     pub(super) fn look_further(&mut self) -> anyhow::Result<()> {
-        mount::check(&self.data)?;
+        mount::check(&self.data).map_err(|error| Cause::DiskNotMounted.error(error))?;
         if mount::holds(&self.data, "ledger") {
             let owner = data_folder::owner(&self.data).unwrap_or(NO_NUMBER);
             match DataFolder::open(&self.data, &self.chain.id, owner) {

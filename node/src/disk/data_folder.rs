@@ -160,9 +160,11 @@ pub fn identity(chain_id: &Hash, raft_id: Option<u64>) -> String {
 /// The identity of the folder, if it has one. Fails if another one is `wanted`.
 fn read_identity(data: &Path, wanted: Option<&str>) -> Result<Option<String>, DataError> {
     let file = data.join("identity");
-    let found = match own_file::read_to_string(&file) {
+    let found = match own_file::read(&file) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-        read => read.map_err(failed(&file))?.trim_end().to_owned(),
+        read => String::from_utf8_lossy(&read.map_err(failed(&file))?)
+            .trim_end()
+            .to_owned(),
     };
     match wanted.filter(|wanted| *wanted != found) {
         None => Ok(Some(found)),

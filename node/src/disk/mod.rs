@@ -6,13 +6,13 @@
 //! - `last_runs`: the results of the last backup, verification and rehearsal.
 //! - `owners`: files of other users.
 //! - `scrubber`: looks for damage in the background.
-//! - `fsck_finding`: damage that only `fsck` has found.
+//! - `damage`: findings in the state that outlast a process, and the tables that a backup could replace.
 //! - `usage`: the size of its parts.
-//! - `mount`, `full_disk`, `integrity`: detect a missing disk, a full disk and missing blocks.
+//! - `mount`, `full_disk`, `integrity`: a missing disk, a full disk and missing blocks.
 
 pub mod backup_lock;
+pub mod damage;
 pub mod data_folder;
-pub mod fsck_finding;
 pub mod full_disk;
 pub mod integrity;
 pub mod last_runs;

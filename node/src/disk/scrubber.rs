@@ -11,7 +11,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use cairn_consensus::{Clock as _, SystemClock, is_damage};
-use cairn_storage::{RocksDatabaseVersions, rocks};
+use cairn_storage::{DiskError, RocksDatabaseVersions, rocks};
 
 /// A city's year of 360 GB takes half a day.
 const BYTES_A_SECOND: f64 = (8 << 20) as f64;
@@ -61,6 +61,26 @@ impl Scrubber {
 
     pub fn findings(&self) -> Findings {
         self.locked().clone()
+    }
+
+    /// The damage in the state's folder, in files that only snapshots have or in the others.
+    pub fn in_ledger(&self, data: &Path, is_of_snapshot: bool) -> Vec<DiskError> {
+        let ledger = data.join("ledger");
+        let mut files = self.findings().damaged;
+        files.retain(|it| {
+            it.starts_with(&ledger)
+                && RocksDatabaseVersions::is_of_snapshot(&ledger, it) == is_of_snapshot
+        });
+        // It takes a while until a file that was replaced is forgotten.
+        if !files.is_empty() {
+            let used = self::files(data);
+            files.retain(|it| used.contains(it));
+        }
+        let error = |file: PathBuf| DiskError::Corrupt {
+            place: file.display().to_string(),
+            detail: "the file is damaged".to_owned(),
+        };
+        files.into_iter().map(error).collect()
     }
 
     /// Forgets the damage in snapshots that were replaced. On an idle ledger, the new files have the same names.

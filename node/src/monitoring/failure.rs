@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use cairn_consensus::{StartError, StopCause, is_damage};
+use cairn_consensus::{StartError, StopCause, is_damage, is_disk_full};
 use cairn_keys::Unfit;
 use cairn_platform::folder_format::FormatError;
 use cairn_proto::v1::GetNodeStatusResponse;
@@ -14,13 +14,13 @@ use crate::config::keys::KeyError;
 use crate::config::setup::KeyRefusal;
 use crate::config::{Config, Role};
 use crate::disk::data_folder::DataError;
-use crate::disk::full_disk;
+use crate::peers::PeersError;
 
 /// The cause of an error of the start or of its checks, if its type shows one.
 pub fn of_error(error: &anyhow::Error, config: &Config) -> Option<Cause> {
     if let Some(diagnosed) = error.downcast_ref::<Diagnosed>() {
         Some(diagnosed.cause)
-    } else if full_disk::is_cause(&format!("{error:#}")) {
+    } else if error.chain().any(is_disk_full) {
         Some(Cause::DiskFull)
     } else if let Some(error) = error.downcast_ref() {
         Some(of_key_file(error))
@@ -30,6 +30,10 @@ pub fn of_error(error: &anyhow::Error, config: &Config) -> Option<Cause> {
         Some(of_folder(error))
     } else if let Some(error) = error.downcast_ref() {
         of_start(error)
+    } else if let Some(PeersError::UnknownPeer(_) | PeersError::NoAddress { .. }) =
+        error.downcast_ref()
+    {
+        Some(Cause::Settings)
     } else if let Some(StoreError::OtherLedger { .. }) = error.downcast_ref() {
         Some(Cause::OtherFolder)
     } else if !error.chain().any(is_damage) {
@@ -72,6 +76,8 @@ fn of_folder(error: &DataError) -> Cause {
         DataError::InUse { .. } => Cause::FolderInUse,
         DataError::Foreign { .. } => Cause::OtherFolder,
         DataError::Format(FormatError::Newer { .. }) => Cause::UpgradeNeeded,
+        DataError::Format(FormatError::Damaged(_)) => Cause::FileDamaged,
+        DataError::Io { error, .. } if is_disk_full(error) => Cause::DiskFull,
         DataError::Format(_) | DataError::Io { .. } => Cause::FolderUnusable,
     }
 }
@@ -98,7 +104,6 @@ pub fn of_stop(cause: StopCause, status: &GetNodeStatusResponse) -> Cause {
     let needs_other_rules = status.next_rules_version > status.newest_known_rules
         && status.applied_height + 1 >= status.next_rules_height;
     match cause {
-        _ if full_disk::is_cause(&status.stopped) => Cause::DiskFull,
         StopCause::Apply if needs_other_rules => Cause::UpgradeNeeded,
         cause => of_stop_cause(cause),
     }
@@ -107,6 +112,7 @@ pub fn of_stop(cause: StopCause, status: &GetNodeStatusResponse) -> Cause {
 fn of_stop_cause(cause: StopCause) -> Cause {
     match cause {
         StopCause::Storage | StopCause::Apply => Cause::StorageFailed,
+        StopCause::DiskFull => Cause::DiskFull,
         StopCause::Diverged | StopCause::ResumedOnCopy => Cause::TwoHistories,
         StopCause::RolledBack => Cause::DataLost,
         StopCause::WrongRaftId => Cause::WrongRaftId,
@@ -147,11 +153,7 @@ mod tests {
             };
             of_stop(StopCause::Apply, &status)
         };
-        let full = DiskError::Full {
-            detail: String::new(),
-        };
         assert_eq!(cause("a read failed", 8), Cause::StorageFailed);
         assert_eq!(cause("other rules", 9), Cause::UpgradeNeeded);
-        assert_eq!(cause(&full.to_string(), 9), Cause::DiskFull);
     }
 }

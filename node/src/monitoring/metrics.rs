@@ -32,7 +32,7 @@ use crate::disk::usage::{self, Usage};
 use crate::disk::{self, last_runs};
 use crate::log;
 use crate::replica::Replica;
-use crate::self_repair::History;
+use crate::self_repair;
 use crate::tls::Tls;
 
 /// The maximum number of concurrent scrapes. Usually one or two collectors ask every few seconds.
@@ -495,7 +495,7 @@ impl Metrics {
         self.set_size("inbox", usage.inbox);
         self.set_size("index", usage.index);
         let (activity, status) = (core.state_activity(), core.status());
-        let repairs = History::read(data);
+        let repairs = self_repair::history(data);
         set(&self.last_repair, repairs.last_ms / 1000);
         for (counter, count) in [
             (&self.repairs, repairs.count),

@@ -3,8 +3,10 @@
 //! The commands are lines for a shell, to be run in their order until one fails. What cannot be typed on this
 //! machine is a comment.
 
+use cairn_consensus::repair::Refusal;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::policy;
+use cairn_platform::folder_format;
 use cairn_proto::v1;
 use rustix::process::geteuid;
 use serde_json::{Value, json};
@@ -14,7 +16,7 @@ use crate::cause::Cause;
 use crate::config::Config;
 use crate::config::keys::{self, KeyError};
 use crate::config::setup::{self, Setup};
-use crate::disk::{data_folder, mount};
+use crate::disk::{damage, data_folder, mount};
 use crate::self_repair;
 
 /// The place of the backups. A shell runs no command with it while the variable is unset.
@@ -33,8 +35,8 @@ pub struct Remedy {
 /// One part of a remedy, before it is known how the node is run.
 enum Step {
     Stop,
-    /// Stops the node only if it could start again, also if all lines are pasted at once.
-    CheckAndStop,
+    /// Stops the node only if this step succeeds, also if all lines are pasted at once.
+    StopAfter(&'static Step),
     /// Starts the node, unless it still runs.
     Start,
     /// A subcommand of `cairn-node`.
@@ -46,8 +48,10 @@ enum Step {
     Shell(String),
 }
 
-use Step::{CheckAndStop, Node, Shell, Start, Stop, Unit, WithBackups};
+use Step::{Node, Shell, Start, Stop, StopAfter, Unit, WithBackups};
 
+/// Stops the node only if it could start again.
+const CHECK_AND_STOP: Step = StopAfter(&Node("check"));
 const BACKUP: Step = Unit("cairn-backup", "backup --to");
 const VERIFY: Step = Unit("cairn-verify-backup", "backups --verify --from");
 
@@ -91,6 +95,9 @@ impl Remedy {
 #[rustfmt::skip]
 fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (String, Vec<Step>) {
     let data = deployment.in_data("");
+    // A running node may still sign, and the ledger may need that.
+    let stop_after = |check| if deployment.is_running { StopAfter(check) } else { Stop };
+    let (refusal, folder) = (config.map(self_repair::refusal), config.map(|it| it.data.as_path()));
     let (advice, steps) = match cause {
         Cause::DiskNotMounted => (
             "Mount the disk, or correct data in the settings. Nothing is lost by this, so do not replace the node. If \
@@ -103,6 +110,11 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
             ("As root, give the files to the node's user", vec![Shell(format!("chown -R {user} {data}")), Start])
         }
         Cause::OtherFolder => ("Correct data, raft_id or genesis in the settings", vec![Node("check"), Start]),
+        Cause::FileDamaged => {
+            let is_format = folder.is_some_and(|it| folder_format::check(it).is_err());
+            let file = deployment.in_data(if is_format { folder_format::FILE } else { "identity" });
+            ("The node writes this file again, and no data are lost", vec![Shell(format!("rm {file}")), Start])
+        }
         Cause::TwoHistories => (
             "Restart no node, and delete nothing. Save the evidence, and call the other institutions \
              (docs/emergencies.md, A member signed two histories)",
@@ -123,25 +135,32 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
         Cause::LogDamaged => {
             let (otherwise, _) = Return::of(config).plan();
             let advice = format!("If dmesg shows errors of the disk, move the data to another one first. If repair refuses: {otherwise}");
-            return (advice, vec![Stop, Node("repair"), Start]);
+            return (advice, vec![stop_after(&Node("repair --check")), Node("repair"), Start]);
         }
         Cause::StateMissing => (
             "If ledger/ was only moved, put it back, and only start the node. Otherwise, a recent backup of any member \
              will do",
             vec![Stop, WithBackups("repair --from"), Start],
         ),
+        Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::has_staged) => {
+            ("The node puts the damaged table back when it starts", vec![Start])
+        }
+        Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::can_put_back) => (
+            "This node's own backups have the damaged table. Putting it back is the fastest repair, and the node may keep running",
+            vec![WithBackups("repair --from"), Start],
+        ),
         // What has prevented the repair may have passed. Otherwise the running node says so.
-        Cause::StateDamaged if !deployment.is_running && config.is_some_and(|it| self_repair::refusal(it).is_none()) => {
+        Cause::StateDamaged if !deployment.is_running && refusal == Some(None) => {
             return plan(Cause::Repairing, deployment, config);
         }
-        Cause::StateDamaged if config.is_some_and(self_repair::is_limited) => (
+        Cause::StateDamaged if refusal == Some(Some(Refusal::Limited)) => (
             "If dmesg shows errors of the disk, move the data to another one first. Then permit one more repair",
             vec![Node("repair"), Start],
         ),
         Cause::StateDamaged => (
             "If dmesg shows errors of the disk, move the data to another one first. A recent backup of any member will \
              do for the repair",
-            vec![Stop, WithBackups("repair --from"), Start],
+            vec![stop_after(&WithBackups("repair --check --from")), WithBackups("repair --from"), Start],
         ),
         Cause::Repairing => (
             "While the node runs, it repairs its state without a command. If it cannot, doctor soon says so",
@@ -191,7 +210,7 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
             "Install this member's own key files, which cairn member show lists, or correct raft_id. If the files are \
              those of a rotation, keep the node running until that is certified. If they are right, and no member \
              answers, see docs/emergencies.md, Recover a member",
-            vec![CheckAndStop, Start],
+            vec![CHECK_AND_STOP, Start],
         ),
         Cause::WrongRaftId => (
             "Remove raft_id from the settings, and let data name an empty folder",
@@ -202,7 +221,7 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
             "Make the address available, or correct the setting",
             vec![Node("check --strict"), Start],
         ),
-        Cause::UpgradeNeeded => ("Install the newer release (docs/upgrades.md)", vec![Stop, Start]),
+        Cause::UpgradeNeeded => ("Install the newer release (docs/upgrades.md)", vec![stop_after(&Node("check")), Start]),
         Cause::RecoveryRefused => match Return::of(config) {
             Return::Recover => ("Do what the message says; this node cannot take part before", vec![Stop]),
             other => return other.plan(),
@@ -216,7 +235,7 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
              release corrects it",
             vec![Shell(deployment.save_log()), Stop, Start],
         ),
-        Cause::Failed => ("Remove the cause that the message or an earlier error in the log names", vec![Stop, Start]),
+        Cause::Failed => ("Remove the cause that the message or an earlier error in the log names", vec![stop_after(&Node("check")), Start]),
         Cause::Hangs => (
             "A node that is starting answers later, and its log says what it waits for. Otherwise read dmesg, and \
              restart it",
@@ -274,42 +293,39 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
 fn commands(steps: Vec<Step>, deployment: &Deployment) -> Vec<String> {
     let is_packaged = deployment.supervisor == Supervisor::Systemd;
     let (mut lines, mut is_running) = (Vec::new(), deployment.is_running);
-    let mut place = Some(if is_packaged {
-        format!("set -a; . {BACKUP_SETTINGS}; set +a")
-    } else {
-        "# set BACKUP_TO to the folder or the bucket of the backups".to_owned()
-    });
-    for step in steps {
-        match step {
-            Stop => {
-                lines.extend(deployment.stop());
-                is_running = false;
-            }
-            CheckAndStop => {
-                let check = deployment.node("check");
-                lines.push(match deployment.stop() {
-                    None => check,
-                    Some(comment) if comment.starts_with('#') => {
-                        format!("{check} {comment}, if this passes")
-                    }
-                    Some(stop) => format!("{check} && {stop}"),
-                });
-                is_running = false;
-            }
-            Start => lines.extend((!is_running).then(|| deployment.start())),
-            Node(arguments) => lines.push(deployment.node(arguments)),
-            Unit(unit, _) if is_packaged => lines.push(format!("systemctl start {unit}")),
-            WithBackups(arguments) | Unit(_, arguments) => {
-                // First, so that no node is stopped for a command that cannot follow.
-                if let Some(place) = place.take() {
-                    lines.insert(0, place);
-                }
-                lines.push(deployment.node(&format!("{arguments} {PLACE}")));
-            }
-            Shell(line) => lines.push(line),
+    let mut needs_place = false;
+    let mut line_of = |step: &Step| match step {
+        Node(arguments) => Some(deployment.node(arguments)),
+        Unit(unit, _) if is_packaged => Some(format!("systemctl start {unit}")),
+        WithBackups(arguments) | Unit(_, arguments) => {
+            needs_place = true;
+            Some(deployment.node(&format!("{arguments} {PLACE}")))
         }
+        Shell(line) => Some(line.clone()),
+        Start => Some(deployment.start()),
+        Stop | StopAfter(_) => deployment.stop(),
+    };
+    for step in steps {
+        let line = line_of(&step);
+        lines.extend(match step {
+            Start if is_running => None,
+            StopAfter(check) => line_of(check).map(|check| match line {
+                None => check,
+                Some(comment) if comment.starts_with('#') => {
+                    format!("{check} {comment}, if this passes")
+                }
+                Some(stop) => format!("{check} && {stop}"),
+            }),
+            _ => line,
+        });
+        is_running &= !matches!(step, Stop | StopAfter(_));
     }
-    lines
+    // First, so that no node is stopped for a command that cannot follow.
+    let place = needs_place.then(|| match is_packaged {
+        true => format!("set -a; . {BACKUP_SETTINGS}; set +a"),
+        false => "# set BACKUP_TO to the folder or the bucket of the backups".to_owned(),
+    });
+    place.into_iter().chain(lines).collect()
 }
 
 fn on_office_computer(command: &str) -> Step {
@@ -434,7 +450,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_stopped_for_its_keys_only_if_it_can_start_with_the_installed_ones() {
+    fn a_node_that_may_still_sign_is_stopped_only_after_a_check_of_the_next_step() {
         let running = Deployment {
             supervisor: Supervisor::Systemd,
             flags: String::new(),
@@ -443,10 +459,24 @@ mod tests {
             is_running: true,
             pid: None,
         };
-        for cause in [Cause::WrongKeys, Cause::KeyFile, Cause::KeyAccess] {
+        // For these, a node has stopped taking part, has to stop, or starts again whatever it has found.
+        let exempt = [
+            Cause::DiskNotMounted,
+            Cause::Removed,
+            Cause::DataLost,
+            Cause::StateMissing,
+            Cause::CopyDamaged,
+            Cause::WrongRaftId,
+            Cause::RecoveryRefused,
+            Cause::StorageFailed,
+            Cause::Panic,
+            Cause::Hangs,
+        ];
+        for &cause in Cause::all().iter().filter(|it| !exempt.contains(it)) {
             let commands = Remedy::of(cause, &running, None).commands;
-            let is_guarded = |line: &String| !line.contains("stop") || line.contains("check && ");
-            assert!(commands.iter().all(is_guarded), "{commands:?}");
+            let is_guarded =
+                |line: &String| !line.contains("stop") || line.contains(" && systemctl stop");
+            assert!(commands.iter().all(is_guarded), "{cause:?}: {commands:?}");
         }
     }
 
@@ -464,24 +494,25 @@ mod tests {
             Remedy::of(Cause::StateDamaged, &deployment, None).commands
         };
         let command = "cairn-node repair --from \"${BACKUP_TO:?}\" --config /a.toml";
+        let check = command.replace("repair", "repair --check");
         assert_eq!(
             repair(Supervisor::Systemd, Some(7)),
             [
                 "set -a; . /etc/cairn/backup.env; set +a",
-                "systemctl stop cairn-node",
+                &format!("runuser -u cairn-node -- {check} && systemctl stop cairn-node"),
                 &format!("runuser -u cairn-node -- {command}"),
                 "systemctl start cairn-node",
             ]
         );
         let run = "cairn-node run --config /a.toml";
-        let stop = "kill 7 && flock '/the data/lock' true";
+        let stop = &format!("{check} && kill 7 && flock '/the data/lock' true");
         assert_eq!(
             repair(Supervisor::Operator, Some(7))[1..],
             [stop, command, run]
         );
         assert_eq!(repair(Supervisor::Operator, None)[1..], [command, run]);
         let mut in_container = repair(Supervisor::Container, Some(1));
-        in_container.retain(|line| !line.starts_with('#'));
+        in_container.retain(|line| !line.contains('#'));
         assert_eq!(in_container, [command]);
     }
 }

@@ -5,12 +5,17 @@ use cairn_proto::v1::{Fault, GetReplicaStatusResponse};
 use super::{faults, machine};
 use crate::cause::Cause;
 use crate::config::Config;
+use crate::disk;
 use crate::disk::scrubber::Scrubber;
-use crate::disk::{self, full_disk};
 
 /// All that is wrong with the replica that has this status, and with its machine.
-pub fn all(config: &Config, scrubber: &Scrubber, status: &GetReplicaStatusResponse) -> Vec<Fault> {
-    let mut faults = of_replica(status);
+pub fn all(
+    config: &Config,
+    scrubber: &Scrubber,
+    status: &GetReplicaStatusResponse,
+    is_disk_full: bool,
+) -> Vec<Fault> {
+    let mut faults = of_replica(status, is_disk_full);
     faults.extend(disk::free(&config.data).ok().and_then(faults::low_space));
     faults.extend(machine::data_faults(config, scrubber));
     faults.extend(machine::certificate_faults(config));
@@ -19,12 +24,12 @@ pub fn all(config: &Config, scrubber: &Scrubber, status: &GetReplicaStatusRespon
 
 /// What is wrong with a replica and its sources. A source that is down is not a fault while another
 /// one serves.
-pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
+pub fn of_replica(status: &GetReplicaStatusResponse, is_disk_full: bool) -> Vec<Fault> {
     let mut faults = Vec::new();
     let mut add = |cause: Cause, zh: String, en: String| faults.push(cause.fault(zh, en));
     let (stopped, not_ready) = (&status.stopped, &status.not_ready);
     if !stopped.is_empty() {
-        let cause = if full_disk::is_cause(stopped) {
+        let cause = if is_disk_full {
             Cause::DiskFull
         } else {
             Cause::ReplicaStopped

@@ -89,9 +89,9 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
             to_ask_again = usize::from(!needs_copy);
         }
         let trouble = match end {
-            End::Step(StepError::Fatal(reason)) => {
+            End::Step(StepError::Fatal(cause, reason)) => {
                 replica.progress().sources[index].in_use = false;
-                return replica.stop(reason);
+                return replica.stop(cause, reason);
             }
             End::Step(error) => error.to_string(),
             End::Source(trouble) => trouble,

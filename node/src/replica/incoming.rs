@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use cairn_consensus::StopCause;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::{self, TreeId};
@@ -39,28 +40,34 @@ pub enum StepError {
     #[error("the whole map has to be copied, because {0}")]
     NeedsCopy(String),
     /// The replica cannot follow any more.
-    #[error("{0}")]
-    Fatal(String),
+    #[error("{1}")]
+    Fatal(StopCause, String),
+}
+
+impl StepError {
+    fn of_storage(error: &(dyn std::error::Error + 'static)) -> StepError {
+        StepError::Fatal(StopCause::of(error, StopCause::Storage), error.to_string())
+    }
 }
 
 impl From<StateError> for StepError {
     fn from(error: StateError) -> Self {
         match error {
             StateError::Corrupt { .. } => StepError::NeedsCopy(error.to_string()),
-            StateError::Io(_) => StepError::Fatal(error.to_string()),
+            StateError::Io(_) => StepError::of_storage(&error),
         }
     }
 }
 
 impl From<StoreError> for StepError {
     fn from(error: StoreError) -> Self {
-        StepError::Fatal(error.to_string())
+        StepError::of_storage(&error)
     }
 }
 
 impl From<DiskError> for StepError {
     fn from(error: DiskError) -> Self {
-        StepError::Fatal(error.to_string())
+        StepError::of_storage(&error)
     }
 }
 

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use cairn_consensus::StopCause;
 use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::log::{self, TreeId};
@@ -76,7 +77,7 @@ impl Mirror {
             incoming: None,
         };
         if let Some(reason) = conflict::recorded(data) {
-            mirror.replica.stop(reason);
+            mirror.replica.stop(StopCause::Diverged, reason);
         } else if let Some(stored) = mirror.store.applied()?.filter(|bytes| !bytes.is_empty()) {
             let checkpoint = v1::Checkpoint::decode(stored)?;
             mirror.serve(mirror.replica.epochs().certify(&checkpoint)?)?;
@@ -390,13 +391,10 @@ impl Mirror {
     ) -> StepError {
         self.replica.serve(None);
         let (chain, epochs) = (&self.replica.chain, self.replica.epochs());
-        StepError::Fatal(conflict::record(
-            &self.data,
-            chain,
-            &epochs,
-            [own, other],
-            proof,
-        ))
+        StepError::Fatal(
+            StopCause::Diverged,
+            conflict::record(&self.data, chain, &epochs, [own, other], proof),
+        )
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use cairn_consensus::{Clock as _, MapChanges, SystemClock};
+use cairn_consensus::{Clock as _, MapChanges, StopCause, StopSignal, SystemClock};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::epochs::Epochs;
@@ -24,7 +24,7 @@ pub struct Replica {
     view: Mutex<Option<Arc<View>>>,
     certified: watch::Sender<Option<Arc<CertifiedCheckpoint>>>,
     epochs: watch::Sender<Arc<Epochs>>,
-    stopped: watch::Sender<Option<String>>,
+    stopped: StopSignal,
     progress: Mutex<Progress>,
 }
 
@@ -50,7 +50,7 @@ impl Replica {
             changes: MapChanges::default(),
             view: Mutex::default(),
             certified: watch::Sender::default(),
-            stopped: watch::Sender::default(),
+            stopped: StopSignal::default(),
             progress: Mutex::new(Progress {
                 sources: sources.collect(),
                 ..Progress::default()
@@ -79,9 +79,14 @@ impl Replica {
         self.stopped.subscribe()
     }
 
+    /// The kind of that reason.
+    pub fn stop_cause(&self) -> Option<StopCause> {
+        self.stopped.cause()
+    }
+
     /// Why clients should be sent to other nodes.
     pub fn not_ready_reason(&self) -> Option<String> {
-        if self.stopped.borrow().is_some() {
+        if self.stop_cause().is_some() {
             return Some("this replica has stopped following the ledger".to_owned());
         }
         let Some(view) = self.view() else {
@@ -116,7 +121,7 @@ impl Replica {
             copied_percent: progress.copying.map_or(0, |(_, percent)| percent),
             copies: progress.copies,
             not_ready,
-            stopped: self.stopped.borrow().clone().unwrap_or_default(),
+            stopped: self.stopped.reason().unwrap_or_default(),
             sources: progress.sources.clone(),
             faults: Vec::new(),
         }
@@ -140,8 +145,8 @@ impl Replica {
         self.certified.send_replace(certified);
     }
 
-    pub(super) fn stop(&self, reason: String) {
-        self.stopped.send_replace(Some(reason));
+    pub(super) fn stop(&self, cause: StopCause, reason: String) {
+        self.stopped.stop(cause, reason);
     }
 }
 

@@ -16,9 +16,6 @@ use crate::disk::data_folder;
 
 /// The interval at which a node whose keys are replaced looks for the next ones.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The time for handing over leadership and closing the databases. The members no longer talk to this node, so
-/// calls that wait for them would take all the time that they are given, while the ledger may wait for this node.
-const STOP_TIME: Duration = Duration::from_secs(2);
 
 /// Returns when the node should stop and start again. If it has not done so in time, it is restarted as it is.
 pub(super) async fn due(backend: &Backend, config: &Config) {
@@ -41,12 +38,7 @@ pub(super) async fn due(backend: &Backend, config: &Config) {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     tracing::info!("enough members have the change's certificate; switching to the next keys");
-    std::thread::spawn(|| {
-        std::thread::sleep(STOP_TIME);
-        // The databases are crash-safe.
-        let Err(error) = restart::now();
-        tracing::error!("{error:#}");
-    });
+    restart::soon();
 }
 
 /// Records the switch once it is safe. False: the keys that the members list are not installed.

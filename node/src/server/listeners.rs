@@ -30,7 +30,7 @@ use crate::disk::scrubber::Scrubber;
 use crate::disk::{CLOSE_TIMEOUT, backup_lock};
 use crate::monitoring::memory;
 use crate::monitoring::metrics::{self, Metrics};
-use crate::self_repair::SelfRepair;
+use crate::self_repair;
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Publisher;
 
@@ -58,7 +58,7 @@ pub(super) struct Serving {
     pub metrics: Arc<Metrics>,
     /// Receives the first error of a listener.
     pub errors: mpsc::Receiver<anyhow::Error>,
-    pub repair: SelfRepair,
+    pub repair: Arc<cairn_consensus::SelfRepair>,
     stop: CancellationToken,
     threads: Vec<JoinHandle<()>>,
     pools: [Runtime; 2],
@@ -132,10 +132,11 @@ impl Listeners {
         };
         let (writes, exports) = (pools::thread("writes")?, pools::thread("exports")?);
         let (stop, metrics) = (CancellationToken::new(), Arc::<Metrics>::default());
-        let repair = SelfRepair::default();
+        let scrubber = Scrubber::default();
+        let repair = self_repair::new(config, scrubber.clone());
         let services = Arc::new(ApiServer {
             config: Arc::new(config.clone()),
-            scrubber: Scrubber::default(),
+            scrubber,
             repair: repair.clone(),
             backend,
             member,
@@ -186,15 +187,6 @@ impl Listeners {
                 tokio::spawn(backup_lock::keep_removing_leftovers(config.data.clone()));
                 tokio::spawn(member.inbox.clone().run());
                 tokio::spawn(member.index.clone().follow(services.backend.clone()));
-            }
-            if let Some(core) = services.backend.core() {
-                let (scrubber, config) = (services.scrubber.clone(), services.config.clone());
-                tokio::spawn(
-                    services
-                        .repair
-                        .clone()
-                        .follow(core.clone(), scrubber, config),
-                );
             }
             if let Some(publisher) = publisher {
                 tokio::spawn(publisher.run());

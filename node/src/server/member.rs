@@ -11,7 +11,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::members;
 use cairn_storage::{
-    DatabaseVersions, Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
+    DatabaseVersions, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
 };
 use ed25519_dalek::SigningKey;
 use tokio::runtime::{Builder, Runtime};
@@ -21,9 +21,10 @@ use super::panics;
 use crate::config::Config;
 use crate::config::setup::Setup;
 use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
-use crate::disk::integrity;
+use crate::disk::{damage, integrity};
 use crate::monitoring::watchdog;
 use crate::peers::{Peers, PeersConfig};
+use crate::self_repair;
 
 /// A runtime that runs on the calling thread only.
 pub fn runtime() -> io::Result<Runtime> {
@@ -31,18 +32,20 @@ pub fn runtime() -> io::Result<Runtime> {
 }
 
 /// The two databases.
-pub(super) struct Disks {
-    pub(super) raft: Arc<dyn Disk>,
-    pub(super) ledger: Arc<dyn DatabaseVersions>,
+#[derive(Clone)]
+struct Disks {
+    raft: Arc<RocksDisk>,
+    ledger: Arc<dyn DatabaseVersions>,
 }
 
 impl Disks {
     /// Opens both, with `bytes` for their caches and memtables.
-    pub(super) fn open(folder: &DataFolder, bytes: usize) -> anyhow::Result<Disks> {
+    fn open(folder: &DataFolder, bytes: usize) -> anyhow::Result<Disks> {
         let memory = Memory::within(bytes);
         let raft = open_raft_log(folder.path(), &memory)?;
         let path = folder.path().join("ledger");
         let ledger = RocksDatabaseVersions::open(&path, &memory)
+            .inspect_err(|error| damage::record_table(folder.path(), error))
             .with_context(|| format!("cannot open {}", path.display()))?;
         Ok(Disks {
             raft,
@@ -51,7 +54,7 @@ impl Disks {
     }
 }
 
-pub(super) fn open_raft_log(data: &Path, memory: &Memory) -> anyhow::Result<Arc<dyn Disk>> {
+pub(super) fn open_raft_log(data: &Path, memory: &Memory) -> anyhow::Result<Arc<RocksDisk>> {
     let path = data.join("raft");
     let raft = RocksDisk::open(&path, Purpose::RaftLog, memory)
         .with_context(|| format!("cannot open {}", path.display()))?;
@@ -59,19 +62,24 @@ pub(super) fn open_raft_log(data: &Path, memory: &Memory) -> anyhow::Result<Arc<
 }
 
 /// What a member starts from.
-pub(super) struct Member {
-    pub(super) peers: PeersConfig,
-    pub(super) raft_id: u64,
+struct Member {
+    peers: PeersConfig,
+    raft_id: u64,
     /// The certified members that were known before the start.
-    pub(super) epochs: Epochs,
-    pub(super) chain: Arc<Chain>,
-    pub(super) cosign_key: SigningKey,
-    pub(super) disks: Disks,
-    pub(super) map_cache_bytes: usize,
-    pub(super) snapshots: SnapshotRules,
-    pub(super) timing: Timing,
-    pub(super) data: PathBuf,
+    epochs: Epochs,
+    chain: Arc<Chain>,
+    cosign_key: SigningKey,
+    disks: Disks,
+    map_cache_bytes: usize,
+    snapshots: SnapshotRules,
+    timing: Timing,
+    data: PathBuf,
 }
+
+/// The start has failed for a reason that the next one will not meet.
+#[derive(Debug, thiserror::Error)]
+#[error("a compaction has read damage in the state: restarting without compactions")]
+pub(super) struct CompactionFailed;
 
 /// The thread of Raft and peers.
 pub(super) struct RaftThread {
@@ -83,8 +91,30 @@ pub(super) struct RaftThread {
 }
 
 impl RaftThread {
-    pub(super) fn start(member: Member) -> anyhow::Result<RaftThread> {
-        let runtime = runtime()?;
+    /// Opens the databases, and starts the member on them.
+    pub(super) fn start(
+        folder: &DataFolder,
+        setup: Setup,
+        config: &Config,
+    ) -> anyhow::Result<RaftThread> {
+        ensure!(
+            setup.settings.raft_id != NO_NUMBER,
+            "this node has not found its number: start it again"
+        );
+        setup.record(folder)?;
+        self_repair::put_back_tables(config)?;
+        damage::take_over_from_fsck(folder.path());
+        let disks = Disks::open(folder, config.memory.databases())?;
+        let started = Member::new(disks.clone(), setup, config).and_then(Self::spawn);
+        // This also records a damaged table, which a backup may have.
+        started.map_err(|error| match disks.ledger.contain_damage(&[]) {
+            Ok(true) => error.context(CompactionFailed),
+            _ => error,
+        })
+    }
+
+    fn spawn(member: Member) -> anyhow::Result<RaftThread> {
+        let (runtime, raft_disk) = (runtime()?, member.disks.raft.clone());
         let (started, starting) = std::sync::mpsc::sync_channel(1);
         let (stop, stopped) = oneshot::channel();
         let (ends, ended) = oneshot::channel();
@@ -101,6 +131,8 @@ impl RaftThread {
                         // and cause errors.
                         peers.shutdown().await;
                         core.shutdown().await;
+                        // If this fails, the write-ahead log still has everything.
+                        let _ = raft_disk.flush();
                     }
                     Err(error) => {
                         let _ = started.send(Err(error));
@@ -122,20 +154,13 @@ impl RaftThread {
 }
 
 impl Member {
-    /// Opens the databases, and checks them and the keys.
-    pub(super) fn open(
-        folder: &DataFolder,
-        setup: Setup,
-        config: &Config,
-    ) -> anyhow::Result<Member> {
-        ensure!(
-            setup.settings.raft_id != NO_NUMBER,
-            "this node has not found its number: start it again"
-        );
-        setup.record(folder)?;
-        let disks = Disks::open(folder, config.memory.databases())?;
+    /// Checks the databases and the keys.
+    fn new(disks: Disks, setup: Setup, config: &Config) -> anyhow::Result<Member> {
         let state = StateStore::open(disks.ledger.current()?, &setup.chain.id)?;
-        integrity::check(&state)?;
+        // Known damage is repaired anyway, and must keep the node from signing only if a block needs it.
+        if state.disk().damage().is_none() {
+            integrity::check(&state)?;
+        }
         // The members of a change that waits for its certificate have keys, too.
         if let Some(newest) = members::newest(&state)? {
             setup.check_owner(&newest)?;

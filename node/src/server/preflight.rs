@@ -1,5 +1,5 @@
 //! The checks of the start, which `check` and `doctor` run, too. They change nothing and open no database,
-//! except that of Raft if a member has lost its state.
+//! unless a member has lost its state, or the folder names another owner.
 
 use std::io::{self, ErrorKind};
 use std::net::{SocketAddr, ToSocketAddrs as _};
@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, anyhow, ensure};
 use cairn_ledger::hash::Hash;
-use cairn_storage::{LogStore, Memory, Purpose, RocksDisk};
+use cairn_storage::rocks::StoppedState;
+use cairn_storage::{DamagedLog, LogStore, Memory, Purpose, RocksDisk, Slot, StateStore};
 use rustix::fs::{Access, access};
 use rustix::io::Errno;
 use rustix::process::{Resource, getrlimit};
@@ -93,7 +94,7 @@ pub fn checks(config: &Config, depth: Depth) -> Vec<Check> {
     let folder = folder(config, chain_id.as_ref(), depth);
     let required = [
         (DATA_FOLDER, folder, Cause::FolderUnusable),
-        ("ledger", ledger, Cause::WrongKeys),
+        ("ledger", ledger, Cause::Failed),
         ("settings", files(config), Cause::Settings),
         ("ports", sockets(config), Cause::PortUnusable),
     ];
@@ -185,6 +186,15 @@ fn folder(config: &Config, chain_id: Option<&Hash>, depth: Depth) -> anyhow::Res
             Cause::ForeignFiles.error(error)
         } else if owners::check(data).is_err_and(|it| it.kind() == ErrorKind::PermissionDenied) {
             Cause::WrongUser.error(error)
+        } else if let (DataError::Foreign { .. }, Some((chain_id, raft_id))) =
+            (&error, chain_id.zip(raft_id))
+            && are_databases_of(data, chain_id, raft_id).unwrap_or(false)
+        {
+            let file = data.join("identity");
+            Cause::FileDamaged.error(format!(
+                "{} is damaged: the databases belong to this node",
+                file.display()
+            ))
         } else {
             error.into()
         }
@@ -209,6 +219,15 @@ fn folder(config: &Config, chain_id: Option<&Hash>, depth: Depth) -> anyhow::Res
         }
         None => format!("{}, owned by nobody yet", data.display()),
     })
+}
+
+/// Whether the Raft log is this member's, and the state this ledger's. Changes no file.
+fn are_databases_of(data: &Path, chain_id: &Hash, raft_id: u64) -> anyhow::Result<bool> {
+    let raft = RocksDisk::inspect(&data.join("raft"), Purpose::RaftLog, &Memory::new())?;
+    let state = StoppedState::new(&data.join("ledger"), &Memory::new()).open(None)?;
+    StateStore::open(state, chain_id)?;
+    let owner = DamagedLog::open(&raft)?.slot(Slot::Identity);
+    Ok(owner.is_some_and(|owner| owner[..] == raft_id.to_be_bytes()))
 }
 
 /// Fails if a member that has run lacks its Raft log.

@@ -1,7 +1,7 @@
 //! The running node: its threads, and how it stops.
 //!
 //! Raft with the peers (on a replica, its follower), and each listener, have a thread with its own runtime, so
-//! that none delays another. The main thread waits for a signal. On SIGTERM or SIGINT, the node hands over
+//! that none delays another. The main thread repairs damage, and waits for a signal. On SIGTERM or SIGINT, the node hands over
 //! leadership, stops accepting calls, lets running ones end, leaves Raft and closes its databases, in this
 //! order. A second signal ends it at once. SIGHUP, which a closing terminal sends, is ignored. A node that
 //! stopped because its disk was full restarts itself once there is space (`restart`).
@@ -29,7 +29,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
-use cairn_consensus::Core;
+use cairn_consensus::{Core, StopCause};
 use cairn_ledger::chain::Chain;
 use cairn_storage::wait_until_closed;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
@@ -38,7 +38,7 @@ use tokio::sync::{oneshot, watch};
 
 use super::listeners::{Listeners, Serving, join};
 pub use super::member::runtime;
-use super::member::{Member, RaftThread};
+use super::member::{CompactionFailed, RaftThread};
 use super::preflight::{self, Late};
 use super::replica::FollowerThread;
 use super::reporter::Reporter;
@@ -66,7 +66,7 @@ const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 enum Exit {
     /// A signal.
     Signal,
-    /// It can take part again after a start: its disk has space, its state is repaired, or its next keys are due.
+    /// It can take part again after a start: its disk has space, its damage needs that, or its next keys are due.
     Restart,
 }
 
@@ -89,13 +89,17 @@ pub fn run(config: Config) -> anyhow::Result<()> {
         Ok(Exit::Restart) => match restart::now()? {},
         Err(error) => error,
     };
+    if error.is::<CompactionFailed>() {
+        tracing::warn!("{error:#}");
+        match restart::now()? {}
+    }
     if error.is::<Late>() {
         return restart::after(&error, restart::arrival(&config, &error));
     }
     let cause_of = |error: &_| failure::of_error(error, &config).unwrap_or(Cause::Failed);
     if cause_of(&error) == Cause::StateDamaged {
         error = match self_repair::refusal(&config) {
-            Some(refusal) => error.context(self_repair::not_repaired(&refusal)),
+            Some(refusal) => error.context(self_repair::not_repaired(refusal)),
             None => match unstarted::repair(&config, &error) {
                 Ok(()) => return Ok(()),
                 Err(error) => error,
@@ -161,7 +165,7 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
         chain.id,
         setup.cosign_key.clone(),
     );
-    let raft = RaftThread::start(Member::open(folder, setup, config)?)?;
+    let raft = RaftThread::start(folder, setup, config)?;
     let peers_at = raft.peers.listening();
     let (witnesses, named) = watch::channel(config.witnesses.clone());
     let publisher = Publisher::new(raft.core.clone(), chain.clone(), named, &config.data);
@@ -220,7 +224,7 @@ pub fn run_without_clients<T>(
     watch: impl FnOnce(&Core, &Peers) -> T,
 ) -> anyhow::Result<T> {
     panics::log();
-    let raft = RaftThread::start(Member::open(folder, setup, config)?)?;
+    let raft = RaftThread::start(folder, setup, config)?;
     let result = watch(&raft.core, &raft.peers);
     let _ = raft.stop.send(());
     join("Raft", raft.thread)?;
@@ -317,17 +321,27 @@ async fn wait_for_exit(
         }
     });
     let freed = async {
-        let is_full = |reason: &Option<String>| reason.as_deref().is_some_and(full_disk::is_cause);
-        if backend.stopped().wait_for(is_full).await.is_err() {
+        let has_stopped = backend.stopped().wait_for(Option::is_some).await.is_ok();
+        if !has_stopped || backend.stop_cause() != Some(StopCause::DiskFull) {
             std::future::pending::<()>().await;
         }
         full_disk::wait_for_space(&config.data).await;
+    };
+    let repaired = async {
+        let Some(core) = backend.core() else {
+            return std::future::pending().await;
+        };
+        tokio::select! {
+            () = repair.follow(core) => {}
+            () = self_repair::tables_staged(&config.data) => {}
+        }
+        restart::soon();
     };
     let exit = tokio::select! {
         _ = term.recv() => Ok(Exit::Signal),
         _ = interrupt.recv() => Ok(Exit::Signal),
         () = freed => Ok(Exit::Restart),
-        () = repair.needs_restart() => Ok(Exit::Restart),
+        () = repaired => Ok(Exit::Restart),
         () = super::key_switch::due(&backend, config) => Ok(Exit::Restart),
         error = errors.recv() => Err(error.unwrap_or_else(|| anyhow!("the gRPC threads ended"))),
         _ = ended => Err(anyhow!("the {thread} thread ended")),

@@ -10,7 +10,6 @@ use tokio::sync::{oneshot, watch};
 
 use super::member::runtime;
 use crate::config::{Config, FollowConfig};
-use crate::disk::full_disk;
 use crate::replica::Replica;
 use crate::replica::follower::follow;
 use crate::replica::mirror::{Mirror, MirrorLimits};
@@ -104,7 +103,7 @@ fn open(replica: Arc<Replica>, config: &Config) -> anyhow::Result<Mirror> {
         .map_err(anyhow::Error::from)
         .and_then(|versions| Mirror::open(replica, Arc::new(versions), &config.data, limits));
     match opened {
-        Err(error) if full_disk::is_cause(&format!("{error:#}")) => Err(error),
+        Err(error) if error.chain().any(cairn_consensus::is_disk_full) => Err(error),
         opened => opened.with_context(|| {
             let path = path.display();
             format!("cannot open {path}; if it is damaged, delete it, and the replica copies the map again")

@@ -21,6 +21,18 @@ use crate::log;
 
 /// The interval at which the checks of the start are repeated.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The time for handing over leadership and closing the databases. Calls that wait for a certificate would take all
+/// the time that they are given, while the ledger may wait for this node.
+const STOP_TIME: Duration = Duration::from_secs(2);
+
+/// Restarts the node as it is, unless it has stopped in order and restarted by then. The databases are crash-safe.
+pub(super) fn soon() {
+    std::thread::spawn(|| {
+        std::thread::sleep(STOP_TIME);
+        let Err(error) = now();
+        tracing::error!("{error:#}");
+    });
+}
 
 /// Restarts a node that did not start for this `reason`, once `passed` returns. Returns if it is told to stop.
 pub(super) fn after(

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_consensus::repair::Unstarted;
-use cairn_consensus::{Inbound, Io, Lane};
+use cairn_consensus::{Inbound, Io, Lane, SelfRepair};
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::{AdminService, AdminServiceServer};
 use cairn_storage::{Memory, RocksDatabaseVersions, wait_until_closed};
@@ -24,9 +24,10 @@ use crate::config::Config;
 use crate::config::setup::Setup;
 use crate::disk::CLOSE_TIMEOUT;
 use crate::disk::data_folder::DataFolder;
+use crate::disk::scrubber::Scrubber;
 use crate::monitoring::{machine, standing};
 use crate::peers::Peers;
-use crate::self_repair::SelfRepair;
+use crate::self_repair;
 
 const NOT_STARTED: &str = "it has not started, because its state is damaged";
 
@@ -42,7 +43,7 @@ pub(super) fn repair(config: &Config, damage: &anyhow::Error) -> anyhow::Result<
     let ledger = RocksDatabaseVersions::open_damaged(&config.data.join("ledger"), &memory)?;
     let admin = Admin {
         config: config.clone(),
-        repair: SelfRepair::default(),
+        repair: self_repair::new(config, Scrubber::default()),
         damage: format!("{damage:#}"),
         identity: v1::GetNodeStatusResponse {
             raft_id,
@@ -77,7 +78,10 @@ pub(super) fn repair(config: &Config, damage: &anyhow::Error) -> anyhow::Result<
             network: peers.clone(),
             io: Io::Threads,
         };
-        repair.before_start(&node, &config.data).await;
+        tokio::select! {
+            () = repair.before_start(&node) => {}
+            () = self_repair::tables_staged(&config.data) => {}
+        }
         peers.shutdown().await;
         Ok(())
     };
@@ -99,7 +103,7 @@ impl Inbound for Refusal {
 /// The operator's service of a node that has not started.
 struct Admin {
     config: Config,
-    repair: SelfRepair,
+    repair: Arc<SelfRepair>,
     damage: String,
     identity: v1::GetNodeStatusResponse,
 }
@@ -111,7 +115,7 @@ impl AdminService for Admin {
         _: Request<v1::GetNodeStatusRequest>,
     ) -> Result<Response<v1::GetNodeStatusResponse>, Status> {
         let mut status = self.identity.clone();
-        status.data_faults = vec![self.repair.fault(&self.config, &self.damage)];
+        status.data_faults = vec![self_repair::fault(&self.repair, &self.damage)];
         status.faults = machine::faults(&self.config, &status);
         Ok(Response::new(status))
     }

@@ -7,7 +7,7 @@ at 1
 is UnitFileState disabled
 is ActiveState inactive
 refused "failed" run systemctl start cairn-node
-run systemd-analyze verify --man=no cairn-node.service cairn-backup.service cairn-backup-retry.timer
+run systemd-analyze verify --man=no cairn-node.service cairn-backup.service cairn-backup.path cairn-backup-retry.timer
 run systemd-analyze security --no-pager --threshold=20 cairn-node > /dev/null
 run ls /usr/share/doc/cairn-node/{CHANGELOG.md,examples/alerts.yml}
 

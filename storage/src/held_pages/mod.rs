@@ -72,6 +72,11 @@ impl<D: Disk> HeldPages<D> {
         &self.disk.disk
     }
 
+    /// Makes this the result of [`Disk::damage`], unless there is one.
+    pub(crate) fn set_damage(&self, error: DiskError) {
+        self.disk.set_damage(error);
+    }
+
     fn pages(&self) -> MutexGuard<'_, Held> {
         self.pages.lock().unwrap_or_else(PoisonError::into_inner)
     }

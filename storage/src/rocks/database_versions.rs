@@ -14,8 +14,10 @@ use crate::database_versions::{
 };
 use crate::disk::{Disk, DiskError};
 use crate::held_pages::HeldPages;
+use crate::rocks::damage::{KnownDamage, Version};
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
 use crate::rocks::incoming::{self, Incoming};
+use crate::rocks::layout::{INCOMING, KEPT, NOTE, STAGED, read_pointer, versions, write_pointer};
 use crate::rocks::open::{OpenDb, TemporaryFolder};
 use crate::rocks::{Memory, Purpose, RocksDisk};
 
@@ -27,15 +29,6 @@ fn not_begun() -> DiskError {
         what: "pending database version",
     }
 }
-
-/// The file that names the version in use.
-const POINTER: &str = "current";
-/// Suffix of a snapshot's note, after the height.
-const NOTE: &str = ".note";
-/// The folder of the snapshots: `<height>/`, and `<height>.note` beside it.
-const KEPT: &str = "kept";
-/// The folder of the files that another node has sent.
-const INCOMING: &str = "incoming";
 
 /// Versions as folders `<n>` with RocksDB databases.
 #[derive(Debug)]
@@ -67,7 +60,7 @@ enum Begun {
 }
 
 impl RocksDatabaseVersions {
-    /// Opens the current version in `folder`, and removes all others.
+    /// Opens the current version in `folder`, and removes all others. If it has known damage, compactions are suspended.
     pub fn open(folder: &Path, memory: &Memory) -> Result<Self, DiskError> {
         make_folder(folder)?;
         let number = match read_pointer(folder)? {
@@ -78,7 +71,11 @@ impl RocksDatabaseVersions {
             }
         };
         // Opening locks the database, so files of a running node are never removed.
-        let current = open_version(folder, number, memory)?;
+        let version = Version::new(folder, number);
+        let damage = version.damage_as_error();
+        let disk = RocksDisk::open_as(&version.path(), Purpose::Ledger, memory, damage.is_some())?;
+        let current = HeldPages::open(disk, memory.page_bytes)?;
+        damage.into_iter().for_each(|it| current.set_damage(it));
         sweep(folder, number)?;
         sweep_kept(&folder.join(KEPT))?;
         Ok(Self::with(
@@ -253,7 +250,29 @@ impl DatabaseVersions for RocksDatabaseVersions {
             open.dropped.push((before, old.below().users()));
         }
         self.memory.shrink_for(&memory);
+        // If it stays, it names another version.
+        let _ = Version::new(&self.folder, number).set_damage(KnownDamage::default());
         Ok(disk)
+    }
+
+    fn contain_damage(&self, found: &[DiskError]) -> Result<bool, DiskError> {
+        // Locked, so that no finding is recorded for a version that has replaced the damaged one.
+        let open = self.opened();
+        let (number, disk) = open.current.clone()?;
+        let version = Version::new(&self.folder, number);
+        let is_its_own = |error: &&DiskError| matches!(error, DiskError::Corrupt { place, .. } if Path::new(place).starts_with(version.path()));
+        let found = found.iter().filter(is_its_own).cloned();
+        let all = Vec::from_iter(disk.damage().into_iter().chain(found));
+        let Some(first) = all.first() else {
+            return Ok(false);
+        };
+        disk.set_damage(first.clone());
+        let suspended = disk.below().suspend_compactions();
+        all.iter().try_for_each(|it| version.record_damage(it))?;
+        match disk.below().has_failed_compaction() {
+            true => Ok(true),
+            false => suspended.map(|()| false),
+        }
     }
 
     fn abort(&self) {
@@ -261,11 +280,12 @@ impl DatabaseVersions for RocksDatabaseVersions {
     }
 
     fn remove_unused(&self) -> Result<bool, DiskError> {
-        let staged = self.folder.join(BACKUP_FOLDER);
+        let backup = self.folder.join(BACKUP_FOLDER);
         // The first is RocksDB's name for the second while it is written.
         for copy in [
-            staged.with_extension("tmp"),
-            staged,
+            backup.with_extension("tmp"),
+            backup,
+            self.folder.join(STAGED),
             self.folder.with_file_name(RESTORE_FOLDER),
         ] {
             if !remove_leftover(&copy, &self.folder.with_file_name(BACKUP_LOCK))? {
@@ -433,61 +453,6 @@ pub fn remove_leftover(copy: &Path, lock: &Path) -> Result<bool, DiskError> {
 fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<Database, DiskError> {
     let disk = RocksDisk::open(&folder.join(number.to_string()), Purpose::Ledger, memory)?;
     HeldPages::open(disk, memory.page_bytes)
-}
-
-fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
-    let path = folder.join(POINTER);
-    let text = match fs::read_to_string(&path) {
-        Ok(text) => text,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            return without_pointer(folder);
-        }
-        Err(error) => {
-            return Err(io_error(
-                "reading the pointer to the current database version",
-                &path,
-            )(error));
-        }
-    };
-    match text.trim_end().parse() {
-        Ok(number) if folder.join(text.trim_end()).is_dir() || number == 0 => Ok(Some(number)),
-        _ => Err(DiskError::Corrupt {
-            place: path.display().to_string(),
-            detail: format!("it names no database version: {text:?}"),
-        }),
-    }
-}
-
-/// Without a pointer, a folder is new, or the pointer was deleted.
-fn without_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
-    if versions(folder)?.is_empty() {
-        return Ok(None);
-    }
-    Err(DiskError::Corrupt {
-        place: folder.join(POINTER).display().to_string(),
-        detail: "it is missing, and there are database versions".into(),
-    })
-}
-
-fn write_pointer(folder: &Path, number: u64) -> Result<(), DiskError> {
-    write_durably(&folder.join(POINTER), format!("{number}\n").as_bytes())
-}
-
-fn versions(folder: &Path) -> Result<Vec<u64>, DiskError> {
-    let failed = io_error("listing database versions", folder);
-    let mut numbers = Vec::new();
-    let entries = match fs::read_dir(folder) {
-        Ok(entries) => entries,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(numbers),
-        Err(error) => return Err(failed(error)),
-    };
-    for entry in entries {
-        let name = entry.map_err(&failed)?.file_name();
-        if let Some(number) = name.to_str().and_then(|name| name.parse().ok()) {
-            numbers.push(number);
-        }
-    }
-    Ok(numbers)
 }
 
 fn sweep(folder: &Path, current: u64) -> Result<(), DiskError> {

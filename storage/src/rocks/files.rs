@@ -35,22 +35,28 @@ pub(crate) fn disk_error(doing: &'static str, path: &Path, error: &rocksdb::Erro
     if let Some(damage) = unreadable::named_in(&detail) {
         return damage;
     }
-    match error.kind() {
+    let is_missing = detail.contains("No such file");
+    let is_corrupt = match error.kind() {
         // RocksDB calls a table corrupt that it could not open, whatever the reason.
-        _ if detail.contains("IO error") && !detail.contains("No such file") => {
-            DiskError::Io { doing, detail }
-        }
-        rocksdb::ErrorKind::Corruption => DiskError::Corrupt {
-            place: path.display().to_string(),
-            detail,
-        },
+        rocksdb::ErrorKind::Corruption => is_missing || !detail.contains("IO error"),
         // A file that the manifest names is missing.
-        rocksdb::ErrorKind::IOError if detail.contains("No such file") => DiskError::Corrupt {
-            place: path.display().to_string(),
-            detail,
-        },
-        _ => DiskError::Io { doing, detail },
+        rocksdb::ErrorKind::IOError => is_missing,
+        _ => false,
+    };
+    if !is_corrupt {
+        return DiskError::Io { doing, detail };
     }
+    let place = table_in(&detail).map_or_else(|| path.to_path_buf(), |table| path.join(table));
+    let place = place.display().to_string();
+    DiskError::Corrupt { place, detail }
+}
+
+/// The first name of a table in a text.
+pub(super) fn table_in(text: &str) -> Option<&str> {
+    let is_table =
+        |word: &&str| (word.strip_suffix(".sst")).is_some_and(|it| it.parse::<u64>().is_ok());
+    let words = text.split(|it: char| !it.is_ascii_alphanumeric() && it != '.');
+    words.map(|word| word.trim_end_matches('.')).find(is_table)
 }
 
 /// Replaces a small file atomically and durably.

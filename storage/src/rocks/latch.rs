@@ -11,7 +11,7 @@ use crate::disk::DiskError;
 #[derive(Debug, Clone)]
 pub(crate) struct Latch {
     path: PathBuf,
-    first: Arc<OnceLock<String>>,
+    first: Arc<OnceLock<DiskError>>,
 }
 
 impl Latch {
@@ -26,7 +26,7 @@ impl Latch {
     /// Rejects every change from now on.
     pub(crate) fn close(&self, error: &DiskError) {
         tracing::error!(path = %self.path.display(), %error, "a write or sync failed; the database accepts no more writes");
-        let _ = self.first.set(error.to_string());
+        let _ = self.first.set(error.clone());
     }
 
     /// Runs `change` unless an earlier one failed, and closes the latch if it fails.
@@ -36,7 +36,7 @@ impl Latch {
     ) -> Result<T, DiskError> {
         if let Some(first) = self.first.get() {
             return Err(DiskError::Latched {
-                first: first.clone(),
+                first: first.clone().into(),
             });
         }
         change().inspect_err(|error| self.close(error))

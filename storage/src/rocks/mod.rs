@@ -19,7 +19,8 @@
 //! - [`Purpose::Ledger`] can be computed again from the Raft log.
 //!
 //! Modules: `memory` (sizes of caches and memtables), `database_versions` and `incoming`
-//! (replacing a whole database), `tail_marker` and `wal_gaps` (lost
+//! (replacing a whole database), `layout` (the names in its folder), `damage` (what is known of it, and putting
+//! back a table), `suspension` (of compactions), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `compaction` (removing old values from files), `ingest` (very large batches),
 //! `small_tables` (merging them), `priority` (of compactions), `checksums` (of whole files),
@@ -35,11 +36,13 @@
 mod cache_only;
 mod checksums;
 mod compaction;
+mod damage;
 mod database_versions;
 mod files;
 mod incoming;
 mod ingest;
 mod latch;
+mod layout;
 mod manifest;
 mod memory;
 mod open;
@@ -49,6 +52,7 @@ mod reader;
 mod records;
 mod replace;
 mod small_tables;
+mod suspension;
 mod tail_marker;
 mod unreadable;
 mod wal_gaps;
@@ -65,6 +69,7 @@ use rocksdb::{
 
 pub use self::cache_only::{from_memory, needs_disk};
 pub use self::checksums::check_file;
+pub use self::damage::{KnownDamage, TableHash, Version, is_same_file};
 pub use self::database_versions::{RocksDatabaseVersions, remove_leftover};
 use self::files::{disk_error, make_folder};
 use self::latch::Latch;
@@ -74,6 +79,7 @@ pub use self::open::{files_in_use, wait_until_closed};
 pub use self::read_only::StoppedState;
 use self::reader::RocksSnapshot;
 pub use self::replace::replace_raft_log;
+use self::suspension::Suspension;
 use self::tail_marker::TailMarker;
 use crate::disk::{Activity, Batch, Disk, DiskError, DiskRead, Durability, Op};
 
@@ -210,6 +216,7 @@ pub struct RocksDisk {
     /// Its value, if the database is read-only.
     found_marker: Option<Bytes>,
     latch: Latch,
+    suspension: Suspension,
 }
 
 impl std::fmt::Debug for RocksDisk {
@@ -227,6 +234,16 @@ impl RocksDisk {
     /// Opens or creates the database in `path`. The caller must make sure that no other process has
     /// it open: its files are read and repaired before RocksDB locks them.
     pub fn open(path: &Path, purpose: Purpose, memory: &Memory) -> Result<Self, DiskError> {
+        Self::open_as(path, purpose, memory, false)
+    }
+
+    /// The same, with or without compactions.
+    fn open_as(
+        path: &Path,
+        purpose: Purpose,
+        memory: &Memory,
+        is_suspended: bool,
+    ) -> Result<Self, DiskError> {
         priority::lower_for_compactions();
         make_folder(path)?;
         let latch = Latch::new(path.to_path_buf());
@@ -236,8 +253,9 @@ impl RocksDisk {
             Purpose::Ledger => None,
         };
         wal_gaps::mark_gaps(path)?;
-        let options = options(purpose, memory)
-            .map_err(|error| disk_error("setting the options of the database", path, &error))?;
+        let unusable = |error| disk_error("setting the options of the database", path, &error);
+        let mut options = options(purpose, memory).map_err(unusable)?;
+        options.set_disable_auto_compactions(is_suspended);
         let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
         let db = DB::open_cf_descriptors(&options, path, [family]).map_err(|error| {
             if ["While lock file", "lock hold by current process"]
@@ -251,6 +269,9 @@ impl RocksDisk {
             disk_error("opening the database", path, &error)
         })?;
         ingest::clean(path)?;
+        if !is_suspended {
+            suspension::allow_backlog(&db).map_err(unusable)?;
+        }
         Ok(Self {
             db: OpenDb::new(db, Access::ReadWrite),
             options,
@@ -258,7 +279,15 @@ impl RocksDisk {
             marker,
             found_marker: None,
             latch,
+            suspension: Suspension::new(is_suspended),
         })
+    }
+
+    /// Writes what is in memory to a table. The next start then does not need the write-ahead log, whose damage
+    /// nothing would have noticed.
+    pub fn flush(&self) -> Result<(), DiskError> {
+        let failed = |error| disk_error("flushing", &self.path, &error);
+        self.latch.guard(|| self.db.flush().map_err(failed))
     }
 
     /// The folder.

@@ -11,9 +11,11 @@ use std::sync::Arc;
 use bytes::Bytes;
 use rocksdb::{ColumnFamilyDescriptor, DB};
 
+use super::damage::Version;
 use super::files::{disk_error, io_error, make_folder, remove_folder, sync_folder};
 use super::latch::Latch;
 use super::open::{Access, OpenDb, TemporaryFolder};
+use super::suspension::Suspension;
 use super::tail_marker::TailMarker;
 use super::{COLUMN_FAMILY, Memory, Purpose, RocksDatabaseVersions, RocksDisk};
 use super::{ingest, manifest, options, records, wal_gaps};
@@ -65,6 +67,7 @@ impl RocksDisk {
             marker: None,
             found_marker: None,
             latch: Latch::new(path.to_path_buf()),
+            suspension: Suspension::new(true),
         })
     }
 }
@@ -150,15 +153,11 @@ impl StoppedState {
     }
 
     fn current(&self) -> Result<PathBuf, DiskError> {
-        let pointer = self.folder.join("current");
-        let text = manifest::read(&pointer)?.unwrap_or_default();
-        let number = String::from_utf8_lossy(&text).trim_end().parse::<u64>();
-        let version = number.map(|number| self.folder.join(number.to_string()));
+        let version = Version::current(&self.folder).map(|it| it.path());
         version
-            .ok()
             .filter(|it| it.is_dir())
             .ok_or_else(|| DiskError::Corrupt {
-                place: pointer.display().to_string(),
+                place: self.folder.join("current").display().to_string(),
                 detail: "it is missing or names no database version".into(),
             })
     }

@@ -58,7 +58,10 @@ impl Disks {
     }
 
     fn database(&self, disk: SimDisk) -> Result<Arc<Database>, DiskError> {
-        HeldPages::open(disk, self.page_bytes).map(Arc::new)
+        let damage = disk.medium().known_damage.clone();
+        let database = HeldPages::open(disk, self.page_bytes)?;
+        damage.into_iter().for_each(|it| database.set_damage(it));
+        Ok(Arc::new(database))
     }
 
     fn begin(&mut self, disk: SimDisk) -> Result<Arc<dyn Disk>, DiskError> {
@@ -245,6 +248,14 @@ impl DatabaseVersions for SimDatabaseVersions {
         disks.dropped.push(Arc::downgrade(&replaced.medium));
         disks.open = Some(begun.clone());
         Ok(begun)
+    }
+
+    fn contain_damage(&self, found: &[DiskError]) -> Result<bool, DiskError> {
+        let current = self.disks().current()?;
+        found.iter().for_each(|it| current.set_damage(it.clone()));
+        let mut medium = current.below().powered("recording damage")?;
+        medium.known_damage = current.damage();
+        Ok(medium.failed_compaction.is_some())
     }
 
     fn create_snapshot(&self, height: u64) -> Result<(), DiskError> {

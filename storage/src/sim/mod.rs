@@ -51,7 +51,11 @@ struct Medium {
     snapshots: BTreeMap<u64, usize>,
     /// How often the machine was started. Handles of earlier starts fail.
     start: u64,
-    latch: Option<String>,
+    latch: Option<DiskError>,
+    /// What a compaction in the background has read. The next write fails with it.
+    failed_compaction: Option<DiskError>,
+    /// While there is any, no compactions run in the background. It outlasts a crash.
+    known_damage: Option<DiskError>,
     fail_writes: bool,
     fail_syncs: bool,
     full: bool,
@@ -176,6 +180,22 @@ impl SimDisk {
             .collect()
     }
 
+    /// Reads all records like a compaction in the background, unless those are suspended. After one that is damaged,
+    /// writes fail until the next start. Returns whether they do.
+    pub fn compact_in_background(&self) -> bool {
+        let mut medium = self.medium();
+        if medium.known_damage.is_none() {
+            let all = medium.scan(medium.written, &[], &[], Limit::pairs(usize::MAX));
+            medium.failed_compaction = all.err();
+        }
+        medium.failed_compaction.is_some()
+    }
+
+    /// Whether its compactions are suspended.
+    pub fn has_known_damage(&self) -> bool {
+        self.medium().known_damage.is_some()
+    }
+
     fn medium(&self) -> MutexGuard<'_, Medium> {
         self.medium.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -198,7 +218,7 @@ impl SimDisk {
         match &medium.latch {
             None => Ok(medium),
             Some(first) => Err(DiskError::Latched {
-                first: first.clone(),
+                first: first.clone().into(),
             }),
         }
     }
@@ -227,7 +247,7 @@ impl Medium {
 
     /// Rejects all further writes with `error`.
     fn fail(&mut self, error: DiskError) -> DiskError {
-        self.latch = Some(error.to_string());
+        self.latch = Some(error.clone());
         error
     }
 
@@ -422,6 +442,9 @@ impl DiskRead for SimDisk {
 impl Disk for SimDisk {
     fn write(&self, batch: &Batch<'_>, durability: Durability) -> Result<(), DiskError> {
         let mut medium = self.writable("writing")?;
+        if let Some(damage) = medium.failed_compaction.clone() {
+            return Err(medium.fail(damage));
+        }
         if medium.full {
             return Err(medium.fail(DiskError::Full {
                 detail: "injected".into(),

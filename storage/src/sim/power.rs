@@ -54,6 +54,7 @@ impl SimDisk {
         medium.start += 1;
         medium.snapshots.clear();
         medium.latch = None;
+        medium.failed_compaction = None;
         medium.fail_writes = false;
         medium.fail_syncs = false;
         Self {

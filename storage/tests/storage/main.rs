@@ -10,6 +10,7 @@ mod erased;
 mod held_pages;
 mod large_batch;
 mod lost_flush;
+mod put_back;
 mod raft_log;
 mod sizes;
 mod state_store;

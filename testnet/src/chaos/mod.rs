@@ -75,6 +75,7 @@ Examples:
   testnet/chaos --torn 20             power cuts that tear the unsynced end of Raft's log
   testnet/chaos --rolling 5           each node in turn is stopped and started, 5 times
   testnet/chaos --self-repair 1000000 --nodes 3    a follower and the leader repair a damaged table under writes
+  testnet/chaos --self-repair 1000 --nodes 3 --values 2000 --backup    they put it back from their backups
   testnet/chaos --grow 1000000        restarts and an empty node's catch-up, with figures";
 
 /// What a run does instead of killing: one of them.
@@ -147,6 +148,8 @@ pub struct Options {
     /// Record so many entries, and then damage a table of a follower and of the leader instead
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     self_repair: Option<u64>,
+    #[command(flatten)]
+    repairs: self_repair::Options,
     /// With --grow: nodes keep a copy of their state after so many MiB of proposals, not their default
     #[arg(long, value_name = "MIB", requires = "grow")]
     copies: Option<u64>,
@@ -180,8 +183,8 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     // First of all: threads that begin later begin where this one is.
     let ids = institutions::of(options.nodes).into_iter();
     let ids: Vec<u64> = ids.map(|institution| institution.raft_id).collect();
-    let lines = options.cuts.or(options.unfit_leader);
-    let net = lines.map(|_| Net::make(&ids)).transpose()?;
+    let has_cuts = options.cuts.or(options.unfit_leader).is_some() || options.repairs.breaks;
+    let net = has_cuts.then(|| Net::make(&ids)).transpose()?;
     disk::sweep(layout.root())?;
     cluster::clear(&layout)?;
     let mut random = [0; 4];
@@ -305,12 +308,16 @@ async fn run_faults(
         let cuts = torn::run(cluster, layout, &client, (&oracle, &rng), rounds);
         under_load(&client, &oracle, &rng, options.writers, cuts).await?;
     } else if let Some(entries) = options.self_repair {
-        let bounds = (
-            entries,
-            options.writers,
-            Duration::from_secs(options.within),
-        );
-        self_repair::run(cluster, &client, (&oracle, &rng), bounds).await?;
+        let run = self_repair::Run {
+            client: &client,
+            oracle: &oracle,
+            rng: &rng,
+            net: resources.net.as_ref(),
+            options: &options.repairs,
+            writers: options.writers,
+            within: Duration::from_secs(options.within),
+        };
+        run.run(cluster, entries).await?;
     } else if let Some(rounds) = options.rolling {
         let bounds = (rounds, options.writers);
         rolling::run(cluster, &client, (&oracle, &rng), bounds).await?;

@@ -11,6 +11,8 @@ use anyhow::{Context as _, bail};
 use cairn_keys::Purpose;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::entry::{self, Draft};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::kv::Put;
 use cairn_ledger::{canonical, hash};
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
@@ -111,6 +113,28 @@ impl Client {
             not_after_ms: after(LIFETIME),
             body: canonical::encode(&body),
         };
+        self.signed(draft, document)
+    }
+
+    /// A new entry that puts this public value under a new name.
+    pub fn value(&self, rng: &Rng, value: Vec<u8>) -> anyhow::Result<(v1::SignedEntry, Ack)> {
+        let put = Put {
+            name: rng.next().to_string(),
+            value: value.into(),
+            is_public: true,
+            if_version: None,
+        };
+        let mut draft = put.draft(
+            &self.chain.id,
+            self.author.verifying_key().as_bytes(),
+            &self.author,
+            1,
+        )?;
+        draft.not_after_ms = after(LIFETIME);
+        Ok(self.signed(draft, Hash::ZERO))
+    }
+
+    fn signed(&self, draft: Draft, document: Hash) -> (v1::SignedEntry, Ack) {
         let signed = entry::compose(&self.chain.id, draft, &self.author, &[]);
         let ack = Ack {
             id: hash::plain(&signed.envelope),

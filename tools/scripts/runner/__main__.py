@@ -10,7 +10,8 @@
   --full    gives tests and campaigns their full sizes; --campaigns then takes at least twice as long
   --cache   shares the compiled dependencies with other clones on this machine, as CI does
 
-Before you finish a feature, also run the tests with real nodes that --all leaves out: tools/test --stage extended
+Before you finish a feature, also run the long tests that --all leaves out:
+  tools/test --stage extended --stage extended-pages
 
 Example: tools/test --stage clippy --stage unit
 

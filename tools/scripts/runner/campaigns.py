@@ -11,7 +11,7 @@ from pathlib import Path
 
 import rust
 import stages
-from needs import BROWSERS, CACHE, CURL, DENY, GO, MOUNTS, NAMESPACES, SPIN, VENV, Need
+from needs import BROWSERS, CACHE, CURL, DENY, GO, KUBERNETES, MOUNTS, NAMESPACES, SPIN, VENV, Need
 from report import StageResult
 from run import Run, Stage, say
 
@@ -47,6 +47,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
     releases = RELEASES.read_text(encoding="utf-8").split()
     return {
         "extended": lambda run: rust.stage(run, "extended"),
+        "extended-pages": command("web/test desk desk-entries page", *stages.PAGES),
         "long-tests": lambda run: rust.stage(run, "long-tests"),
         "kills": command(f"{chaos} --kills {size(50, 200)} --failovers {size(10, 30)}"),
         "damage": command(f"{chaos} --damage --flips {size(200, 1000)}"),
@@ -58,6 +59,8 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "full-disk": command(f"{chaos} --full-disk", MOUNTS),
         "grow": command(f"{chaos} --grow {size(100_000, 1_000_000)}" + ("" if is_full() else " --copies 4")),
         "self-repair": command(f"{chaos} --self-repair {size(100_000, 1_000_000)} --nodes 3"),
+        "put-back": command(f"{chaos} --self-repair 1000 --nodes 3 --values {size(200, 2000)} --backup"),
+        "broken-repair": command(f"{chaos} --self-repair 1000 --nodes 3 --values {size(200, 2000)} --breaks", NAMESPACES),
         # A ledger needs all of its 125 steps to get through the editions.
         "admin": command(f"{chaos} --admin {size(250, 500)}"),
         "long": command(f"{chaos} --long {size(5, 60)}"),
@@ -77,6 +80,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "browsers": command("web/test --browsers", *stages.PAGES, BROWSERS),
         "windows": command("tools/windows --test", *stages.PAGES),
         "packaging": command("packaging/test", MOUNTS, NAMESPACES),
+        "kubernetes": command("packaging/containers/api-server", KUBERNETES),
         "containers": command("packaging/containers/test --compile", MOUNTS, NAMESPACES, *stages.WASM),
     }
 

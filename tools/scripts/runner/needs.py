@@ -41,7 +41,7 @@ def debian(packages: str, probe: str) -> Need:
 
 
 def conda_forge(what: str, package: str, probe: str) -> Need:
-    folder = CACHE / package.replace("=", "-")
+    folder = CACHE / package.split()[0].replace("=", "-")
     install = f"micromamba create -qy -p {shlex.quote(str(folder))} -c conda-forge {package}"
     what += ", or micromamba to install it"
     return Need(what, probe, f"command -v micromamba >/dev/null && {install}", folder / "bin")
@@ -93,6 +93,11 @@ WASM32 = Need(
 # Debian 12 has no grpcurl, and its Node.js is too old for Playwright.
 GRPCURL = conda_forge("grpcurl (https://github.com/fullstorydev/grpcurl)", "grpcurl", "grpcurl -version")
 NODE_20 = conda_forge("Node.js 20 or later (https://nodejs.org)", "nodejs=20", has_node(20))
+KUBERNETES = conda_forge(
+    "kube-apiserver, kubectl and etcd",
+    "kubernetes-server=1.34 kubernetes-client=1.34 etcd",
+    "command -v kube-apiserver && command -v kubectl && command -v etcd",
+)
 NAMESPACES = Need(
     "root, network namespaces, nftables and iproute2",
     "command -v ip && command -v nsenter && unshare --net nft list ruleset",

@@ -4,6 +4,7 @@
 //! Every node is checked when it is switched off, and at the end of the simulation.
 
 use cairn_consensus::StopCause;
+use cairn_storage::DiskError;
 
 use super::Violation;
 use crate::world::{Node, World, locked};
@@ -29,6 +30,9 @@ impl World {
         node.allowed_stop == Some(cause)
             || match cause {
                 StopCause::Storage | StopCause::Apply => broken || node.disk_error.get().is_some(),
+                StopCause::DiskFull => {
+                    matches!(node.disk_error.get(), Some(DiskError::Full { .. }))
+                }
                 StopCause::Diverged => node.deceived,
                 StopCause::RolledBack
                 | StopCause::ResumedOnCopy

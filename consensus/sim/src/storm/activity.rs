@@ -118,6 +118,8 @@ impl Storm {
             | Mechanism::Repair
             | Mechanism::SelfRepair
             | Mechanism::Backup
+            | Mechanism::HealthCodes
+            | Mechanism::Register
             | Mechanism::Compact => false,
         }
     }

@@ -1,6 +1,7 @@
 //! Damaged and lost disks in a storm, and what `docs/emergencies.md` tells operators to do about them.
 //!
-//! Only one member is affected between two calms, and only if the ledger can recover or replace it.
+//! One member is affected at a time, and only if the ledger can recover or replace it. Where nodes repair themselves, the
+//! state of a second one may be damaged, too.
 
 use std::time::Duration;
 
@@ -59,29 +60,58 @@ impl Storm {
         (self.loss.is_none() && self.is_member(id) && self.survives_loss_of(id)).then_some(id)
     }
 
+    /// The members whose states are damaged.
+    pub(super) fn damaged_states(&self) -> Vec<u64> {
+        match self.loss {
+            Some((id, Loss::DamagedState)) => [id].into_iter().chain(self.also_damaged).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Notes that one of them is intact again.
+    pub(super) fn end_damage(&mut self, id: u64) {
+        let left = self.damaged_states().into_iter().find(|it| *it != id);
+        self.loss = left.map(|id| (id, Loss::DamagedState));
+        self.also_damaged = None;
+    }
+
+    /// A third member has to keep the state that both repairs need, so none may leave, or lose its disk.
+    fn second_victim(&self) -> Option<u64> {
+        let ([first], id) = (self.damaged_states().try_into().ok()?, self.any_node());
+        let has = |mechanism| self.mechanisms.has(mechanism);
+        let keeps_a_third = !has(Mechanism::MemberChange) && !has(Mechanism::LostDisk);
+        (has(Mechanism::SelfRepair) && keeps_a_third && id != first).then_some(id)
+    }
+
     pub(super) fn damage(&mut self) -> Option<()> {
-        let (id, in_log) = (self.victim()?, self.rng.per_mille(500));
-        let loss = if in_log {
-            Loss::DamagedLog
+        let second = self.second_victim();
+        let id = second.or_else(|| self.victim())?;
+        let in_log = second.is_none() && self.rng.per_mille(500);
+        self.world.damage(id, in_log, &self.rng).then_some(())?;
+        if second.is_some() {
+            self.also_damaged = second;
+            self.world.notes.mark(Mark::TwoStatesDamaged);
         } else {
-            Loss::DamagedState
-        };
-        self.world
-            .damage(id, in_log, &self.rng)
-            .then(|| self.loss = Some((id, loss)))?;
+            self.loss = Some((
+                id,
+                if in_log {
+                    Loss::DamagedLog
+                } else {
+                    Loss::DamagedState
+                },
+            ));
+        }
         // Few records are ever read again, but every block and every start reads the tip.
-        if !in_log && self.mechanisms.has(Mechanism::SelfRepair) && self.rng.per_mille(700) {
+        if !in_log && self.mechanisms.has(Mechanism::SelfRepair) && self.rng.per_mille(500) {
             self.world.disks(id).1.disk().damage(&[keyspace::TIP]);
-            if self.rng.per_mille(500) {
-                self.find_damage();
-            }
         }
         Some(())
     }
 
     pub(super) async fn lose_disk(&mut self) -> Option<()> {
         let id = match self.loss {
-            Some((id, Loss::DamagedState | Loss::DamagedLog)) => id,
+            Some((id, Loss::DamagedLog)) => id,
+            Some((id, Loss::DamagedState)) if self.survives_loss_of(id) => id,
             _ => self.victim()?,
         };
         self.world.lose_disk(id).await;
@@ -130,8 +160,15 @@ impl Storm {
         match self.loss {
             None | Some((_, Loss::Over)) => return false,
             Some((_, Loss::DamagedState)) if self.mechanisms.has(Mechanism::SelfRepair) => {
-                if self.repairing().is_none() {
-                    self.find_damage();
+                for id in self.damaged_states() {
+                    self.world.permit_repair(id);
+                    if self
+                        .world
+                        .core(id)
+                        .is_some_and(|it| it.state_damage().is_none())
+                    {
+                        self.world.find_damage(id);
+                    }
                 }
                 // The others may go on meanwhile.
                 return false;

@@ -3,7 +3,7 @@
 //! This is swarm testing: a seed draws only from its own subset of the mechanisms, so that each combination is
 //! frequent in some seeds. Rounds of faults alternate with calms, in which the ledger has to recover.
 //!
-//! - `faults`, `losses`: what goes wrong. `offices`, `operators`: what people do. `repairs`: what nodes do.
+//! - `faults`, `losses`: what goes wrong. `offices`, `operators`: what people do. `repairs`: how damage is found.
 //! - `calm`: the end of a round. `activity`: which mechanisms meet.
 
 mod activity;
@@ -22,7 +22,7 @@ use cairn_consensus::Core;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_storage::SimDisk;
-use tokio::task::{AbortHandle, JoinSet};
+use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use self::losses::Loss;
@@ -51,13 +51,13 @@ struct Storm {
     proposed: Vec<v1::MemberSet>,
     /// Commands that have not ended yet.
     commands: JoinSet<()>,
-    /// The last of them that repairs the damaged state.
-    repair: Option<AbortHandle>,
     /// Nodes that stay down, and until when.
     away: BTreeMap<u64, Instant>,
     /// Nodes that must never start again.
     retired: BTreeSet<u64>,
     loss: Option<(u64, Loss)>,
+    /// A second member whose state is damaged, while that of `loss` is.
+    also_damaged: Option<u64>,
     omitting: Option<u64>,
     /// By node, and by the height that it had cosigned.
     copies: BTreeMap<u64, BTreeMap<Option<u64>, Folders>>,
@@ -130,10 +130,10 @@ impl Storm {
             proposed: vec![members.clone()],
             members,
             commands: JoinSet::new(),
-            repair: None,
             away: BTreeMap::new(),
             retired: BTreeSet::new(),
             loss: None,
+            also_damaged: None,
             omitting: None,
             copies: BTreeMap::new(),
             backup: Arc::default(),
@@ -173,6 +173,9 @@ impl Storm {
             {
                 self.note_done(mechanism);
             }
+            if self.loss.is_some() && self.rng.per_mille(pause_ms / 5) {
+                self.compact_damaged();
+            }
             self.observe();
             self.check_notes()?;
         }
@@ -190,6 +193,8 @@ impl Storm {
             Mechanism::SelfRepair => return self.find_damage(),
             Mechanism::Backup => return self.back_up(),
             Mechanism::Compact => return self.compact(),
+            Mechanism::HealthCodes => return self.issue_codes(),
+            Mechanism::Register => return self.put_value(),
             Mechanism::Damage => return self.damage(),
             Mechanism::FailedSync => {
                 return self

@@ -1,4 +1,4 @@
-//! What offices submit in a storm: erasures, and changes of members, keys and edition. Nobody waits for the outcome.
+//! What offices submit in a storm: health codes, values, erasures, and changes of members, keys and edition. Nobody waits for the outcome.
 
 use std::time::Duration;
 
@@ -14,17 +14,27 @@ use tokio::time::Instant;
 use super::Storm;
 use crate::fixture::{GRANTERS, Ledger};
 use crate::mechanisms::Mechanism;
+use crate::notes::Mark;
 
 const SIZES: std::ops::RangeInclusive<usize> = 3..=6;
 
 impl Storm {
     pub(super) fn submit(&mut self, core: Core, entry: Admitted) {
         let (trace, wait_for) = (self.world.trace.clone(), v1::WaitFor::Committed);
+        let notes = self.world.notes.clone();
         self.commands.spawn(async move {
             let answer = core.submit(vec![entry.clone()], wait_for).await;
             let status = core
                 .wait(&entry.id, wait_for, Instant::now() + Duration::from_secs(3))
                 .await;
+            let is_accepted = status
+                .as_ref()
+                .is_ok_and(|it| it.height > 0 && it.reason == 0);
+            match entry.envelope.kind() {
+                EntryKind::CodeIssue if is_accepted => notes.mark(Mark::CodesIssued),
+                EntryKind::NamedValue if is_accepted => notes.mark(Mark::ValuePut),
+                _ => {}
+            }
             let status = status.map(|it| (it.state(), it.reason(), it.height));
             trace.event(format_args!(
                 "submitted {:?}: {answer:?} {status:?}",
@@ -41,6 +51,28 @@ impl Storm {
 
     fn offices(&self) -> Vec<u64> {
         self.members.members.iter().map(Ledger::office_of).collect()
+    }
+
+    pub(super) fn issue_codes(&mut self) -> Option<()> {
+        let (_, core) = self.any_running()?;
+        let entry = self
+            .world
+            .ledger
+            .codes(self.rng.next(), self.rng.between(1, 40));
+        self.submit(core, entry);
+        Some(())
+    }
+
+    /// Puts the next version of one of a few names, as far as the node knows. Of two that race, one is rejected.
+    pub(super) fn put_value(&mut self) -> Option<()> {
+        let (_, core) = self.any_running()?;
+        let name = format!("licence {}", self.rng.between(1, 3));
+        let entry =
+            self.world
+                .ledger
+                .next_value(&core.applied_state().ok()?, name, self.rng.next())?;
+        self.submit(core, entry);
+        Some(())
     }
 
     pub(super) fn erase(&mut self, how: Mechanism) -> Option<()> {

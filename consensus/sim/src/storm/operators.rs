@@ -65,7 +65,7 @@ impl Storm {
         self.follow_repair().await;
         // A node that damage has stopped keeps running, and repairs itself.
         if self.rng.per_mille(chance) {
-            world.reap_except(self.repairing()).await;
+            world.reap_except(&self.repairing()).await;
         }
         let prepared = self.prepared().unwrap_or_default().members;
         for member in self.members.members.iter().chain(&prepared) {
@@ -153,8 +153,8 @@ impl Storm {
     }
 
     pub(super) fn is_intact(&self, id: u64) -> bool {
-        self.loss
-            .is_none_or(|(lost, loss)| lost != id || loss == Loss::Over)
+        let is_spared = |(lost, loss)| lost != id || loss == Loss::Over;
+        self.loss.is_none_or(is_spared) && self.also_damaged != Some(id)
     }
 
     /// Lets the members that are away return, and keeps another one away, so that a node needs `resume`.
@@ -271,7 +271,9 @@ impl Storm {
         let state = StateStore::new_unchecked(Arc::new(restored.disk()));
         fsck::check_consistent(&raft, &state).ok()?;
         self.world.put_state(id, restored);
-        self.loss.take_if(|(_, loss)| *loss == Loss::DamagedState);
+        if self.damaged_states().contains(&id) {
+            self.end_damage(id);
+        }
         Some(())
     }
 }

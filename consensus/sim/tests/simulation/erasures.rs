@@ -1,23 +1,27 @@
-//! The sweep for an erased kind neither delays reads, nor is repeated without need.
+//! An erasure ends, and the sweep for an erased kind neither delays reads, nor is repeated without need.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::SnapshotRules;
+use cairn_consensus::{Core, ErasureStep, SnapshotRules};
 use cairn_ledger::canonical;
 use cairn_proto::v1::{self, EntryKind};
 use cairn_sim::fixture::GRANTERS;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World};
 use cairn_storage::{Batch, Disk as _, Durability, StateStore};
+use tokio::time::sleep;
 
 use crate::repair::{back_up, restored};
 use crate::rollback::{pause, run_with};
 
+const CERTIFIED_WITHIN: Duration = Duration::from_millis(500);
+
 pub const SETUP: Setup = Setup {
     erasures: Some(7),
     snapshots: SnapshotRules {
-        after_erasure: std::time::Duration::from_secs(1_800),
+        after_erasure: Duration::from_secs(1_800),
         ..Setup::THREE.snapshots
     },
     ..Setup::THREE
@@ -26,10 +30,18 @@ pub const SETUP: Setup = Setup {
 /// Records a restricted document and erases its kind. Returns the key and the value of its body.
 pub async fn erase(world: &World) -> (Bytes, Bytes) {
     begin(world).await;
-    let (core, secret) = (world.core(1).unwrap(), world.ledger.evidence(0, 2));
+    let body = record_and_erase(world, &world.core(1).unwrap()).await;
+    pause().await;
+    let mut pairs = world.disks(1).1.disk().dump().into_iter();
+    pairs.find(|(_, value)| *value == body).unwrap()
+}
+
+/// Returns the body.
+async fn record_and_erase(world: &World, core: &Core) -> Bytes {
+    let secret = world.ledger.evidence(0, 2);
     core.submit(vec![secret.clone()], v1::WaitFor::Certified)
         .await;
-    pause().await;
+    sleep(CERTIFIED_WITHIN).await;
     let erasure = v1::BodyErasure {
         legal_basis: "a law".to_owned(),
         kind: EntryKind::Evidence.into(),
@@ -44,12 +56,46 @@ pub async fn erase(world: &World) -> (Bytes, Bytes) {
         1,
     );
     core.submit(vec![erasure], v1::WaitFor::Certified).await;
-    pause().await;
+    sleep(CERTIFIED_WITHIN).await;
     assert_eq!(core.status().erasures.count, 1);
-    let mut pairs = world.disks(1).1.disk().dump().into_iter();
-    pairs
-        .find(|(_, value)| *value == secret.signed.body)
-        .unwrap()
+    secret.signed.body
+}
+
+/// A leader postpones the purge of entries that it is sending, and openraft forgets that when it stops leading.
+#[test]
+fn an_erasure_ends_on_a_leader_that_hands_over_while_its_purge_waits() {
+    let setup = Setup {
+        members: 4,
+        ..SETUP
+    };
+    run_with(3, setup, |world| async move {
+        begin(&world).await;
+        let leader = world.leader().unwrap();
+        let (core, slow) = (world.core(leader).unwrap(), leader % 4 + 1);
+        // Its answers are lost, so the leader goes on sending it the same entries.
+        world.network.cut_one_way(slow, leader);
+        record_and_erase(&world, &core).await;
+        core.purge_erased();
+        let waits = || {
+            core.status()
+                .erasures
+                .running
+                .is_some_and(|(_, step)| step == ErasureStep::Log)
+        };
+        let mut checks = 0;
+        while checks < 50 {
+            sleep(Duration::from_millis(10)).await;
+            assert_eq!(
+                core.status().erasures.count,
+                1,
+                "the purge was not postponed"
+            );
+            checks = if waits() { checks + 1 } else { 0 };
+        }
+        core.transfer_leadership_to(None).await.unwrap();
+        pause().await;
+        assert_eq!(core.status().erasures.count, 0);
+    });
 }
 
 #[test]

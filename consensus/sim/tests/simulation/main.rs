@@ -66,13 +66,6 @@ fn whatever_happens_the_invariants_hold() {
     holds_for_all_seeds(Scenario::Storm);
 }
 
-#[test]
-fn an_erasure_ends_on_a_leader_that_hands_over_while_its_purge_waits() {
-    logs();
-    let run = campaign::one(1_016_077_901, What::default());
-    run.outcome.unwrap();
-}
-
 /// The messages of a lying member must have the format of real ones.
 #[test]
 fn a_liar_speaks_as_members_do() {

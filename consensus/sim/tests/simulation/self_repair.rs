@@ -5,14 +5,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use cairn_consensus::backup::StageError;
 use cairn_consensus::repair::{Obstacle, Repair, Repaired};
-use cairn_consensus::{Inbound as _, Lane, StartError, StopCause};
+use cairn_consensus::{CompactError, ErasureStep, Inbound as _, Lane, StartError, StopCause};
 use cairn_ledger::keyspace::{self, BODY, LOTTERY_INDEX, TIP};
 use cairn_proto::v1;
+use cairn_sim::mechanisms::Mechanism;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World};
 use cairn_storage::{Batch, Disk as _, Durability, EquivocationKey, StateStore};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::erasures::{SETUP, erase};
 use crate::rollback::{pause, record, run_with};
@@ -40,39 +42,122 @@ async fn repair(world: &World, id: u64, repair: &Repair) -> Result<Repaired, Obs
     world.core(id).unwrap().repair_state(repair).await
 }
 
+fn with(setup: Setup, mechanism: Mechanism) -> Setup {
+    let mechanisms = [mechanism].into_iter().collect();
+    Setup {
+        mechanisms,
+        ..setup
+    }
+}
+
+/// Restarts the node if it asks for that, until `is_done`.
+async fn until(world: &World, id: u64, is_done: impl Fn() -> bool) {
+    let began = Instant::now();
+    while !is_done() {
+        assert!(began.elapsed() < Duration::from_secs(30));
+        sleep(Duration::from_millis(100)).await;
+        if world.wants_restart(id) {
+            world.kill(&[id]).await;
+            world.start(id).await.unwrap();
+        }
+    }
+}
+
+#[test]
+fn a_node_that_may_not_repair_itself_keeps_signing_but_neither_compacts_nor_leads() {
+    run_with(9, with(SETUP, Mechanism::Damage), |world| async move {
+        erase(&world).await;
+        let id = world.leader().unwrap();
+        let (disk, core) = (|| world.disks(id).1.disk(), || world.core(id).unwrap());
+        disk().damage(&old_body(&world, id));
+        world.allow_stop(id, StopCause::Apply);
+        assert!(disk().compact_in_background());
+        let restarted = until(&world, id, || {
+            disk().has_known_damage()
+                && !disk().compact_in_background()
+                && world.stop_cause(id).is_none()
+        });
+        tokio::join!(restarted, record(&world, 1));
+        pause().await;
+
+        let leader = world.core(world.leader().unwrap()).unwrap();
+        let _ = leader.transfer_leadership_to(Some(id)).await;
+        core().purge_erased();
+        record(&world, 30).await;
+        pause().await;
+        assert_ne!(world.leader(), Some(id));
+        let (_, step) = core().status().erasures.running.unwrap();
+        assert_eq!(step, ErasureStep::Damage);
+        assert!(matches!(core().compact().await, Err(CompactError::Damaged)));
+        assert!(matches!(
+            core().stage_backup().await,
+            Err(StageError::Suspended)
+        ));
+    });
+}
+
+#[test]
+fn two_of_three_repair_themselves_at_once_and_a_second_repair_waits_for_the_operator() {
+    run_with(
+        10,
+        with(Setup::THREE, Mechanism::SelfRepair),
+        |world| async move {
+            grown(&world).await;
+            let damage = |id| {
+                world.disks(id).1.disk().damage(&old_body(&world, id));
+                world.find_damage(id);
+            };
+            [1, 2].into_iter().for_each(damage);
+            record(&world, 20).await;
+            pause().await;
+            assert!(world.has_intact_state(1) && world.has_intact_state(2));
+
+            damage(1);
+            record(&world, 20).await;
+            pause().await;
+            assert!(!world.has_readable_state(1));
+            world.permit_repair(1);
+            until(&world, 1, || world.has_intact_state(1)).await;
+        },
+    );
+}
+
 #[test]
 fn a_follower_and_a_leader_repair_themselves_under_writes_and_keep_their_evidence() {
-    run_with(1, Setup::THREE, |world| async move {
-        grown(&world).await;
-        let leader = world.leader().unwrap();
-        for id in [leader % 3 + 1, leader] {
-            let core = world.core(id).unwrap();
-            let store = StateStore::new_unchecked(Arc::new(world.disks(id).1.disk()));
-            let key = EquivocationKey {
-                raft_id: 2,
-                height: 7,
-            };
-            store
-                .put_equivocation(key, &v1::Equivocation::default())
-                .unwrap();
-            drop(store);
-            world.disks(id).1.disk().damage(&old_body(&world, id));
-            let attempt = Repair::default();
-            let (repaired, _) = tokio::join!(repair(&world, id, &attempt), record(&world, 20));
-            repaired.unwrap();
-            core.remove_replaced_state().await.unwrap();
-            assert_ne!(world.leader(), Some(id));
-            let height = record(&world, 1).await;
-            pause().await;
-            assert!(world.has_readable_state(id));
-            assert_eq!(records(&world, id), records(&world, id % 3 + 1));
-            assert_eq!(core.status().certified_height, Some(height));
-            assert_eq!(core.equivocations().unwrap().len(), 1);
-            assert!(core.kept().0.is_some(), "it has a snapshot again");
-            let [_, _, (_, other_versions), ..] = world.disks(id).1.contents();
-            assert_eq!(other_versions, Vec::<Bytes>::new());
-        }
-    });
+    run_with(
+        1,
+        with(Setup::THREE, Mechanism::SelfRepair),
+        |world| async move {
+            grown(&world).await;
+            let leader = world.leader().unwrap();
+            for id in [leader % 3 + 1, leader] {
+                let core = world.core(id).unwrap();
+                let store = StateStore::new_unchecked(Arc::new(world.disks(id).1.disk()));
+                let key = EquivocationKey {
+                    raft_id: 2,
+                    height: 7,
+                };
+                store
+                    .put_equivocation(key, &v1::Equivocation::default())
+                    .unwrap();
+                drop(store);
+                world.disks(id).1.disk().damage(&old_body(&world, id));
+                world.find_damage(id);
+                record(&world, 20).await;
+                pause().await;
+                assert_ne!(world.leader(), Some(id));
+                let height = record(&world, 1).await;
+                pause().await;
+                assert!(world.has_readable_state(id));
+                assert_eq!(records(&world, id), records(&world, id % 3 + 1));
+                assert_eq!(core.status().certified_height, Some(height));
+                assert_eq!(core.equivocations().unwrap().len(), 1);
+                assert!(core.kept().0.is_some(), "it has a snapshot again");
+                let [_, _, (_, other_versions), ..] = world.disks(id).1.contents();
+                assert_eq!(other_versions, Vec::<Bytes>::new());
+            }
+        },
+    );
 }
 
 #[test]
@@ -142,7 +227,7 @@ fn a_false_sender_is_named_and_one_with_a_damaged_disk_is_not() {
         let obstacle = repair(&world, 1, &attempt).await.unwrap_err().to_string();
         assert_eq!(
             obstacle,
-            "no member can send its state; member 2: it has sent a false state; member 3: it cannot read its own \
+            "no member can send its state, for which it needs release 0.1.3 or later; member 2: it has sent a false state; member 3: it cannot read its own \
              state; member 4: it is not connected; member 5: it is not connected"
         );
         assert!(!world.disks(1).1.begun().0);

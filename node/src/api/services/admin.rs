@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_consensus::backup::StageError;
-use cairn_consensus::{CompactError, Core, ErasureStep, InitError, Lag, Quorum};
+use cairn_consensus::{CompactError, Core, ErasureStep, InitError, Lag, Quorum, SelfRepair};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::epochs::Standing;
 use cairn_proto::v1;
@@ -23,7 +23,7 @@ use crate::log;
 use crate::member_sets;
 use crate::monitoring::{failure, machine, standing};
 use crate::peers::{Peers, is_other_ledger};
-use crate::self_repair::{self, SelfRepair};
+use crate::self_repair;
 
 /// Implements `AdminService`, `MaintenanceService` and `RecoveryService`.
 #[derive(Clone)]
@@ -36,7 +36,7 @@ pub struct AdminApi {
     /// The node's settings.
     pub config: Arc<Config>,
     pub scrubber: Scrubber,
-    pub repair: SelfRepair,
+    pub repair: Arc<SelfRepair>,
 }
 
 impl AdminApi {
@@ -145,8 +145,12 @@ impl AdminApi {
         {
             answer.stop_cause = failure::of_stop(cause, &answer).key();
         }
-        if let Some(damage) = self_repair::damage(&self.core, &self.scrubber, &self.config.data) {
-            let fault = self.repair.fault(&self.config, &damage.text);
+        if let Some(damage) = self.repair.damage(&self.core) {
+            let waits = match self.core.state_damage().is_some() && answer.pending_erasures > 0 {
+                true => ". Erased bodies stay on the disk until it is repaired",
+                false => "",
+            };
+            let fault = self_repair::fault(&self.repair, &format!("{damage}{waits}"));
             answer.data_faults.push(fault);
         }
         answer.faults = machine::faults(&self.config, &answer);
@@ -199,13 +203,14 @@ impl AdminService for AdminApi {
         _: Request<v1::SetSnapshotAsideRequest>,
     ) -> Result<Response<v1::SetSnapshotAsideResponse>, Status> {
         let checkpoint = self.core.stage_backup().await.map_err(|error| {
-            let reason = match &error {
+            let (code, reason) = match &error {
                 StageError::NothingCertified => return no_view(),
                 StageError::Io(error) => return unreadable(error),
-                StageError::Erasing => reason::ERASURE_PENDING,
-                StageError::Rebuilding => reason::REBUILD_PENDING,
+                StageError::Erasing => (Code::Unavailable, reason::ERASURE_PENDING),
+                StageError::Suspended => (Code::FailedPrecondition, reason::ERASURE_PENDING),
+                StageError::Rebuilding => (Code::Unavailable, reason::REBUILD_PENDING),
             };
-            Failure::new(Code::Unavailable, reason, error.to_string()).into()
+            Failure::new(code, reason, error.to_string()).into()
         })?;
         tracing::info!("snapshot staged for a backup");
         let checkpoint = Some(checkpoint);
@@ -267,6 +272,7 @@ impl MaintenanceService for AdminApi {
         let snapshot_height = self.core.compact().await.map_err(|error| {
             let code = match error {
                 CompactError::NotCertified | CompactError::InUse => Code::Unavailable,
+                CompactError::Damaged => Code::FailedPrecondition,
                 CompactError::Io(_) => Code::Internal,
             };
             Failure::new(code, reason::NOT_COMPACTED, error.to_string())
@@ -306,6 +312,7 @@ fn describe(step: ErasureStep) -> String {
         ErasureStep::Sweep { height, last } => {
             return format!("removing the bodies of a kind, at block {height} of {last}");
         }
+        ErasureStep::Damage => "waiting for the repair of the damaged state",
         ErasureStep::Readers => {
             "waiting for the erasure's certificate, and for older reads such as a replica's first copy"
         }

@@ -31,7 +31,9 @@ impl ReplicaAdminApi {
         let (api, reported) = (self.clone(), status.clone());
         // This reads files, so it runs on a blocking thread. That fails only during shutdown.
         let faults = tokio::task::spawn_blocking(move || {
-            replica_faults::all(&api.config, &api.scrubber, &reported)
+            let is_disk_full =
+                api.replica.stop_cause() == Some(cairn_consensus::StopCause::DiskFull);
+            replica_faults::all(&api.config, &api.scrubber, &reported, is_disk_full)
         });
         status.faults = faults.await.unwrap_or_default();
         status

@@ -44,6 +44,13 @@ pub struct StoredFile {
     pub hash: String,
 }
 
+impl StoredFile {
+    /// Whether it is an SST file, which never changes.
+    pub fn is_table(&self) -> bool {
+        self.name.ends_with(".sst")
+    }
+}
+
 impl Manifest {
     /// An empty manifest in the current format.
     pub fn new(chain_id: &Hash, member: u64, height: u64, made_ms: u64) -> Manifest {

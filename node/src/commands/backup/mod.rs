@@ -12,6 +12,7 @@
 //! - `history`: which backups a restart has abandoned; `source`: chooses one.
 //! - `verify`: lists and verifies backups.
 //! - `restore`: restores a backup; `repair`: repairs a node, with a backup or without.
+//! - `put_back`: replaces only the damaged tables of a node.
 //! - `uncertified`: saves the entries that a restart from a backup would lose.
 
 mod behind;
@@ -19,6 +20,7 @@ mod bucket;
 mod history;
 mod location;
 mod manifest;
+mod put_back;
 mod repair;
 mod restore;
 mod retention;
@@ -48,7 +50,7 @@ use prost::Message as _;
 
 use self::history::History;
 use self::manifest::Manifest;
-pub use self::repair::{RepairArgs, repair, repair_log};
+pub use self::repair::{RepairArgs, repair};
 pub use self::restore::{Restart, restore, restore_if_empty};
 use self::retention::Retention;
 pub use self::source::{Source, consequences};
@@ -59,11 +61,11 @@ use super::admin_client::AdminClient;
 use crate::config::{Config, setup};
 use crate::disk::CLOSE_TIMEOUT;
 use crate::disk::data_folder::{DataError, DataFolder};
-use crate::disk::{backup_lock, integrity, last_runs, mount};
+use crate::disk::{backup_lock, damage, integrity, last_runs, mount};
 use crate::log;
 
 /// How long to wait for a node that has locked its data folder but does not answer yet, because it is starting.
-const START_TIMEOUT: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// The number of files copied in parallel, so that disk and network are busy at the same time.
 const PARALLEL_COPIES: usize = 4;
 
@@ -94,7 +96,11 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let _lock = backup_lock::acquire(&config.data)?;
     let member = config.member()?.raft_id;
     let mut store = Store::open(&destination.to, &chain.id, Some(member)).await?;
+    if config.member()?.auto_repair {
+        put_back::before_backup(config, &store, member).await;
+    }
 
+    let version = damage::version(&config.data);
     let staged = TempFolder(config.data.join("ledger").join(BACKUP_FOLDER));
     let (certificate, status) = stage_backup(config, &chain).await?;
     let header = header::read(&chain.id, &certificate.header)?;
@@ -109,6 +115,9 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         &last_runs::damaged(&config.data),
     )
     .await?;
+    if let Some(version) = version {
+        put_back::record_hashes(&version, &staged.0, &files)?;
+    }
     drop(staged);
     manifest.files = [&files.reused[..], &files.copied].concat();
     store.put_epochs(member, &epochs).await?;

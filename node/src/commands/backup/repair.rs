@@ -1,6 +1,7 @@
-//! `cairn-node repair`: mends the data of a stopped node, which keeps its votes and its sign guard.
+//! `cairn-node repair`: mends the data of a node, which keeps its votes and its sign guard.
 //!
-//! A damaged Raft log is shortened to what follows a certified state. With a backup, the state is replaced, too.
+//! A damaged Raft log is shortened to what follows a certified state. With a backup, the damaged tables
+//! or else the whole state are replaced, too.
 //! Everything is checked before the first change, and an interrupted repair is completed by the same command.
 
 use std::fs;
@@ -9,23 +10,27 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::backup::RestoredState;
 use cairn_consensus::fsck::check_continues;
+use cairn_consensus::repair::Refusal;
 use cairn_consensus::{DataError, LogRepair};
 use cairn_ledger::chain::Chain;
 use cairn_platform::volume;
 use cairn_storage::database_versions::RESTORE_FOLDER;
 use cairn_storage::rocks::{self, StoppedState};
-use cairn_storage::{DamagedLog, Memory, StateStore};
+use cairn_storage::{DamagedLog, LogError, Memory, StateStore};
 
-use super::TempFolder;
 use super::history::Standing;
 use super::restore::adopt;
 use super::source::Source;
+use super::store::Store;
 use super::verify::{describe_check, fetch};
+use super::{TempFolder, put_back};
 use crate::commands::fsck;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{self, DataFolder};
 use crate::disk::{backup_lock, mount};
+use crate::monitoring::deployment::Deployment;
 use crate::monitoring::last_fault;
+use crate::server::process;
 use crate::{log, self_repair};
 
 /// The flags of a repair.
@@ -40,23 +45,55 @@ pub struct RepairArgs {
     /// The member whose node made the backup (default: any)
     #[arg(long, value_name = "N", requires = "from")]
     member: Option<u64>,
+    /// Only check that the repair can succeed, before you stop the node
+    #[arg(long)]
+    check: bool,
 }
 
 impl RepairArgs {
     /// The backup that the flags select, if there is one.
-    pub fn source(&self) -> Option<Source> {
+    fn source(&self) -> Option<Source> {
         let mut source = Source::newest_in(self.from.as_ref()?);
         (source.at, source.member) = (self.at, self.member);
         Some(source)
     }
 }
 
+/// Runs the repair that the flags select.
+pub fn repair(config: &Config, args: &RepairArgs) -> anyhow::Result<()> {
+    check_has_log(&config.data)?;
+    let start = Deployment::find(Some(config)).start();
+    match args.source() {
+        Some(source) => {
+            process::runtime()?.block_on(from_backup(config, &source, args.check, &start))
+        }
+        None if args.check => check_slots(&config.data),
+        None => repair_log(config, &start),
+    }
+}
+
+/// Fails unless the vote and the sign guard can be read. The log of a working node has certified blocks after its tables.
+fn check_slots(data: &Path) -> anyhow::Result<()> {
+    let read = || {
+        fsck::open_raft_log(data)
+            .map_err(LogError::from)
+            .and_then(|raft| DamagedLog::open(&raft).map(drop))
+    };
+    // A running node may replace a file while it is read.
+    read().or_else(|_| read()).context(
+        "the vote or the sign guard cannot be read, so the node would not start again. Leave it running until you \
+         are ready for docs/emergencies.md, The disk is lost or damaged",
+    )?;
+    log::print("checked    the vote and the sign guard are intact");
+    Ok(())
+}
+
 /// Repairs the Raft log with the node's own snapshots or state. If that log is intact or in use, lifts the daily limit
 /// of repairs of the state instead.
-pub fn repair_log(config: &Config) -> anyhow::Result<()> {
+fn repair_log(config: &Config, start: &str) -> anyhow::Result<()> {
     let (chain, data) = (setup::chain(config)?, &config.data);
-    check_has_log(data)?;
-    let (me, is_limited) = (config.member()?.raft_id, self_repair::is_limited(config));
+    let me = config.member()?.raft_id;
+    let is_limited = self_repair::refusal(config) == Some(Refusal::Limited);
     let permit = || {
         self_repair::permit(data).context("cannot write in the data folder")?;
         log::print("permitted  the node may repair its state once more today, by itself");
@@ -84,21 +121,25 @@ pub fn repair_log(config: &Config) -> anyhow::Result<()> {
             fsck::with_log_repair(config, &chain, &data.join("ledger"), |plan| {
                 replace_log(data, plan)
             })?;
-            log::print("next: cairn-node run");
+            log::print(format_args!("next: {start}"));
         }
     }
     Ok(())
 }
 
-/// Replaces the state of a node by that of a backup, and repairs its Raft log with that if it is damaged.
-/// Beside a running node, it only says whether the backup will do.
-pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
+/// Puts back a node's damaged tables. Otherwise replaces its state by that of a backup, and repairs its Raft log with
+/// that if it is damaged; beside a running node, it then only says whether the backup will do.
+async fn from_backup(
+    config: &Config,
+    source: &Source,
+    is_check: bool,
+    start: &str,
+) -> anyhow::Result<()> {
     let (chain, data, me) = (
         setup::chain(config)?,
         &config.data,
         config.member()?.raft_id,
     );
-    check_has_log(data)?;
     let folder = match DataFolder::open(data, &chain.id, me) {
         Err(data_folder::DataError::InUse { .. }) => None,
         opened => Some(opened?),
@@ -114,6 +155,18 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         // Without the votes, no backup helps, and reading one may take hours.
         fsck::with_slots(data, |_| Ok(()))?;
     }
+    if damage.is_none() && !is_check {
+        let store = Store::open(&source.from, &chain.id, None).await?;
+        if put_back::stage(data, &store, source.member.unwrap_or(me)).await? {
+            return match folder {
+                Some(_) => {
+                    log::print(format_args!("next: {start}; the node then puts it back"));
+                    Ok(())
+                }
+                None => put_back::wait_for_node(data).await,
+            };
+        }
+    }
     let (store, history) = source.open(&chain, data).await?;
     let backup = source.choose(&history, None)?;
     ensure!(
@@ -127,6 +180,12 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     let RestoredState { checked, .. } =
         fetch(&store, &chain, &backup.manifest, None, &part.0, config).await?;
     check_reaches_log(&chain, data, &part.0)?;
+    if is_check {
+        log::print(format_args!(
+            "checked    the backup of height {height} will do"
+        ));
+        return Ok(());
+    }
     let Some(folder) = folder else {
         bail!(
             "stop the node first, and repeat this command: it or another command uses {}. Nothing was changed. The \
@@ -147,7 +206,9 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         "member {me} has the ledger up to height {height}: {}",
         describe_check(&checked)
     ));
-    log::print("next: cairn-node run; the others send it the newer blocks");
+    log::print(format_args!(
+        "next: {start}; the others send it the newer blocks"
+    ));
     Ok(())
 }
 

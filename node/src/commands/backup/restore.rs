@@ -64,7 +64,12 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
 }
 
 /// Restores a backup into the data folder of a new node.
-pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> anyhow::Result<()> {
+pub async fn restore(
+    mut config: Config,
+    source: &Source,
+    restart: &Restart,
+    start: &str,
+) -> anyhow::Result<()> {
     // The genesis does not list this node.
     if let Role::Member(member) = &mut config.role {
         member.joining = true;
@@ -134,7 +139,9 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         describe_check(&restored.checked)
     ));
     let Some((restarted, (_, restart))) = restored.restart.zip(restart) else {
-        log::print("next, once the members have added it: cairn-node run");
+        log::print(format_args!(
+            "next, once the members have added it: {start}"
+        ));
         log::print(
             "if the ledger is being restarted with new members: empty the folder, and add --restart DRAFT",
         );
@@ -151,7 +158,9 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         "the first block after the restart must be the same on all members; compare its hash: {}",
         restarted.first_block
     ));
-    log::print("next, on every member of the restart: cairn-node run");
+    log::print(format_args!(
+        "next, on every member of the restart: {start}"
+    ));
     Ok(())
 }
 

@@ -20,7 +20,7 @@ use crate::log;
 pub struct Source {
     /// A folder, or s3://bucket/prefix
     #[arg(long, value_name = "PLACE")]
-    from: String,
+    pub(super) from: String,
     /// The height of the backup; by default, the newest one that no restart has abandoned
     #[arg(long, value_name = "HEIGHT")]
     pub at: Option<u64>,

@@ -256,11 +256,20 @@ impl Store {
         folder: Option<&FilePath>,
         bar: &ProgressBar,
     ) -> anyhow::Result<bool> {
-        let from = self.of_member(member, FILES).join(&*file.hash);
-        Ok(self
-            .read(&from, folder.map(|it| it.join(&file.name)), bar)
-            .await?
-            == file.hash)
+        let copy = folder.map(|it| it.join(&file.name));
+        self.get(member, &file.hash, copy, bar).await
+    }
+
+    /// The same for the file with this hash, whatever the manifests say.
+    pub async fn get(
+        &self,
+        member: u64,
+        hash: &str,
+        copy: Option<PathBuf>,
+        bar: &ProgressBar,
+    ) -> anyhow::Result<bool> {
+        let from = self.of_member(member, FILES).join(hash);
+        Ok(self.read(&from, copy, bar).await? == hash)
     }
 
     /// Where a file of a backup is, for people.

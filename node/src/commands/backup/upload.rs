@@ -17,8 +17,6 @@ use super::store::Store;
 use super::{PARALLEL_COPIES, progress, unusable_state};
 use crate::log;
 
-/// The suffix of SST files, which are immutable.
-const TABLE: &str = ".sst";
 /// One backup reads so much of the files that it reuses. The rest is left to the verification.
 const MAX_REREAD_BYTES: u64 = 4 << 30;
 
@@ -135,7 +133,7 @@ fn files_in(
         };
         let identity = (file.name.clone(), file.bytes, file.modified_ns);
         match before.get(&identity) {
-            Some(hash) if file.name.ends_with(TABLE) => {
+            Some(hash) if file.is_table() => {
                 file.hash.clone_from(hash);
                 known.push(file);
             }

@@ -399,5 +399,8 @@ async fn after_a_failed_write_the_old_view_still_answers() {
     machine.versions.disk().set_full(true);
     let replica = machine.run(&member, &[honest(&member)], 1_000).await;
     assert_same(&replica, &before);
-    assert!(crate::disk::full_disk::is_cause(&replica.status().stopped));
+    assert_eq!(
+        replica.stop_cause(),
+        Some(cairn_consensus::StopCause::DiskFull)
+    );
 }

@@ -1,13 +1,15 @@
 //! Walks through all diagnoses: causes each fault, runs the commands that `doctor` prints, and gets a receipt.
 //!
-//! The policy is 4 of 4, so a receipt shows that the node takes part again. `operator` types the commands.
+//! The policy is 4 of 4, so a receipt shows that the node takes part again. `operator` types the commands,
+//! and `files` damages each kind of file.
 
+mod files;
 mod operator;
 
 use std::fs::{self, Permissions};
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use cairn_keys::Purpose;
 use cairn_ledger::canonical;
@@ -39,6 +41,7 @@ async fn the_commands_that_doctor_prints_remove_each_cause() {
         eprintln!("--- {cause:?}");
         if walk(&mut operator, cause).await && cause != Cause::OtherGenesis {
             operator.get_receipt().await;
+            files::assert_all_are_listed(&operator.cluster.data(NODE));
         }
     }
 }
@@ -118,8 +121,14 @@ async fn walk(it: &mut Operator, cause: Cause) -> bool {
         }
 
         Cause::OtherFolder => {
-            let other = fs::read(it.cluster.data(3).join("identity")).unwrap();
-            it.refused(cause, &data.join("identity"), other).await
+            it.cluster.stop(3).await;
+            let other = format!("data = {:?}", it.cluster.data(3));
+            it.cluster.stop(NODE).await;
+            let undo = overwrite(&settings, edited("data = \"data\"", &other));
+            let next = it.diagnose_refusal(cause).await;
+            undo();
+            it.cluster.start(3).await;
+            it.type_in(NODE, &next).await;
         }
         Cause::Settings => {
             // A health check must not end a node that could not start again.
@@ -134,7 +143,22 @@ async fn walk(it: &mut Operator, cause: Cause) -> bool {
             it.refused(cause, &settings, edited("../../genesis.bin", "node.toml"))
                 .await
         }
-        Cause::FolderUnusable => it.refused(cause, &data.join("format"), "?").await,
+        Cause::FileDamaged => {
+            for name in ["format", "identity"] {
+                it.cluster.stop(NODE).await;
+                fs::write(data.join(name), "?").unwrap();
+                let next = it.diagnose_refusal(cause).await;
+                it.type_in(NODE, &next).await;
+            }
+        }
+        Cause::FolderUnusable => {
+            it.cluster.stop(NODE).await;
+            fs::remove_file(data.join("format")).unwrap();
+            fs::create_dir(data.join("format")).unwrap();
+            let next = it.diagnose_refusal(cause).await;
+            fs::remove_dir(data.join("format")).unwrap();
+            it.type_in(NODE, &next).await;
+        }
         Cause::UpgradeNeeded => it.refused(cause, &data.join("format"), "99").await,
         Cause::KeyFile => it.refused(cause, &key, "no key").await,
         Cause::KeysReplaced => {
@@ -349,15 +373,16 @@ async fn walk(it: &mut Operator, cause: Cause) -> bool {
     true
 }
 
-/// Flips a byte in the middle.
-pub fn damage_largest_table(database: &Path) {
+/// Flips a byte in the middle. Returns the table, and its intact content.
+pub fn damage_largest_table(database: &Path) -> (PathBuf, Vec<u8>) {
     let files = fs::read_dir(database).unwrap().map(|it| it.unwrap().path());
     let tables = files.filter(|path| path.extension().is_some_and(|it| it == "sst"));
     let largest = tables
         .max_by_key(|it| it.metadata().unwrap().len())
         .unwrap();
-    let mut bytes = fs::read(&largest).unwrap();
-    let middle = bytes.len() / 2;
-    bytes[middle] ^= 0xff;
+    let intact = fs::read(&largest).unwrap();
+    let mut bytes = intact.clone();
+    bytes[intact.len() / 2] ^= 0xff;
     drop(overwrite(&largest, bytes));
+    (largest, intact)
 }

@@ -63,7 +63,7 @@ impl Operator {
         self.cluster.folder(id).join("node.toml")
     }
 
-    async fn report(&self, command: &str, id: u8) -> Value {
+    pub async fn report(&self, command: &str, id: u8) -> Value {
         let (_, text) = self.cluster.run(command, id, &["-o", "json"]).await;
         serde_json::from_str(text.lines().next().unwrap()).unwrap()
     }
@@ -143,11 +143,16 @@ impl Operator {
 
     /// Runs the commands in a shell. The harness runs the one that starts the node, so that it can end it.
     pub async fn run(&mut self, id: u8, commands: &[String]) {
+        self.try_run(id, commands).await.unwrap();
+    }
+
+    /// The same, up to the first one that fails.
+    pub async fn try_run(&mut self, id: u8, commands: &[String]) -> Result<(), String> {
         let start = format!("cairn-node run --config {}", self.settings(id).display());
         let programs = Path::new(PROGRAM).parent().unwrap().display();
         for line in commands {
             if line.starts_with(&start) {
-                self.cluster.start(id).await;
+                self.cluster.try_start(id).await?;
                 continue;
             }
             let mut shell = Command::new("timeout");
@@ -156,8 +161,11 @@ impl Operator {
             shell.env("PATH", format!("{programs}:/usr/bin:/bin"));
             let output = shell.env("BACKUP_TO", self.backups()).output().unwrap();
             let said = String::from_utf8_lossy(&output.stderr);
-            assert!(output.status.success(), "{line}: {said}");
+            if !output.status.success() {
+                return Err(format!("{line}: {said}"));
+            }
         }
+        Ok(())
     }
 
     /// Starts the node as systemd does, and waits for a notification that begins like this.

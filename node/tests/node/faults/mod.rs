@@ -3,5 +3,6 @@
 mod damaged_log;
 mod old_copies;
 mod power_loss;
+mod put_back;
 mod recovery;
 mod self_repair;

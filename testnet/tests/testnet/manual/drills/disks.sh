@@ -1,15 +1,25 @@
 #!/usr/bin/env bash
-# One of four members has two damaged tables in a day, and later loses its disk.
+# One of four members has three damaged tables in a day, and later loses its disk.
 ledger 4
 at 4
 eventually cairn-node compact
 eventually damage var/lib/cairn/ledger/0 test ! -e var/lib/cairn/ledger/0
 healthy 4
-systemctl start cairn-backup
-record
 
 section emergencies.md#run-doctor
-await damage "var/lib/cairn/ledger/$(cat var/lib/cairn/ledger/current)" says "permit one more repair" step doctor
+state=var/lib/cairn/ledger/$(cat var/lib/cairn/ledger/current)
+await damage "$state" says "permit one more repair" step doctor
+cairn-node repair
+eventually test ! -e "$state"
+healthy 4
+systemctl start cairn-backup
+
+damage "var/lib/cairn/ledger/$(cat var/lib/cairn/ledger/current)" true
+await says "repair --from" cairn-node doctor
+section emergencies.md#put-back-a-damaged-table
+step repair
+record
+at 4
 section emergencies.md#repair-the-state-from-a-backup
 step repair
 healthy 4

@@ -1,0 +1,124 @@
+//! Fetches a node's damaged tables from its own backups, and stages them. The node puts them back when it starts.
+//!
+//! Others may write to the backups, and RocksDB believes any table with valid checksums. So no manifest is used: a copy
+//! needs the hash that this node has computed from its own file.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::os::unix::net::UnixStream;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, ensure};
+use cairn_platform::{sync_folder, volume};
+use cairn_storage::database_versions::BACKUP_FOLDER;
+use cairn_storage::rocks::{TableHash, Version, check_file, is_same_file};
+
+use super::store::Store;
+use super::upload::Uploaded;
+use super::{TempFolder, progress};
+use crate::config::Config;
+use crate::disk::damage;
+use crate::log;
+
+/// A running node restarts within seconds.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Records the hashes of those tables of `version` that a backup has stored from the folder `staged`.
+pub fn record_hashes(version: &Version, staged: &Path, files: &Uploaded) -> anyhow::Result<()> {
+    let (mut before, mut hashes) = (version.hashes(), BTreeMap::new());
+    let copied = files.copied.iter().map(|it| (it, true));
+    for (file, is_copied) in copied.chain(files.reused.iter().map(|it| (it, false))) {
+        let path = staged.join(&file.name);
+        // During an outage, the backup is of a state that was computed again.
+        if !file.is_table() || !is_same_file(&path, &version.path().join(&file.name)) {
+            continue;
+        }
+        let of_copy = is_copied.then(|| TableHash {
+            bytes: file.bytes,
+            hash: file.hash.clone(),
+        });
+        // The hash of a reused file is from a manifest. If an earlier release has stored it, it is read once more.
+        let read = || {
+            TableHash::of(&path)
+                .ok()
+                .filter(|_| check_file(&path, &mut |_| {}).is_ok())
+        };
+        let hash = of_copy.or_else(|| before.remove(&file.name)).or_else(read);
+        hashes.extend(hash.map(|hash| (file.name.clone(), hash)));
+    }
+    before.retain(|name, _| version.path().join(name).exists());
+    before.append(&mut hashes);
+    Ok(version.set_hashes(&before)?)
+}
+
+/// Stages all damaged tables from the backups of `member`. Returns false if that would not remove all known damage.
+/// The caller has the lock of backups.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the caller has the lock of backups"
+)]
+pub async fn stage(data: &Path, store: &Store, member: u64) -> anyhow::Result<bool> {
+    let Some(version) = damage::version(data).filter(|_| damage::can_put_back(data)) else {
+        return Ok(false);
+    };
+    let (mut hashes, stored) = (version.hashes(), store.files(member).await?);
+    let part = TempFolder(version.staged().with_file_name(BACKUP_FOLDER));
+    let cannot = || format!("cannot write {}", part.0.display());
+    volume::remove_folder(&part.0).with_context(cannot)?;
+    fs::create_dir(&part.0).with_context(cannot)?;
+    let tables = version.damage().tables;
+    for name in &tables {
+        let Some(TableHash { bytes, hash }) = hashes.get(name).cloned() else {
+            return Ok(false);
+        };
+        let (bar, copy) = (progress("fetching", bytes), part.0.join(name));
+        let is_intact =
+            stored.get(&hash) == Some(&bytes) && store.get(member, &hash, Some(copy), &bar).await?;
+        bar.finish_and_clear();
+        if !is_intact {
+            log::print_warning(&format!(
+                "these backups have no intact copy of the damaged table {name}, so the whole state has to be replaced"
+            ));
+            // So that `doctor` advises something else. A place without this member's files may be the wrong one.
+            if !stored.is_empty() {
+                hashes.remove(name);
+                version.set_hashes(&hashes)?;
+            }
+            return Ok(false);
+        }
+    }
+    let staged = version.staged();
+    let moved = sync_folder(&part.0).and_then(|()| volume::remove_folder(&staged));
+    (moved.and_then(|()| fs::rename(&part.0, &staged))).with_context(cannot)?;
+    let names = Vec::from_iter(tables).join(", ");
+    log::print(format_args!("staged     an intact copy of {names}"));
+    Ok(true)
+}
+
+/// Waits until the running node has taken what was staged.
+pub async fn wait_for_node(data: &Path) -> anyhow::Result<()> {
+    let began = Instant::now();
+    while damage::has_staged(data) {
+        ensure!(
+            began.elapsed() < RESTART_TIMEOUT,
+            "the node has not restarted to put the table back: restart it"
+        );
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    log::print("repaired   the node has restarted, and has put it back");
+    Ok(())
+}
+
+/// Mends the node first, because its state could not be backed up. A failure leaves it to the full repair.
+pub async fn before_backup(config: &Config, store: &Store, member: u64) {
+    let is_running = UnixStream::connect(&config.admin).is_ok();
+    let mended = match stage(&config.data, store, member).await {
+        Ok(true) if is_running => wait_for_node(&config.data).await,
+        staged => staged.map(drop),
+    };
+    if let Err(error) = mended {
+        log::print_warning(&format!("no damaged table was put back: {error:#}"));
+    }
+}

@@ -1,0 +1,86 @@
+//! Findings in the state that outlast a process, and whether a backup can remove them.
+//!
+//! Storage keeps them beside the state (`cairn_storage::rocks::Version`). What `fsck` finds in records with valid
+//! checksums also goes into a file of its own, which earlier releases read and write.
+
+use std::path::Path;
+
+use cairn_platform::own_file;
+use cairn_storage::DiskError;
+use cairn_storage::rocks::{KnownDamage, Version};
+
+use super::data_folder::{self, write_durably};
+
+const OF_FSCK: &str = "state-damage";
+
+/// The state that is in use.
+pub fn version(data: &Path) -> Option<Version> {
+    Version::current(&data.join("ledger"))
+}
+
+fn warn(recorded: Result<(), impl std::fmt::Display>) {
+    if let Err(error) = recorded {
+        tracing::warn!(%error, "cannot record the damage in the data folder");
+    }
+}
+
+/// Records an error of a node that does not run, if it shows a damaged table of the state.
+pub fn record_table(data: &Path, error: &DiskError) {
+    if let Some(version) = version(data).filter(|it| it.table_of(error).is_some()) {
+        warn(version.record_damage(error));
+    }
+}
+
+/// Records that the present state has wrong records. The node would not notice them, and would begin no repair.
+pub fn record_of_fsck(data: &Path, text: &str) {
+    let lines = format!("{}\n{text}", stamp(data));
+    warn(write_durably(data, &data.join(OF_FSCK), &lines));
+}
+
+/// Forgets all findings, because the whole state was found intact.
+pub fn forget(data: &Path) {
+    let _ = std::fs::remove_file(data.join(OF_FSCK));
+    if let Some(version) = version(data) {
+        warn(version.set_damage(KnownDamage::default()));
+    }
+}
+
+/// Makes what `fsck` has found in the present state known to the node that is starting.
+pub fn take_over_from_fsck(data: &Path) {
+    match of_fsck(data).zip(version(data)) {
+        Some((detail, version)) => {
+            let place = version.path().display().to_string();
+            warn(version.record_damage(&DiskError::Corrupt { place, detail }));
+        }
+        None => drop(std::fs::remove_file(data.join(OF_FSCK))),
+    }
+}
+
+fn of_fsck(data: &Path) -> Option<String> {
+    let lines = own_file::read_to_string(data.join(OF_FSCK)).ok()?;
+    let (of_state, text) = lines.split_once('\n')?;
+    (of_state == stamp(data)).then(|| text.trim_end().to_owned())
+}
+
+/// Changes when the state is replaced.
+fn stamp(data: &Path) -> String {
+    format!("{:?}", data_folder::stamp(&data.join("ledger/current")))
+}
+
+/// Whether all known damage is in tables that a backup has copied. Otherwise putting some back would only interrupt the
+/// full repair.
+pub fn can_put_back(data: &Path) -> bool {
+    version(data).is_some_and(|version| {
+        let KnownDamage { tables, other } = version.damage();
+        let is_all = !tables.is_empty() && other.is_none() && of_fsck(data).is_none();
+        is_all && {
+            let hashes = version.hashes();
+            tables.iter().all(|it| hashes.contains_key(it))
+        }
+    })
+}
+
+/// Whether copies of damaged tables wait for the next start.
+pub fn has_staged(data: &Path) -> bool {
+    version(data).is_some_and(|it| it.staged().exists() && !it.damage().tables.is_empty())
+}

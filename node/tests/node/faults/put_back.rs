@@ -1,0 +1,135 @@
+//! A node with a damaged table keeps signing, and gets that table back from its own backup.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use cairn_storage::rocks::{Version, is_same_file};
+
+use crate::diagnoses::damage_largest_table;
+use crate::fixture::{Cluster, eventually, now_ms};
+
+/// Every receipt needs the cosignature of node 2, which has a table of some size.
+async fn with_table(settings: &str) -> (Cluster, Version) {
+    let mut cluster = Cluster::with_threshold(4);
+    cluster.set(2, settings);
+    cluster.form().await;
+    let entries = (1_000..1_400).map(|n| cluster.evidence(n)).collect();
+    cluster.stream(1, entries).await;
+    cluster.certified(2, cluster.evidence(1)).await;
+    cluster.run_ok("compact", 2, &[]).await;
+    let version = Version::current(&cluster.data(2).join("ledger")).unwrap();
+    (cluster, version)
+}
+
+async fn doctor_says(cluster: &Cluster, expected: &str) -> String {
+    eventually(async || match cluster.run("doctor", 2, &[]).await {
+        (_, text) if text.contains(expected) => Ok(text),
+        (_, text) => Err(text),
+    })
+    .await
+}
+
+fn files_below(folder: &Path) -> Vec<PathBuf> {
+    let Ok(entries) = fs::read_dir(folder) else {
+        return vec![folder.to_owned()];
+    };
+    entries
+        .flat_map(|it| files_below(&it.unwrap().path()))
+        .collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn the_backup_job_puts_a_table_back_and_a_forged_one_is_refused_whatever_the_manifest_says() {
+    let (mut cluster, version) = with_table("").await;
+    let (data, backups) = (cluster.data(2), tempfile::tempdir().unwrap());
+    let place = backups.path().to_str().unwrap();
+    // The full repair of so small a state would be over first.
+    fs::write(data.join("repairs"), format!("1 {}", now_ms())).unwrap();
+    cluster.run_ok("backup", 2, &["--to", place]).await;
+    let (table, intact) = damage_largest_table(&version.path());
+    let name = table.file_name().unwrap();
+    let text = doctor_says(&cluster, "repair --from").await;
+    assert!(!text.contains("kill "), "{text}");
+    cluster.certified(2, cluster.evidence(2)).await;
+
+    let text = cluster.run_ok("backup", 2, &["--to", place]).await;
+    assert!(
+        text.contains("has put it back") && text.contains("in all"),
+        "{text}"
+    );
+    let mut links = files_below(&data.join("ledger"));
+    links.retain(|it| it.file_name() == Some(name));
+    assert!(links.len() > 1 && links.iter().all(|it| is_same_file(it, &table)));
+    assert!(fs::read(&table).unwrap() == intact);
+    cluster.certified(2, cluster.evidence(3)).await;
+    assert!(cluster.metrics(2).contains("cairn_state_repairs_total 2\n"));
+
+    // Another table of the same length, whose checksums are valid, under its own hash and under that of the real one.
+    let hash = |bytes: &[u8]| blake3::hash(bytes).to_string();
+    let mut others = files_below(&version.path()).into_iter();
+    let other = others.find(|it| *it != table && it.extension() == table.extension());
+    let other = fs::read(other.unwrap()).unwrap();
+    let forged = [vec![0; intact.len() - other.len()], other].concat();
+    for file in files_below(backups.path()) {
+        if file.ends_with(hash(&intact)) {
+            fs::write(file.with_file_name(hash(&forged)), &forged).unwrap();
+            fs::write(file, &forged).unwrap();
+        } else if file.extension().is_some_and(|it| it == "json") {
+            let manifest = fs::read_to_string(&file).unwrap();
+            fs::write(file, manifest.replace(&hash(&intact), &hash(&forged))).unwrap();
+        }
+    }
+    // This backup takes the forged hash over.
+    cluster.run_ok("backup", 2, &["--to", place]).await;
+    damage_largest_table(&version.path());
+    doctor_says(&cluster, "repair --from").await;
+    let (code, text) = cluster.run("repair", 2, &["--from", place]).await;
+    assert!(code == Some(1) && text.contains("no intact copy"), "{text}");
+    assert!(fs::read(&table).unwrap() != forged && !version.staged().exists());
+
+    doctor_says(&cluster, "permit one more repair").await;
+    cluster.run_ok("repair", 2, &[]).await;
+    eventually(async || {
+        (!table.exists())
+            .then_some(())
+            .ok_or_else(|| cluster.log(2))
+    })
+    .await;
+    cluster.stop(2).await;
+    cluster.run_ok("fsck", 2, &[]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_node_keeps_signing_after_a_compaction_has_found_damage_until_the_table_is_put_back() {
+    let (mut cluster, version) =
+        with_table("auto_repair = false\nsnapshots = { every_blocks = 1 }").await;
+    let backups = tempfile::tempdir().unwrap();
+    let place = backups.path().to_str().unwrap();
+    cluster.run_ok("backup", 2, &["--to", place]).await;
+    let mut numbers = 2..;
+    let mut record = async |cluster: &Cluster, count| {
+        for number in numbers.by_ref().take(count) {
+            cluster.certified(1, cluster.evidence(number)).await;
+        }
+    };
+    cluster.stop(2).await;
+    let (table, intact) = damage_largest_table(&version.path());
+    cluster.start(2).await;
+    // Each block adds a table, and eight begin a compaction. The scrubber is first only on a slow machine.
+    record(&cluster, 24).await;
+    doctor_says(&cluster, "repair --from").await;
+    cluster.kill(2);
+    cluster.start(2).await;
+    record(&cluster, 10).await;
+    let (code, text) = cluster.run("compact", 2, &[]).await;
+    assert!(code == Some(1) && text.contains("suspended"), "{text}");
+    let (_, text) = cluster.run("backup", 2, &["--to", place]).await;
+    assert!(!text.contains("staged"), "auto_repair is off: {text}");
+
+    cluster.run_ok("repair", 2, &["--from", place]).await;
+    // A compaction may have replaced it since.
+    assert!(fs::read(table).ok().is_none_or(|bytes| bytes == intact));
+    record(&cluster, 1).await;
+    cluster.stop(2).await;
+    cluster.run_ok("fsck", 2, &[]).await;
+}
