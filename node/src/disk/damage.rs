@@ -18,6 +18,11 @@ pub fn version(data: &Path) -> Option<Version> {
     Version::current(&data.join("ledger"))
 }
 
+/// The findings in that state, if there are any.
+pub fn known(data: &Path) -> Option<KnownDamage> {
+    Some(version(data)?.damage()).filter(|known| *known != KnownDamage::default())
+}
+
 fn warn(recorded: Result<(), impl std::fmt::Display>) {
     if let Err(error) = recorded {
         tracing::warn!(%error, "cannot record the damage in the data folder");

@@ -9,6 +9,7 @@
 
 use std::collections::BTreeSet;
 
+use cairn_consensus::is_damage;
 use cairn_ledger::apply;
 use cairn_ledger::state::StateRead;
 
@@ -17,14 +18,19 @@ use crate::cause::Cause;
 /// The number of blocks in the sample. A shorter ledger is checked completely.
 const SAMPLE_SIZE: u64 = 512;
 
-/// Fails if a sampled block is missing.
+/// Fails if a sampled block is missing. One that is damaged is passed over: unlike a missing one, it cannot make a node
+/// sign something wrong, and the disk remembers the failed read.
 pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
     let Some(tip) = apply::tip(state)? else {
         return Ok(());
     };
     let newest = tip.header.height;
     for height in sample(newest) {
-        if apply::header_at(state, height)?.is_none() {
+        let header = apply::header_at(state, height);
+        if header.as_ref().is_err_and(|error| is_damage(error)) {
+            continue;
+        }
+        if header?.is_none() {
             return Err(Cause::StateDamaged.error(format!(
                 "the ledger's state is damaged: block {height} of {newest} is missing"
             )));

@@ -145,10 +145,14 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
         Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::has_staged) => {
             ("The node puts the damaged table back when it starts", vec![Start])
         }
-        Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::can_put_back) => (
-            "This node's own backups have the damaged table. Putting it back is the fastest repair, and the node may keep running",
-            vec![WithBackups("repair --from"), Start],
-        ),
+        Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::can_put_back) => {
+            let advice = "This node's own backups have the damaged table. Putting it back is the fastest repair, and the node may keep running";
+            let otherwise = match refusal {
+                Some(Some(Refusal::Limited)) => ". If they are out of reach, run cairn-node repair without --from",
+                _ => "",
+            };
+            return (format!("{advice}{otherwise}"), vec![WithBackups("repair --from"), Start]);
+        }
         // What has prevented the repair may have passed. Otherwise the running node says so.
         Cause::StateDamaged if !deployment.is_running && refusal == Some(None) => {
             return plan(Cause::Repairing, deployment, config);

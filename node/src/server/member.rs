@@ -157,10 +157,7 @@ impl Member {
     /// Checks the databases and the keys.
     fn new(disks: Disks, setup: Setup, config: &Config) -> anyhow::Result<Member> {
         let state = StateStore::open(disks.ledger.current()?, &setup.chain.id)?;
-        // Known damage is repaired anyway, and must keep the node from signing only if a block needs it.
-        if state.disk().damage().is_none() {
-            integrity::check(&state)?;
-        }
+        integrity::check(&state)?;
         // The members of a change that waits for its certificate have keys, too.
         if let Some(newest) = members::newest(&state)? {
             setup.check_owner(&newest)?;

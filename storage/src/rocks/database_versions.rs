@@ -1,5 +1,6 @@
 //! [`DatabaseVersions`] on RocksDB: a folder for each version, and hard links for snapshots.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -244,6 +245,11 @@ impl DatabaseVersions for RocksDatabaseVersions {
         disk.sync()?;
         // The folder's own entry has to be durable before the pointer names it.
         sync_folder(&self.folder)?;
+        // After a version's folder was lost, its number is used again, with other tables of the same names.
+        let version = Version::new(&self.folder, number);
+        if !version.hashes().is_empty() {
+            version.set_hashes(&BTreeMap::new())?;
+        }
         write_pointer(&self.folder, number)?;
         if let Ok((before, old)) = std::mem::replace(&mut open.current, Ok((number, disk.clone())))
         {
@@ -251,7 +257,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         }
         self.memory.shrink_for(&memory);
         // If it stays, it names another version.
-        let _ = Version::new(&self.folder, number).set_damage(KnownDamage::default());
+        let _ = version.set_damage(KnownDamage::default());
         Ok(disk)
     }
 

@@ -96,6 +96,22 @@ fn damage_that_a_read_has_found_suspends_compactions_also_after_a_restart() {
 }
 
 #[test]
+fn a_version_that_gets_the_number_of_a_lost_one_has_none_of_its_hashes() {
+    let folder = tempfile::tempdir().unwrap();
+    let versions = open(folder.path());
+    versions.begin().unwrap();
+    versions.adopt().unwrap();
+    drop(versions);
+    let (lost, ..) = damaged(folder.path());
+    fs::remove_dir_all(lost.path()).unwrap();
+    let versions = RocksDatabaseVersions::open_damaged(folder.path(), &Memory::new()).unwrap();
+    versions.begin().unwrap();
+    versions.adopt().unwrap();
+    assert_eq!(Version::current(folder.path()).as_ref(), Some(&lost));
+    assert!(lost.hashes().is_empty());
+}
+
+#[test]
 fn after_a_compaction_has_found_the_damage_the_database_opens_without_them() {
     let folder = tempfile::tempdir().unwrap();
     let (version, name, _) = damaged(folder.path());

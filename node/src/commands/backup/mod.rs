@@ -34,7 +34,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::stopped::Stopped;
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
@@ -96,25 +96,36 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let _lock = backup_lock::acquire(&config.data)?;
     let member = config.member()?.raft_id;
     let mut store = Store::open(&destination.to, &chain.id, Some(member)).await?;
-    if config.member()?.auto_repair {
-        put_back::before_backup(config, &store, member).await;
-    }
+    let known = put_back::mend(config, &store, None).await;
+    // Otherwise a node that is restarting for it might have to wait until the backup has ended.
+    ensure!(
+        !damage::has_staged(&config.data),
+        "no backup was made, because the node first has to put a damaged table back: start it, and back up again"
+    );
+    let made = make_backup(config, destination, &chain, &mut store, began).await;
+    // systemd does not start the job for damage that is found while the job runs.
+    put_back::mend(config, &store, known).await;
+    made
+}
 
+/// The caller has the lock of backups.
+async fn make_backup(
+    config: &Config,
+    destination: &Destination,
+    chain: &Chain,
+    store: &mut Store,
+    began: Instant,
+) -> anyhow::Result<()> {
+    let member = config.member()?.raft_id;
     let version = damage::version(&config.data);
     let staged = TempFolder(config.data.join("ledger").join(BACKUP_FOLDER));
-    let (certificate, status) = stage_backup(config, &chain).await?;
+    let (certificate, status) = stage_backup(config, chain).await?;
     let header = header::read(&chain.id, &certificate.header)?;
     let height = header.height;
     let mut manifest = Manifest::new(&chain.id, member, height, SystemClock.now_ms());
     manifest.certificate = hex::encode(certificate.encode_to_vec());
-    let epochs = open_staged(&chain, &staged.0, &certificate).map_err(unusable_state)?;
-    let files = upload::upload(
-        &mut store,
-        member,
-        &staged.0,
-        &last_runs::damaged(&config.data),
-    )
-    .await?;
+    let epochs = open_staged(chain, &staged.0, &certificate).map_err(unusable_state)?;
+    let files = upload::upload(store, member, &staged.0, &last_runs::damaged(&config.data)).await?;
     if let Some(version) = version {
         put_back::record_hashes(&version, &staged.0, &files)?;
     }
@@ -167,10 +178,10 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     };
     // Unless all of the new backup was read, the last verified one is the newest that is known to be good.
     let verified = last_runs::verification(&config.data).filter(|_| files.unread_bytes > 0);
-    let history = History::of(&chain, found, &config.data);
+    let history = History::of(chain, found, &config.data);
     destination
         .retention
-        .apply(&store, &history, &manifest, verified.map(|it| it.height))
+        .apply(store, &history, &manifest, verified.map(|it| it.height))
         .await
 }
 

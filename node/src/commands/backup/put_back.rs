@@ -12,14 +12,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use cairn_platform::{sync_folder, volume};
 use cairn_storage::database_versions::BACKUP_FOLDER;
-use cairn_storage::rocks::{TableHash, Version, check_file, is_same_file};
+use cairn_storage::rocks::{KnownDamage, TableHash, Version, check_file, is_same_file};
 
 use super::store::Store;
 use super::upload::Uploaded;
 use super::{TempFolder, progress};
 use crate::config::Config;
 use crate::disk::damage;
-use crate::log;
+use crate::{log, self_repair};
 
 /// A running node restarts within seconds.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
@@ -53,13 +53,15 @@ pub fn record_hashes(version: &Version, staged: &Path, files: &Uploaded) -> anyh
     Ok(version.set_hashes(&before)?)
 }
 
-/// Stages all damaged tables from the backups of `member`. Returns false if that would not remove all known damage.
-/// The caller has the lock of backups.
+/// Stages all damaged tables from the backups of `member`, by default its own. Returns false if that would not
+/// remove all known damage. The caller has the lock of backups.
 #[expect(
     clippy::disallowed_methods,
     reason = "the caller has the lock of backups"
 )]
-pub async fn stage(data: &Path, store: &Store, member: u64) -> anyhow::Result<bool> {
+pub async fn stage(config: &Config, store: &Store, member: Option<u64>) -> anyhow::Result<bool> {
+    let (data, me) = (&config.data, config.member()?.raft_id);
+    let member = member.unwrap_or(me);
     let Some(version) = damage::version(data).filter(|_| damage::can_put_back(data)) else {
         return Ok(false);
     };
@@ -81,8 +83,11 @@ pub async fn stage(data: &Path, store: &Store, member: u64) -> anyhow::Result<bo
             log::print_warning(&format!(
                 "these backups have no intact copy of the damaged table {name}, so the whole state has to be replaced"
             ));
-            // So that `doctor` advises something else. A place without this member's files may be the wrong one.
-            if !stored.is_empty() {
+            // Without the hash, `doctor` advises something else. But it cannot be computed again, and another place may
+            // have the table. So it stays if the table is only absent, and the node is repairing itself anyway.
+            let is_hopeless = stored.contains_key(&hash)
+                || (!stored.is_empty() && self_repair::refusal(config).is_some());
+            if member == me && is_hopeless {
                 hashes.remove(name);
                 version.set_hashes(&hashes)?;
             }
@@ -107,18 +112,34 @@ pub async fn wait_for_node(data: &Path) -> anyhow::Result<()> {
         );
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+    ensure!(
+        damage::known(data).is_none(),
+        "the node has restarted, but its state is still damaged: run cairn-node doctor"
+    );
     log::print("repaired   the node has restarted, and has put it back");
     Ok(())
 }
 
-/// Mends the node first, because its state could not be backed up. A failure leaves it to the full repair.
-pub async fn before_backup(config: &Config, store: &Store, member: u64) {
-    let is_running = UnixStream::connect(&config.admin).is_ok();
-    let mended = match stage(&config.data, store, member).await {
-        Ok(true) if is_running => wait_for_node(&config.data).await,
+/// The part of the backup job that mends the node, unless it has `tried` that for the same damage. A failure leaves it
+/// to the full repair. Returns the damage that remains.
+pub async fn mend(
+    config: &Config,
+    store: &Store,
+    tried: Option<KnownDamage>,
+) -> Option<KnownDamage> {
+    let is_allowed = config.member().is_ok_and(|it| it.auto_repair);
+    if !is_allowed || damage::known(&config.data) == tried {
+        return tried;
+    }
+    // The node restarts when a compaction finds damage, and again when a table is staged.
+    let is_running = || UnixStream::connect(&config.admin).is_ok();
+    let was_running = is_running();
+    let mended = match stage(config, store, None).await {
+        Ok(true) if was_running || is_running() => wait_for_node(&config.data).await,
         staged => staged.map(drop),
     };
     if let Err(error) = mended {
         log::print_warning(&format!("no damaged table was put back: {error:#}"));
     }
+    damage::known(&config.data)
 }

@@ -27,7 +27,7 @@ use super::{TempFolder, put_back};
 use crate::commands::fsck;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{self, DataFolder};
-use crate::disk::{backup_lock, mount};
+use crate::disk::{backup_lock, damage, mount};
 use crate::monitoring::deployment::Deployment;
 use crate::monitoring::last_fault;
 use crate::server::process;
@@ -72,8 +72,14 @@ pub fn repair(config: &Config, args: &RepairArgs) -> anyhow::Result<()> {
     }
 }
 
-/// Fails unless the vote and the sign guard can be read. The log of a working node has certified blocks after its tables.
+/// Fails unless the vote, the sign guard and the state can be read. The log of a working node has certified blocks
+/// after its tables.
 fn check_slots(data: &Path) -> anyhow::Result<()> {
+    ensure!(
+        damage::known(data).is_none(),
+        "the state is damaged, and the repair of the Raft log needs an intact one. Leave the node running until the \
+         state is repaired (docs/emergencies.md, A file is damaged)"
+    );
     let read = || {
         fsck::open_raft_log(data)
             .map_err(LogError::from)
@@ -157,7 +163,7 @@ async fn from_backup(
     }
     if damage.is_none() && !is_check {
         let store = Store::open(&source.from, &chain.id, None).await?;
-        if put_back::stage(data, &store, source.member.unwrap_or(me)).await? {
+        if put_back::stage(config, &store, source.member).await? {
             return match folder {
                 Some(_) => {
                     log::print(format_args!("next: {start}; the node then puts it back"));

@@ -15,6 +15,7 @@ const KINDS: &[(&str, Option<&str>)] = &[
     ("backup", None),
     ("backup-failure", Some("0\nthere is no folder")),
     ("backup.lock", None),
+    ("checkpoint", None),
     ("damaged-in-backup", Some("00ff00ff")),
     ("epochs", None),
     ("format", None),
