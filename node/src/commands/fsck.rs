@@ -22,7 +22,10 @@ use crate::{log, self_repair};
 
 /// What to do about the damaged state of a stopped node.
 pub fn state_advice(config: &Config) -> String {
-    if damage::can_put_back(&config.data) {
+    if damage::has_staged(&config.data) {
+        return "start the node, which then puts the damaged table back".to_owned();
+    }
+    if damage::should_put_back(&config.data) {
         return "put the damaged table back with cairn-node repair --from and this node's own backups, and start the node".to_owned();
     }
     let from_backup = "use cairn-node repair --from with a backup of any member";
@@ -99,15 +102,15 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
         }
         anyhow::Ok((found?, state))
     };
-    let advice = format!(
-        "the state is damaged, but the Raft log and the sign guard are intact: {}",
-        state_advice(config)
-    );
     let (found, state) = check_state().map_err(|error| {
         if error.chain().any(is_damage) {
             let text = format!("its state was found damaged: {error:#}");
             last_fault::record(&config.data, Cause::StateDamaged, &text);
         }
+        let advice = format!(
+            "the state is damaged, but the Raft log and the sign guard are intact: {}",
+            state_advice(config)
+        );
         verdict(error, "the state", &advice)
     })?;
     raft.check_guard_covers(&chain, &state)?;

@@ -12,6 +12,7 @@ use cairn_storage::rocks::{KnownDamage, Version};
 use super::data_folder::{self, write_durably};
 
 const OF_FSCK: &str = "state-damage";
+const FAILED_PUT_BACK: &str = "put-back-failure";
 
 /// The state that is in use.
 pub fn version(data: &Path) -> Option<Version> {
@@ -83,6 +84,23 @@ pub fn can_put_back(data: &Path) -> bool {
             tables.iter().all(|it| hashes.contains_key(it))
         }
     })
+}
+
+/// Records that some backups lacked a damaged table. Its hash stays, because others may have it.
+pub fn record_failed_put_back(data: &Path) {
+    let file = data.join(FAILED_PUT_BACK);
+    warn(write_durably(data, &file, &damage_stamp(data)));
+}
+
+/// Whether to advise putting the tables back. After a failure, that advice would go in a circle.
+pub fn should_put_back(data: &Path) -> bool {
+    let failed = own_file::read_to_string(data.join(FAILED_PUT_BACK));
+    can_put_back(data) && !failed.is_ok_and(|it| it.trim_end() == damage_stamp(data))
+}
+
+/// Changes with the known damage.
+fn damage_stamp(data: &Path) -> String {
+    format!("{:?}", data_folder::stamp(&data.join("ledger/damage")))
 }
 
 /// Whether copies of damaged tables wait for the next start.

@@ -145,8 +145,8 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
         Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::has_staged) => {
             ("The node puts the damaged table back when it starts", vec![Start])
         }
-        Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::can_put_back) => {
-            let advice = "This node's own backups have the damaged table. Putting it back is the fastest repair, and the node may keep running";
+        Cause::StateDamaged | Cause::Repairing if folder.is_some_and(damage::should_put_back) => {
+            let advice = "This node's own backups have the damaged table. Putting it back is the fastest repair, and needs no stop";
             let otherwise = match refusal {
                 Some(Some(Refusal::Limited)) => ". If they are out of reach, run cairn-node repair without --from",
                 _ => "",

@@ -14,6 +14,7 @@ use rocksdb::{ColumnFamilyDescriptor, DB};
 use super::damage::Version;
 use super::files::{disk_error, io_error, make_folder, remove_folder, sync_folder};
 use super::latch::Latch;
+use super::layout::read_pointer;
 use super::open::{Access, OpenDb, TemporaryFolder};
 use super::suspension::Suspension;
 use super::tail_marker::TailMarker;
@@ -153,8 +154,8 @@ impl StoppedState {
     }
 
     fn current(&self) -> Result<PathBuf, DiskError> {
-        let version = Version::current(&self.folder).map(|it| it.path());
-        version
+        read_pointer(&self.folder)?
+            .map(|number| Version::new(&self.folder, number).path())
             .filter(|it| it.is_dir())
             .ok_or_else(|| DiskError::Corrupt {
                 place: self.folder.join("current").display().to_string(),

@@ -203,8 +203,8 @@ fn open_staged(
 }
 
 fn unusable_state(error: anyhow::Error) -> anyhow::Error {
-    let advice = "this node's state is damaged. The node repairs it by itself when it runs: back up again once \
-                  cairn-node status names no damage (docs/emergencies.md, A file is damaged)";
+    let advice = "this node's state is damaged: run cairn-node doctor, and back up again once it names no damage \
+                  (docs/emergencies.md, A file is damaged)";
     super::fsck::verdict(error, "this node's state", advice)
         .context("no backup was made, and none was deleted")
 }

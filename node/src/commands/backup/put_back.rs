@@ -19,7 +19,7 @@ use super::upload::Uploaded;
 use super::{TempFolder, progress};
 use crate::config::Config;
 use crate::disk::damage;
-use crate::{log, self_repair};
+use crate::log;
 
 /// A running node restarts within seconds.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
@@ -60,12 +60,11 @@ pub fn record_hashes(version: &Version, staged: &Path, files: &Uploaded) -> anyh
     reason = "the caller has the lock of backups"
 )]
 pub async fn stage(config: &Config, store: &Store, member: Option<u64>) -> anyhow::Result<bool> {
-    let (data, me) = (&config.data, config.member()?.raft_id);
-    let member = member.unwrap_or(me);
+    let (data, member) = (&config.data, member.unwrap_or(config.member()?.raft_id));
     let Some(version) = damage::version(data).filter(|_| damage::can_put_back(data)) else {
         return Ok(false);
     };
-    let (mut hashes, stored) = (version.hashes(), store.files(member).await?);
+    let (hashes, stored) = (version.hashes(), store.files(member).await?);
     let part = TempFolder(version.staged().with_file_name(BACKUP_FOLDER));
     let cannot = || format!("cannot write {}", part.0.display());
     volume::remove_folder(&part.0).with_context(cannot)?;
@@ -81,16 +80,9 @@ pub async fn stage(config: &Config, store: &Store, member: Option<u64>) -> anyho
         bar.finish_and_clear();
         if !is_intact {
             log::print_warning(&format!(
-                "these backups have no intact copy of the damaged table {name}, so the whole state has to be replaced"
+                "these backups have no intact copy of the damaged table {name}"
             ));
-            // Without the hash, `doctor` advises something else. But it cannot be computed again, and another place may
-            // have the table. So it stays if the table is only absent, and the node is repairing itself anyway.
-            let is_hopeless = stored.contains_key(&hash)
-                || (!stored.is_empty() && self_repair::refusal(config).is_some());
-            if member == me && is_hopeless {
-                hashes.remove(name);
-                version.set_hashes(&hashes)?;
-            }
+            damage::record_failed_put_back(data);
             return Ok(false);
         }
     }

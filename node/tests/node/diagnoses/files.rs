@@ -24,6 +24,7 @@ const KINDS: &[(&str, Option<&str>)] = &[
     ("last-fault", Some(r#"{"cause":"failed"}"#)),
     ("lock", None),
     ("members", None),
+    ("put-back-failure", Some("None")),
     ("reads.log", Some("{}")),
     ("rehearsal", Some("1000")),
     ("repair-limit", Some("1 0")),

@@ -126,6 +126,12 @@ async fn a_node_keeps_signing_after_a_compaction_has_found_damage_until_the_tabl
     let (_, text) = cluster.run("backup", 2, &["--to", place]).await;
     assert!(!text.contains("staged"), "auto_repair is off: {text}");
 
+    // After the wrong place, doctor advises something else, but the right one still works.
+    let empty = tempfile::tempdir().unwrap();
+    let wrong = ["--from", empty.path().to_str().unwrap()];
+    let (code, text) = cluster.run("repair", 2, &wrong).await;
+    assert!(code == Some(1) && text.contains("no intact copy"), "{text}");
+    doctor_says(&cluster, "repair --check --from").await;
     cluster.run_ok("repair", 2, &["--from", place]).await;
     // A compaction may have replaced it since.
     assert!(fs::read(table).ok().is_none_or(|bytes| bytes == intact));

@@ -74,8 +74,9 @@ fn damage_is_noticed_and_never_makes_a_backup_that_cannot_be_restored() {
     assert!(rig.try_node(1, backup).is_err());
     assert_eq!(files(&own.join("backups")), before);
     says(&rig.node(1, verify), "is intact");
-    until(".sst is damaged", || rig.node(1, "status"));
-    says(&rig.node(1, "doctor"), ".sst is damaged");
+    let name = table.file_name().unwrap().to_str().unwrap();
+    until(name, || rig.node(1, "status"));
+    says(&rig.node(1, "doctor"), name);
     rig.kill(1);
     says(&rig.node(1, "fsck"), "the state is damaged");
 }
