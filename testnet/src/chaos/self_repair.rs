@@ -145,12 +145,15 @@ impl Run<'_> {
         let mut sample = None;
         for _ in 0..bytes.div_ceil(VALUE_BYTES as u64 * VALUES_PER_STREAM) {
             let mut entries = Vec::new();
-            for _ in 0..VALUES_PER_STREAM {
+            for number in 0..VALUES_PER_STREAM {
                 let value = Vec::from_iter(
                     (0..VALUE_BYTES / 8).flat_map(|_| self.rng.next().to_be_bytes()),
                 );
                 let (signed, ack) = self.client.value(self.rng, value.clone())?;
-                sample.get_or_insert(Sample { id: ack.id, value });
+                // A node reads the first body when it starts, and then has it in its cache.
+                if number == VALUES_PER_STREAM / 2 {
+                    sample.get_or_insert(Sample { id: ack.id, value });
+                }
                 entries.push((signed, ack));
             }
             let (began, mut done) = (Instant::now(), 0);
