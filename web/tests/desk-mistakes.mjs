@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { shot } from "./browser.mjs";
 import { Clerk } from "./clerk.mjs";
 import { Office } from "./desk.mjs";
-import { extended, test } from "./time-limit.mjs";
+import { test } from "./time-limit.mjs";
 
 const FLATS = ["1-101", "1-102", "2-201"];
 
@@ -14,8 +14,8 @@ export function mistakesAndMasks(world) {
   const paper = (name) => world.net.write(name, `the content of ${name}`);
 
   /** Runs a story with clerks who begin in their inboxes. */
-  const story = (title, run, register = test) =>
-    register(title, async () => {
+  const story = (title, run) =>
+    test(title, async () => {
       const tally = { actions: 0, mailed: [], unusable: new Set() };
       world.shop ??= await Office.open(world.net, world.browser, "shop", ["shop"]);
       const names = ["organiser", "notary", "registrar", "institute", "shop"];
@@ -202,7 +202,7 @@ export function mistakesAndMasks(world) {
     await registrar.signs("选房记录");
     await renounce(2);
     await notary.sees("这份文件已经用于");
-  }, extended);
+  });
 
   story("a mask lottery goes from the list to the pharmacy's counter, and the registrar deletes the holder keys", async (clerks) => {
     const { organiser, registrar, shop } = clerks;

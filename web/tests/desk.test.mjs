@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, extended } from "./time-limit.mjs";
+import { after, before, test } from "./time-limit.mjs";
 import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { housingDraw } from "./desk-housing.mjs";
@@ -120,7 +120,7 @@ mistakesAndMasks(world);
 const HEADER = ["姓名", "身份证号"];
 const person = (at) => [`摊主${at}`, resident(at)];
 
-extended("a list with mistakes is corrected before and after its lock, and a draft by mail can be refused", async () => {
+test("a list with mistakes is corrected before and after its lock, and a draft by mail can be refused", async () => {
   const { notary, registrar } = world;
   const path = await open("城南夜市摊位", [["全部", 2]], { notice: 10, contributions: 1, objections: 0 });
   await registrar.go(path);
@@ -181,7 +181,7 @@ extended("a list with mistakes is corrected before and after its lock, and a dra
   await lock(13, "没有改动，起草锁定");
 });
 
-extended("after the computer stopped during a long registration, the desk continues it", async (t) => {
+test("after the computer stopped during a long registration, the desk continues it", async (t) => {
   const { registrar } = world;
   // The tags of more than 65,536 people are too large for the nodes' inbox, so they have to go as files.
   const people = Number(process.env.CAIRN_TEST_DESK_PEOPLE ?? (FULL ? 200_000 : 70_000));

@@ -11,7 +11,7 @@
   --cache   shares the compiled dependencies with other clones on this machine, as CI does
 
 Before you finish a feature, also run the long tests that --all leaves out:
-  tools/test --stage extended --stage extended-pages
+  tools/test --stage extended --stage extended-packages --stage extended-pages
 
 Example: tools/test --stage clippy --stage unit
 

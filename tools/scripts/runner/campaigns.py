@@ -11,7 +11,7 @@ from pathlib import Path
 
 import rust
 import stages
-from needs import BROWSERS, CACHE, CURL, DENY, GO, KUBERNETES, MOUNTS, NAMESPACES, SPIN, VENV, Need
+from needs import BROWSERS, CACHE, CURL, DENY, GO, JAVA, KUBERNETES, MOUNTS, NAMESPACES, SPIN, VENV, Need
 from report import StageResult
 from run import Run, Stage, say
 
@@ -47,6 +47,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
     releases = RELEASES.read_text(encoding="utf-8").split()
     return {
         "extended": lambda run: rust.stage(run, "extended"),
+        "extended-packages": command(f"clients/test {' '.join(stages.EXTENDED_PACKAGES)}", *stages.WASM, CURL, JAVA),
         "extended-pages": command("web/test desk desk-entries page", *stages.PAGES),
         "long-tests": lambda run: rust.stage(run, "long-tests"),
         "kills": command(f"{chaos} --kills {size(50, 200)} --failovers {size(10, 30)}"),

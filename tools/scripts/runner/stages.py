@@ -10,11 +10,15 @@ import subprocess
 
 import rust
 import selection
-from needs import CHROMIUM, CLANG, CURL, GRPCURL, JAVA, LINTERS, NODE, NODE_20, SOFTHSM, SPIN, WASM32
+from needs import CHROMIUM, CLANG, CURL, GRPCURL, LINTERS, NODE, NODE_20, SOFTHSM, SPIN, WASM32
 from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
 PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
+#: Only campaigns run these suites. Those of clients/test are about files for other programs, which seldom change.
+EXTENDED_PACKAGES = ("dashboard", "java", "proxies")
+#: The Rust tests of the desk take the same steps without a browser.
+EXTENDED_PAGES = ("desk",)
 CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
 
 
@@ -37,8 +41,9 @@ def build(run: Run) -> None:
 
 
 def suites(script: str, *flags: str) -> list[str]:
+    """The commands for a script's suites in CI."""
     names = subprocess.check_output([script, "--list"], text=True).split()
-    return [" ".join([script, "--no-build", *flags, name]) for name in names]
+    return [" ".join([script, "--no-build", *flags, name]) for name in names if name not in EXTENDED_PACKAGES + EXTENDED_PAGES]
 
 
 def pages(run: Run) -> None:
@@ -54,7 +59,6 @@ def begin_pages(run: Run) -> None:
 
 def packages(run: Run) -> None:
     # Few tests use these, and their suites report them as skipped without them.
-    JAVA.provide()
     GRPCURL.provide()
     NODE_20.provide()
     CHROMIUM.provide()
