@@ -38,7 +38,8 @@ class CacheTest(unittest.TestCase):
         builds = []
         for profile in ("dev", "web"):
             output = subprocess.check_output(["cargo", "build", "-q", "--message-format=json", "--profile", profile])
-            builds.append([it["target"]["name"] for it in map(json.loads, output.splitlines()) if it.get("fresh") is False])
+            # A crate can be finished before its dependency, whose metadata is enough for it.
+            builds.append(sorted(it["target"]["name"] for it in map(json.loads, output.splitlines()) if it.get("fresh") is False))
         cache.save()
         self.assertEqual(*builds)
         return builds[0]
