@@ -147,7 +147,8 @@ impl World {
         self.trace.event(format_args!("{id} finds damage"));
     }
 
-    pub(crate) fn find_damage_in_snapshot(&self, id: u64) {
+    /// The same for a file that only snapshots have.
+    pub fn find_damage_in_snapshot(&self, id: u64) {
         locked(&locked(&self.nodes)[&id].findings).in_snapshot = true;
     }
 

@@ -52,16 +52,19 @@ impl Core {
         attempt.run().await
     }
 
-    /// Replaces all snapshots by one of the present state, because only they have a damaged file.
-    pub(super) async fn replace_snapshots(&self) -> Result<(), DataError> {
-        let snapshots = self.shared.snapshots.clone();
-        let replace = move || {
-            let state_lock = snapshots.lock_state();
-            snapshots.discard_all()?;
-            drop(state_lock);
-            snapshots.snapshot_idle_tip()
-        };
-        run_blocking(self.shared.receiver.io, replace).await
+    /// Replaces all snapshots by one of the present state, because only they have a damaged file. Returns false if the
+    /// state turns out to be damaged first, whose repair replaces them, too.
+    pub(super) async fn replace_snapshots(&self) -> Result<bool, DataError> {
+        self.shared.snapshots.suspect_all();
+        while self.state_damage().is_none() {
+            let snapshots = self.shared.snapshots.clone();
+            let replace = move || snapshots.replace_suspects();
+            if run_blocking(self.shared.receiver.io, replace).await? {
+                return Ok(true);
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        Ok(false)
     }
 
     /// Deletes the state that a repair has replaced, once nobody reads it. During an outage, the view may do so until the

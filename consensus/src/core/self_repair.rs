@@ -85,6 +85,9 @@ impl SelfRepair {
             (Some(refusal), _) => Err(refusal.to_string()),
             (None, Some((obstacle, since))) if since.elapsed() > STUCK_AFTER => Err(obstacle),
             (None, Some((obstacle, _))) => Ok(format!("so far, {obstacle}")),
+            (None, None) if self.host.snapshot_finding().is_some() => {
+                Ok("making a new snapshot, which needs a certified block".to_owned())
+            }
             (None, None) => Ok("asking the other members".to_owned()),
         }
     }
@@ -169,8 +172,10 @@ impl SelfRepair {
     }
 
     async fn replace_snapshots(&self, core: &Core) {
-        if let Err(error) = core.replace_snapshots().await {
-            return sleep(self.note(&error.into(), MAX_PAUSE)).await;
+        match core.replace_snapshots().await {
+            Ok(true) => {}
+            Ok(false) => return,
+            Err(error) => return sleep(self.note(&error.into(), MAX_PAUSE)).await,
         }
         tracing::warn!("a snapshot had a damaged file, and was replaced; the disk may be failing");
         *locked(&self.obstacle) = None;

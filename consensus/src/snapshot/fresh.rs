@@ -1,9 +1,10 @@
 //! Makes a snapshot of the current state: for a member that needs one, for the operator, or to replace
-//! those that have erased bodies.
+//! those that have erased bodies or damage.
 //!
 //! It belongs to a certified block and is kept like every other snapshot. Apply makes it at the
 //! next checkpoint. On an idle ledger, it is made at once from the newest block.
 
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
@@ -80,6 +81,21 @@ impl Snapshots {
         self.remove_if(|snapshot| snapshot.height < height)
     }
 
+    /// Notes that the present snapshots may share a damaged file.
+    pub(crate) fn suspect_all(&self) {
+        let inner = locked(&self.inner);
+        for snapshot in inner.snapshots.iter().chain(&inner.retired) {
+            snapshot.is_suspect.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether those are gone. They stay until there is a new one: while nothing is certified, an intact one among them
+    /// may be the only way back for a member without a disk.
+    pub(crate) fn replace_suspects(&self) -> Result<bool, DataError> {
+        let is_old = StoredSnapshot::is_suspect;
+        Ok(self.renew_if(is_old)? && self.remove_if(is_old)?)
+    }
+
     fn renew_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> Result<bool, DataError> {
         let is_renewed = || self.newest().is_some_and(|newest| !is_old(&newest));
         if !is_renewed() {
@@ -117,7 +133,7 @@ impl Snapshots {
     }
 
     /// Makes a snapshot of the current state, if its newest block is certified, and the newest
-    /// snapshot is older or has erased bodies that the state's files no longer have.
+    /// snapshot is older, is suspect, or has erased bodies that the state's files no longer have.
     pub(crate) fn snapshot_idle_tip(&self) -> Result<(), DataError> {
         let _state_lock = self.lock_state();
         let tip = apply::tip(&*self.store)?;
@@ -125,7 +141,9 @@ impl Snapshots {
             return Ok(());
         };
         let known = self.newest().is_some_and(|snapshot| {
-            snapshot.height >= header.height && snapshot.compacted >= self.erasures.compacted()
+            snapshot.height >= header.height
+                && snapshot.compacted >= self.erasures.compacted()
+                && !snapshot.is_suspect()
         });
         if known || locked(&self.inner).pending.is_some() {
             return Ok(());

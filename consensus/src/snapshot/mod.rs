@@ -10,7 +10,7 @@
 //! `raft::snapshot_transfer`, installing in `apply::installer`, and purging in `raft::purge`.
 //!
 //! - `rules`: how often snapshots are made.
-//! - `fresh`: a new snapshot for a member that needs one, or in place of those with erased bodies.
+//! - `fresh`: a new snapshot for a member that needs one, or in place of those with erased bodies or damage.
 //! - `erasures`: the erasures whose bodies may still be in this node's files.
 //! - `verify`: verifies a received snapshot or a backup.
 
@@ -20,6 +20,7 @@ pub(crate) mod rules;
 pub(crate) mod verify;
 
 use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::apply::{self, Place};
@@ -50,11 +51,17 @@ pub(crate) struct StoredSnapshot {
     pub(crate) compacted: u64,
     /// Cancelled when an erasure or the operator waits for its removal.
     pub(crate) unwanted: CancellationToken,
+    /// Set when a snapshot has a damaged file, which this one may share.
+    is_suspect: AtomicBool,
 }
 
 impl StoredSnapshot {
     pub(crate) fn index(&self) -> u64 {
         self.meta.last_log_id.map_or(0, |last| last.index)
+    }
+
+    fn is_suspect(&self) -> bool {
+        self.is_suspect.load(Ordering::Relaxed)
     }
 }
 
@@ -193,6 +200,7 @@ impl Snapshots {
                 certificate,
                 compacted: 0,
                 unwanted: CancellationToken::new(),
+                is_suspect: AtomicBool::new(false),
             };
             if purged.is_some_and(|purged| snapshot.index() < purged) {
                 tracing::info!(
@@ -336,6 +344,8 @@ impl Snapshots {
             position: position.clone(),
             certificate: certificate.encode_to_vec(),
         })?;
+        // Otherwise a power loss could leave only an older certificate, whose state may be impossible to rebuild.
+        self.store.sync()?;
         self.versions.put_note(height, &note)?;
         let inner = &mut *locked(&self.inner);
         inner.pending = None;
@@ -347,6 +357,7 @@ impl Snapshots {
             certificate,
             compacted,
             unwanted: CancellationToken::new(),
+            is_suspect: AtomicBool::new(false),
         }));
         while inner.snapshots.len() > SNAPSHOTS {
             let old = inner.snapshots.remove(0);
@@ -387,18 +398,13 @@ impl Snapshots {
         Ok(())
     }
 
-    /// Handles a repair, after which the state has other files.
+    /// Handles a repair, after which the state has other files. Removes all snapshots, also those that are being sent,
+    /// because they may share a damaged file. The next checkpoint makes a new one. The caller has locked the state.
     pub(crate) fn repaired(&self) -> Result<(), DataError> {
         self.erasures.load(&self.store)?;
-        locked(&self.inner).installs += 1;
-        self.discard_all()
-    }
-
-    /// Removes all snapshots, also those that are being sent, because they may share a damaged file. The next
-    /// checkpoint makes a new one. The caller has locked the state.
-    pub(crate) fn discard_all(&self) -> Result<(), DataError> {
         let (pending, all) = {
             let inner = &mut *locked(&self.inner);
+            inner.installs += 1;
             // Raft expects a snapshot for the purged part of its log.
             let newest = inner.snapshots.last().map(|newest| newest.meta.clone());
             inner.awaited = newest.or(inner.awaited.take());

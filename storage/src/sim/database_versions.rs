@@ -30,13 +30,34 @@ struct Disks {
     begun: Option<Arc<Database>>,
     temporary: Vec<Weak<Database>>,
     /// Replaced and temporary versions, which exist for as long as anybody reads them.
-    dropped: Vec<Weak<Mutex<Medium>>>,
+    dropped: Vec<Dropped>,
     incoming: Incoming,
     kept: BTreeMap<u64, (Bytes, Option<Bytes>)>,
     backup: Option<SimDisk>,
     /// Each command that makes a backup has a clone.
     backup_lock: Arc<()>,
     page_bytes: usize,
+}
+
+/// A version that exists while this process has a handle of it. Those of a process that was killed keep no files.
+#[derive(Debug, Clone)]
+struct Dropped {
+    medium: Weak<Mutex<Medium>>,
+    start: Weak<u64>,
+}
+
+impl Dropped {
+    fn of(disk: &SimDisk) -> Dropped {
+        Dropped {
+            medium: Arc::downgrade(&disk.medium),
+            start: Arc::downgrade(&disk.start),
+        }
+    }
+
+    fn disk(&self) -> Option<SimDisk> {
+        let (medium, start) = self.medium.upgrade().zip(self.start.upgrade())?;
+        Some(SimDisk { medium, start })
+    }
 }
 
 /// The file that another node sends, or has sent.
@@ -139,8 +160,8 @@ impl SimDatabaseVersions {
     /// All that a search of the folder would find, by place.
     pub fn contents(&self) -> [(&'static str, Vec<Bytes>); 5] {
         let disks = self.disks();
-        let dropped = disks.dropped.iter().filter_map(Weak::upgrade);
-        let dropped = dropped.flat_map(|medium| SimDisk { medium, start: 0 }.contents());
+        let dropped = disks.dropped.iter().filter_map(Dropped::disk);
+        let dropped = dropped.flat_map(|disk| disk.contents());
         [
             ("the state", disks.current.contents()),
             (
@@ -232,7 +253,7 @@ impl DatabaseVersions for SimDatabaseVersions {
         }
         disks.backup = None;
         disks.remove_incoming();
-        disks.dropped.retain(|it| it.strong_count() > 0);
+        disks.dropped.retain(|it| it.disk().is_some());
         Ok(disks.dropped.is_empty() && !disks.incoming.is_arriving && disks.begun.is_none())
     }
 
@@ -245,7 +266,7 @@ impl DatabaseVersions for SimDatabaseVersions {
         let begun = disks.begun.take().ok_or_else(not_begun)?;
         begun.sync()?;
         let replaced = std::mem::replace(&mut disks.current, begun.below().clone());
-        disks.dropped.push(Arc::downgrade(&replaced.medium));
+        disks.dropped.push(Dropped::of(&replaced));
         disks.open = Some(begun.clone());
         Ok(begun)
     }
@@ -323,7 +344,7 @@ impl DatabaseVersions for SimDatabaseVersions {
         let pairs = from.map(|height| self.read_file(height, PAIRS, 0, usize::MAX));
         let disk = disk_of(pairs.transpose()?.unwrap_or_default())?;
         let mut disks = self.disks();
-        disks.dropped.push(Arc::downgrade(&disk.medium));
+        disks.dropped.push(Dropped::of(&disk));
         let database = disks.database(disk)?;
         disks.temporary.push(Arc::downgrade(&database));
         Ok(database)

@@ -77,7 +77,8 @@ const SWEEP_AFTER_TOMBSTONES: usize = 4096;
 #[derive(Debug, Clone)]
 pub struct SimDisk {
     medium: Arc<Mutex<Medium>>,
-    start: u64,
+    /// Shared by the handles of one process.
+    start: Arc<u64>,
 }
 
 impl Default for SimDisk {
@@ -91,7 +92,7 @@ impl SimDisk {
     pub fn new() -> Self {
         Self {
             medium: Arc::default(),
-            start: 0,
+            start: Arc::default(),
         }
     }
 
@@ -203,7 +204,7 @@ impl SimDisk {
     /// The medium, unless this handle is from before a crash.
     fn powered(&self, doing: &'static str) -> Result<MutexGuard<'_, Medium>, DiskError> {
         let medium = self.medium();
-        if medium.start == self.start {
+        if medium.start == *self.start {
             return Ok(medium);
         }
         Err(DiskError::Io {
@@ -534,7 +535,7 @@ struct SimSnapshot {
 impl Drop for SimSnapshot {
     fn drop(&mut self) {
         let mut medium = self.disk.medium();
-        if medium.start != self.disk.start {
+        if medium.start != *self.disk.start {
             return;
         }
         if let Some(count) = medium.snapshots.get_mut(&self.batch) {

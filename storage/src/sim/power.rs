@@ -59,7 +59,7 @@ impl SimDisk {
         medium.fail_syncs = false;
         Self {
             medium: Arc::clone(&self.medium),
-            start: medium.start,
+            start: Arc::new(medium.start),
         }
     }
 

@@ -7,13 +7,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use cairn_consensus::backup::StageError;
 use cairn_consensus::repair::{Obstacle, Repair, Repaired};
-use cairn_consensus::{CompactError, ErasureStep, Inbound as _, Lane, StartError, StopCause};
+use cairn_consensus::{
+    CompactError, ErasureStep, Inbound as _, Lane, SnapshotRules, StartError, StopCause,
+};
 use cairn_ledger::keyspace::{self, BODY, LOTTERY_INDEX, TIP};
 use cairn_proto::v1;
 use cairn_sim::mechanisms::Mechanism;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World};
-use cairn_storage::{Batch, Disk as _, Durability, EquivocationKey, StateStore};
+use cairn_storage::{
+    Batch, DatabaseVersions as _, Disk as _, Durability, EquivocationKey, StateStore,
+};
 use tokio::time::{Instant, sleep};
 
 use crate::erasures::{SETUP, erase};
@@ -120,6 +124,49 @@ fn two_of_three_repair_themselves_at_once_and_a_second_repair_waits_for_the_oper
             until(&world, 1, || world.has_intact_state(1)).await;
         },
     );
+}
+
+#[test]
+fn damaged_snapshots_are_replaced_but_stay_while_no_new_one_can_be_made() {
+    let setup = Setup {
+        snapshots: SnapshotRules {
+            every_blocks: 10,
+            ..Setup::THREE.snapshots
+        },
+        ..Setup::THREE
+    };
+    run_with(11, with(setup, Mechanism::SelfRepair), |world| async move {
+        grown(&world).await;
+        let snapshots = |id| {
+            let all = world.disks(id).1.snapshots().unwrap();
+            Vec::from_iter(all.into_iter().map(|(height, _)| height))
+        };
+        let before = snapshots(1);
+        assert_eq!(before.len(), 2);
+        world.kill(&[3]).await;
+        pause().await;
+        let entry = vec![world.ledger.evidence(0, 3)];
+        let core = world.core(1).unwrap();
+        core.submit(entry, v1::WaitFor::Certified).await;
+        pause().await;
+        world.find_damage_in_snapshot(1);
+        pause().await;
+        assert_eq!(snapshots(1), before);
+
+        world.start(3).await.unwrap();
+        record(&world, 1).await;
+        pause().await;
+        let after = snapshots(1);
+        assert!(!after.is_empty() && after.iter().all(|it| !before.contains(it)));
+
+        // On an idle ledger, the newest one is made again at its height.
+        let height = record(&world, 1).await;
+        for _ in 0..2 {
+            world.find_damage_in_snapshot(1);
+            pause().await;
+            assert_eq!(snapshots(1), [height]);
+        }
+    });
 }
 
 #[test]

@@ -373,7 +373,7 @@ async fn walk(it: &mut Operator, cause: Cause) -> bool {
     true
 }
 
-/// Flips a byte in the middle. Returns the table, and its intact content.
+/// Flips a byte. Returns the table, and its intact content.
 pub fn damage_largest_table(database: &Path) -> (PathBuf, Vec<u8>) {
     let files = fs::read_dir(database).unwrap().map(|it| it.unwrap().path());
     let tables = files.filter(|path| path.extension().is_some_and(|it| it == "sst"));
@@ -382,7 +382,8 @@ pub fn damage_largest_table(database: &Path) -> (PathBuf, Vec<u8>) {
         .unwrap();
     let intact = fs::read(&largest).unwrap();
     let mut bytes = intact.clone();
-    bytes[intact.len() / 2] ^= 0xff;
+    // In a state, old entries are here. The middle can have the newest ones, which a start needs.
+    bytes[intact.len() / 3] ^= 0xff;
     drop(overwrite(&largest, bytes));
     (largest, intact)
 }

@@ -13,7 +13,7 @@ async fn with_table(settings: &str) -> (Cluster, Version) {
     let mut cluster = Cluster::with_threshold(4);
     cluster.set(2, settings);
     cluster.form().await;
-    let entries = (1_000..1_400).map(|n| cluster.evidence(n)).collect();
+    let entries = (1_000..2_200).map(|n| cluster.evidence(n)).collect();
     cluster.stream(1, entries).await;
     cluster.certified(2, cluster.evidence(1)).await;
     cluster.run_ok("compact", 2, &[]).await;
