@@ -48,7 +48,7 @@ export function influence({ seedSource, couldChoose, isOneInstitution }: Facts):
   return isOneInstitution ? notice("care", words) : words;
 }
 
-/** The organiser's other real draws that are not certified, if any is known. */
+/** The organiser's other real draws, if any is known. Those that merely ran at the same time are no warning. */
 export function others({ count: all, draws }: Pick<Others, "count" | "draws">): Child {
   const number = all ?? draws.length;
   if (number === 0) return null;
@@ -60,6 +60,8 @@ export function others({ count: all, draws }: Pick<Others, "count" | "draws">): 
   );
   const links = draws.flatMap(({ id, title }) => [h("a", { href: `#/lottery/${id}` }, title), " · "]);
   const advice = t("如果针对的是同一件事，请向公证处询问原因。", "If this is about the same event, ask the notary why.");
+  if (number === draws.length && !draws.some((draw) => draw.isUncertified))
+    return h("p", { class: "hint" }, t("主办方同期的其他摇号：", "The organiser's other draws at that time: "), ...links, advice);
   // One paragraph for all, so that a hall still sees the winners.
   return notice("care", h("p", null, h("strong", null, title)), h("p", null, ...links, advice));
 }

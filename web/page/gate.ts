@@ -115,6 +115,8 @@ function counter(judge: Gate, trusted: Trusted, signal: AbortSignal): HTMLElemen
     asked = { to: judged.changesTo ?? 0, isDone: false };
     if (asked.to > 0) trusted.renewSoon();
     fill(answer, judged.changesFrom === undefined ? told(judged, text) : request(judged.changesFrom, judged.reason), judged.asksForCard && cardField((number) => show(text, number)));
+    // On a small screen, the field for the scanner has pushed the verdict's headline out of view.
+    if (answer.getBoundingClientRect().top < 0) answer.scrollIntoView();
     if (judged.accepted) light = setTimeout(idle, GREEN_MS);
     if ("vibrate" in navigator) navigator.vibrate(judged.accepted ? 80 : [80, 80, 200]);
   };

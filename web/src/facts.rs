@@ -230,6 +230,9 @@ pub struct OtherDraw {
     /// Its title.
     #[wasm_bindgen(readonly)]
     pub title: String,
+    /// Whether somebody can know a result of it that no notary has certified.
+    #[wasm_bindgen(readonly, js_name = isUncertified)]
+    pub is_uncertified: bool,
 }
 
 impl Others {
@@ -237,6 +240,7 @@ impl Others {
         let draws = others.draws().iter().map(|draw| OtherDraw {
             id: draw.id.to_string(),
             title: escape(&draw.title),
+            is_uncertified: draw.is_uncertified,
         });
         Others {
             count: others.count().map(|count| count as f64),

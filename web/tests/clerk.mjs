@@ -2,8 +2,8 @@
 // file is counted, and every screen is searched for what such a clerk cannot use.
 import { barriers, shot } from "./browser.mjs";
 
-/** Latin letters that Chinese offices read: the switch of the language, names of programs, files and beacons, and examples of addresses. */
-const KNOWN = /English|Excel|WPS|CSV|quicknet|testnet|\.(xlsx|pdf|mp4|txt)|https:\/\/\S+\.example/g;
+/** Latin letters that Chinese offices read: the switch of the language, names of programs, files and the ledger, and examples of addresses. */
+const KNOWN = /English|Excel|WPS|CSV|testnet|\.(xlsx|pdf|mp4|txt)|https:\/\/\S+\.example/g;
 
 export class Clerk {
   /** `tally` is shared by all clerks of a draw. */
@@ -75,6 +75,10 @@ export class Clerk {
 
   tick(label, within = this.page) {
     return this.act(within.getByLabel(label), (box) => box.click());
+  }
+
+  choose(label, option) {
+    return this.act(this.page.getByLabel(label), (list) => list.selectOption({ label: option }));
   }
 
   attach(label, file, within = this.page) {

@@ -54,14 +54,14 @@ async function rules({ world, organiser, notary }) {
     await organiser.type(new RegExp(`^组别 ${at}$`), name);
     await organiser.type(`组别 ${at} 的名额`, prizes);
   }
-  await organiser.tick("分轮");
+  await organiser.choose(/^有几个组别时/, "分轮：未中签者参加下一组别");
   await organiser.attach("房源清单", world.workbook("房源.xlsx", [["房号"], ...FLATS.map((flat) => [flat])]));
   await organiser.reads("rules-1");
   await organiser.press("继续");
   await organiser.type("当众报数字的申请人数", 3);
   // Periods of minutes, in the units that the form begins with: days, minutes, days.
   await organiser.type(/^公示期/, 20 / 1_440);
-  await organiser.type(/^提交随机数的时间/, 15);
+  await organiser.type(/^确认开摇的时间/, 15);
   await organiser.type(/^异议期/, 30 / 1_440);
   await organiser.reads("rules-2");
   await organiser.press("继续");
@@ -70,7 +70,7 @@ async function rules({ world, organiser, notary }) {
   await organiser.reads("rules-3");
   await organiser.press("起草规则");
   await organiser.confirms(`候补名额 ${FLATS.length} 个`, "rules");
-  await organiser.sees("已通过节点送到");
+  await organiser.sees("已通过服务器送到");
   await organiser.reads("sent");
 
   await notary.sees(notary.page.locator("#to-sign", { hasText: "1" }));
@@ -85,7 +85,7 @@ async function rules({ world, organiser, notary }) {
 /** From the registrar's checked list to its lock. */
 async function register({ notary, registrar }, file, round) {
   await registrar.press("生成并发送");
-  await registrar.sees("已通过节点发给");
+  await registrar.sees("已通过服务器发给");
   await notary.press("处理并发回");
   await registrar.press("登记 300 户");
   await registrar.press("起草锁定");
@@ -190,7 +190,7 @@ async function digitsAndDraw(draw) {
   await notary.sees("请当众宣读");
   await notary.reads("digits");
   await notary.press("记入账本");
-  await Promise.all([notary, institute].map((clerk) => clerk.press("提交随机数")));
+  await Promise.all([notary, institute].map((clerk) => clerk.press("确认开摇")));
   // Nobody has to ask for the draw.
   await notary.sees("本机有它的密钥");
   await notary.reads("waiting");

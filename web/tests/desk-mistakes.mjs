@@ -58,7 +58,7 @@ export function mistakesAndMasks(world) {
   }
 
   async function draw({ notary, institute }) {
-    for (const clerk of [notary, institute]) await clerk.press("提交随机数");
+    for (const clerk of [notary, institute]) await clerk.press("确认开摇");
     await institute.press("公布结果");
   }
 
@@ -80,7 +80,7 @@ export function mistakesAndMasks(world) {
     }
     await organiser.type("候补名额", 0);
     await organiser.attach("房源清单", world.workbook("河畔房源.xlsx", [["房号"], ...FLATS.map((flat) => [flat])]));
-    await periodsAndOffices(organiser, { 公示期: 20 / 1_440, 提交随机数的时间: 0.2, 异议期: 10 / 1_440, 当众报数字的申请人数: 1 });
+    await periodsAndOffices(organiser, { 公示期: 20 / 1_440, 确认开摇的时间: 0.2, 异议期: 10 / 1_440, 当众报数字的申请人数: 1 });
     for (const warning of ["只有 3 套房源，名额却有 5 个", "没有候补名额"]) await organiser.sees(warning);
     await organiser.reads("check-warnings");
 
@@ -105,7 +105,7 @@ export function mistakesAndMasks(world) {
     await organiser.press("修改后重新起草");
     await organiser.type("组别 2 的名额", 2);
     await organiser.press("继续");
-    await organiser.type(/^提交随机数的时间/, 600);
+    await organiser.type(/^确认开摇的时间/, 600);
     await organiser.press("继续");
     await organiser.press("起草规则");
     await organiser.confirms(/2 个名额.*共 3 套/s);

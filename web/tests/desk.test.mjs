@@ -54,7 +54,7 @@ async function protectTagKey() {
   await notary.go("/settings");
   await notary.page.fill("[name=new-passphrase]", PASSPHRASE);
   await notary.page.fill("[name=passphrase-again]", PASSPHRASE);
-  await notary.press("生成标签密钥");
+  await notary.press("生成查重密钥");
   await organiser.receive(await notary.save("保存本单位名片"));
 }
 

@@ -106,7 +106,7 @@ async fn verified(
             "{} has an older version, which lists only from leaf 0 on; ask another node",
             session.node()
         ))
-        .in_chinese("这个节点的版本较旧。请改用其他节点。")
+        .in_chinese("这个服务器的版本较旧。请改用其他服务器。")
         .because(Cause::WrongAnswer));
     }
     for (leaf, entry) in (start_leaf..).zip(entries) {

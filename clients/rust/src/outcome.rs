@@ -113,7 +113,7 @@ impl Session {
             "{node} says that entry {id} is {state}, but no node proves it"
         ))
         .with_key(WRONG_ANSWER)
-        .in_chinese("节点声称已经处理这条记录，但给不出证明，结果不明。请改用其他节点。")
+        .in_chinese("服务器声称已经处理这条记录，但给不出证明，结果不明。请改用其他服务器。")
     }
 
     async fn prove_certified(

@@ -93,7 +93,7 @@ impl Session {
                     "{node} says that the ledger has no such value, but does not prove it"
                 ))
                 .with_key(WRONG_ANSWER);
-                let zh = "节点说查不到，但给不出证明，结果不明。请改用其他节点。";
+                let zh = "服务器说查不到，但给不出证明，结果不明。请改用其他服务器。";
                 return Err(failure.in_chinese(zh).into());
             }
             answer => answer?,

@@ -19,6 +19,7 @@ use futures::TryFutureExt as _;
 use futures::future::BoxFuture;
 use maud::{Markup, html};
 
+use crate::cases::Cases;
 use crate::counter::Counter;
 use crate::error::DeskError;
 use crate::job_runner::JobRunner;
@@ -62,6 +63,8 @@ pub struct Desk {
     pub registered: tokio::sync::Mutex<Registered>,
     /// The prizes of the lotteries that were shown.
     pub prizes: PrizeCache,
+    /// The people whose health codes need attention.
+    pub cases: Cases,
     /// Held during a round with the nodes, so that no message is filed twice.
     pub exchanging: tokio::sync::Mutex<()>,
     /// Held while a draft is renewed, so that a second click finds the result of the first.
@@ -137,6 +140,7 @@ impl Desk {
             appeals: KindSearch::new(EntryKind::Appeal).into(),
             registered: tokio::sync::Mutex::default(),
             prizes: PrizeCache::default(),
+            cases: Cases::default(),
             exchanging: tokio::sync::Mutex::default(),
             renewing: tokio::sync::Mutex::default(),
             drafting: tokio::sync::Mutex::default(),

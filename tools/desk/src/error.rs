@@ -80,7 +80,7 @@ impl DeskError {
         match self {
             DeskError::Message(message) => message.clone(),
             DeskError::Unreachable(_) => Both::of(
-                "节点没有回答，所以现在看不到账本。没有提交任何内容。\n请检查网络，或联系运维人员。也可以改用其他节点。",
+                "服务器没有回答，所以现在看不到账本。没有提交任何内容。\n请检查网络，或联系运维人员。也可以改用其他服务器。",
                 "No node answers, so nothing is known about the ledger now. Nothing was submitted.\nCheck the network, ask your operator, or use another node.",
             ),
             DeskError::Ask(_) => Both::of("请先回答问题。", "Answer the question first."),

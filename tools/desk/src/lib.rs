@@ -16,7 +16,8 @@
 //!   lottery, and when they are offered, are in `pages::lottery`. Every signature passes `pages::review`.
 //! - `exchange`: drafts, tags and cards that travel through the nodes, and the status of a draft.
 //! - `desk`: the state that handlers share, and how their replies become responses.
-//! - `counter`, `prizes`: parts of that state: a shop's counter, and the winners that were read last.
+//! - `cases`, `counter`, `prizes`: parts of that state: the people whose health codes need attention, a shop's
+//!   counter, and the winners that were read last.
 //! - `ui`: texts in both languages, pieces of HTML, submitted forms, and forms that wait for the person.
 //! - `job_runner`: threads for work that outlasts a request.
 //! - `store`: the office's folder, with its settings, keys, drafts, documents and cards, and the outbox, in which
@@ -25,6 +26,7 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod cases;
 mod counter;
 mod desk;
 mod error;

@@ -49,7 +49,7 @@ export class Card {
     this.withSalt,
     t("查验点要核对我的证件", "The gate checks my ID card"),
   );
-  private readonly button = h("button", { class: "second", on: { click: () => void this.renewal().run() } }, t("立即更新", "Renew now"));
+  private readonly button = h("button", { class: "second", on: { click: () => void this.renewal().run() } }, t("刷新", "Refresh"));
   private readonly changes = new Changes();
   /** What the QR code was made from. */
   private drawn = "";

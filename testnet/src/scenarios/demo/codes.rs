@@ -50,6 +50,11 @@ pub async fn run(demo: &Demo) -> anyhow::Result<Issued> {
     Field(&issued, "codes").is(CODES)?;
     let issuing = began.elapsed();
 
+    // Otherwise a red pass would say that nobody can appeal.
+    let rule =
+        format!("entry = \"region-rule\"\nregion = \"{REGION}\"\nappeals_role = \"notary\"\n");
+    demo.scene.granted("rule", &rule).await?;
+
     let began = Instant::now();
     let orders = [
         order(demo, "yellow", REASONS[0], 0, YELLOW).await?,

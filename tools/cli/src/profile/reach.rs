@@ -83,6 +83,12 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("audit report", "from", Valid),
     // `lottery register`.
     ("code issue", "identity-column", Requires(&["holders"])),
+    ("code order", "identity-column", Never),
+    ("code renew", "identity-column", Never),
+    // None. The earlier files are others each time.
+    ("code issue", "issued", Never),
+    ("code order", "issued", Never),
+    ("code renew", "issued", Never),
     // `lottery receipt`.
     ("code issue", "page", Requires(&["links", "sheets"])),
     // `code order`. With it, these commands would record nothing.

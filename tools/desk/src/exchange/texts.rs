@@ -17,19 +17,19 @@ messages! {
     withdrawal_is_not_delivered() "撤回的消息还没有送出，对方仍可能签名。请打电话告知。" "The withdrawal was not sent, and the others may still sign. Tell them by telephone.";
     draft_was_renewed() "草稿已过期，已经重新起草。" "The draft has expired, and was renewed.";
     open_renewed_draft() "打开新草稿" "Open the new draft";
-    draft_is_delivered() "草稿已通过节点送到对方的收件箱。签名齐全后自动记入账本。" "The nodes have put the draft into their inbox. It is recorded with the last signature.";
-    draft_is_not_delivered() "草稿还没有通过节点送出。请保存草稿，发给对方。" "The draft was not sent through the nodes. Save it, and send them the file.";
+    draft_is_delivered() "草稿已通过服务器送到对方的收件箱。签名齐全后自动记入账本。" "The nodes have put the draft into their inbox. It is recorded with the last signature.";
+    draft_is_not_delivered() "草稿还没有通过服务器送出。请保存草稿，发给对方。" "The draft was not sent through the nodes. Save it, and send them the file.";
     refusal_goes_back() "起草单位会看到这段话。" "The office that drafted this will read it.";
-    refusal_is_not_delivered() "原因还没有通过节点送出。请保存说明，发给起草单位。" "Your reason was not sent through the nodes. Save it, and send it to the office that drafted this.";
+    refusal_is_not_delivered() "原因还没有通过服务器送出。请保存说明，发给起草单位。" "Your reason was not sent through the nodes. Save it, and send it to the office that drafted this.";
     draft_details() "查看草稿，或不签" "Open the draft, or refuse it";
     drafted_by_office(name) "起草单位：{name}" "Drafted by {name}";
     inbox_for_us() "需要您处理的草稿" "Your drafts that need you";
     inbox_tasks() "待办事项" "Tasks";
     inbox_others() "等待其他单位" "Waiting for others";
     inbox_is_empty() "没有待处理的草稿，也没有待办事项。" "No drafts and no tasks are waiting.";
-    inbox_is_unknown() "没能从节点收取，可能还有草稿没有显示。" "The inbox at the nodes could not be read. There may be more drafts.";
+    inbox_is_unknown() "没能从服务器收取，可能还有草稿没有显示。" "The inbox at the nodes could not be read. There may be more drafts.";
     tasks_are_unknown() "没能查到全部待办事项。" "Some tasks could not be looked up.";
-    nodes_have_no_inbox() "节点的版本较旧，不能转发草稿。请用文件交接。" "The nodes have an older version, and pass on no drafts. Exchange them as files.";
+    nodes_have_no_inbox() "服务器的版本较旧，不能转发草稿。请用文件交接。" "The nodes have an older version, and pass on no drafts. Exchange them as files.";
     inbox_is_locked(name) "{name}的收件箱还没有打开" "The inbox of {name} is not open";
     inbox_is_locked_hint() "打开以后，草稿会自动送到这里。只要每两周签一次名，就不用再打开。" "Once it is open, drafts arrive by themselves. It stays open as long as you sign something every two weeks.";
     unlock_inbox() "打开收件箱" "Open the inbox";
@@ -47,5 +47,5 @@ messages! {
     rows_differ_hint() "账本上的名单与登记单位交来的不一致。查明原因之前，请不要签名。" "The list on the ledger differs from the registrar's. Do not sign before you know why.";
     sign_despite_differences() "我知道名单不一致，仍要签名" "I know that the lists differ, and sign anyway";
     test_file_mark() "测试" "test";
-    card_travels() "公证处和登记单位的名片会通过节点自动送到主办方。也可以保存成文件发送。" "The nodes take the cards of notaries and registrars to organisers. You can also send yours as a file.";
+    card_travels() "公证处和登记单位的名片会通过服务器自动送到主办方。也可以保存成文件发送。" "The nodes take the cards of notaries and registrars to organisers. You can also send yours as a file.";
 }

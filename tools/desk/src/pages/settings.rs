@@ -47,6 +47,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                 h1 { (msg.settings()) }
                 ul.lines { @for (address, name, hint) in &pages { li { a href=(address) { (name) } small { (hint) } } } }
                 (ledger(&desk, msg, desk.session().await).await)
+                details { summary { (msg.details()) } p { (msg.technical_terms()) } }
             }
         };
         Ok(Reply::Page(msg.settings(), body))
@@ -234,7 +235,7 @@ pub async fn save(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         if let Some(genesis) = form.files("genesis").first() {
             read_genesis(&genesis.path).map_err(|_| {
                 DeskError::message(
-                    "这不是创世文件。请向运维人员索取 genesis.bin。",
+                    "这不是账本设立文件。请向运维人员索取 genesis.bin。",
                     "This is no genesis file. Ask your operator for genesis.bin.",
                 )
             })?;
@@ -268,7 +269,7 @@ pub async fn add_nodes(State(desk): State<Arc<Desk>>, headers: HeaderMap, sent: 
         let nodes: Vec<String> = typed.flat_map(|typed| addresses(typed)).collect();
         if nodes.is_empty() {
             return Err(DeskError::message(
-                "请至少填写一个节点的地址。",
+                "请至少填写一个服务器的地址。",
                 "Enter the address of at least one node.",
             ));
         }

@@ -112,8 +112,8 @@ messages! {
     details() "详细说明" "Details";
     working() "请稍候……" "Please wait…";
     may_close() "可以关闭页面，这一步会继续。" "You can close the page. This goes on.";
-    node_is_unreachable() "连不上节点" "Cannot reach the node";
-    node_failed() "这个节点的回答有误或没有证明，已改问其他节点。请告知运维人员：" "The answer of this node was false or had no proof, so another node was asked. Tell your operator:";
+    node_is_unreachable() "连不上服务器" "Cannot reach the node";
+    node_failed() "这个服务器的回答有误或没有证明，已改问其他服务器。请告知运维人员：" "The answer of this node was false or had no proof, so another node was asked. Tell your operator:";
     restarted() "账本已从备份重新启动。下列两个时间之间的记录如果存在，已经丢失，请核对并重新办理：" "The ledger was restarted from a backup. Anything that was recorded between these times is lost, so check your work and repeat it:";
     step_of(step, all) "第 {step} 步，共 {all} 步" "Step {step} of {all}";
     go_on() "继续" "Continue";
@@ -216,14 +216,14 @@ messages! {
     list_is_locked() "名单锁定，不能再加人。" "The list is locked, and nobody can be added.";
     no_corrections() "之后不能更正。" "It cannot be corrected afterwards.";
     list_is_public(period) "名单公示 {period}，其间可以更正。之后才能摇号。" "The list is public for {period} and can be corrected. The draw comes after that.";
-    rules_name_other_tag_key() "规则写的标签密钥不在本机，签名后将无法登记名单。请把“设置”里的本单位名片重新发给主办方，并请其重新起草。" "These rules name a tag key that is not on this machine, and nobody could be registered. Send the organiser your card from the settings again, and ask for a new draft.";
+    rules_name_other_tag_key() "规则写的查重密钥不在本机，签名后将无法登记名单。请把“设置”里的本单位名片重新发给主办方，并请其重新起草。" "These rules name a tag key that is not on this machine, and nobody could be registered. Send the organiser your card from the settings again, and ask for a new draft.";
     redemption_period() "领取期限" "Time to redeem prizes";
     attempts() "如有一次作废，最多共摇几次" "Attempts at most, if one is voided";
     none() "无" "none";
     all_rows_agree() "名单与账本一致" "the list and the ledger agree";
     not_compared() "尚未核对。" "Not compared yet.";
     compare_first() "先核对" "Compare them first";
-    contributions_begin(period) "各单位随即开始提交随机数，{period}后截止。" "Contributions begin at once, and close after {period}.";
+    contributions_begin(period) "各单位随即开始确认开摇，{period}后截止。" "Contributions begin at once, and close after {period}.";
     ranking_is_public() "公布全部名次，不只公布中签者。" "The complete ranking is published, not only the winners.";
     dropped() "不再参与的单位" "No longer contribute";
     removed() "移除" "Removed";
@@ -271,18 +271,18 @@ messages! {
     becomes_public() "注意：任何人都能看到内容，而且无法收回。这种记录可能含有健康码或个人信息；知道健康码的人可以跟踪持码人的状态，并生成通行码。" "Warning: anybody can read the content, and that cannot be undone. Such entries can contain health codes or personal data. Whoever knows a code can follow its holder's status, and make a pass.";
     same_document() "本机有这份文件，内容一致" "you have this document, and it is the same";
     ask_for_document() "文件在起草单位。需要核对时，请向它索取，再拖到收件箱" "ask for the document, and drop it into the inbox to compare it";
-    recorded_by(name) "文件的指纹由{name}记入账本：" "Its fingerprint was recorded by {name},";
+    recorded_by(name) "文件的校验码由{name}记入账本：" "Its fingerprint was recorded by {name},";
 
     // Lotteries.
     no_lottery() "本单位还没有参加摇号。" "Your office takes part in no lottery yet.";
     other_lotteries() "其他单位的摇号" "Lotteries of other offices";
     people_count(number) "{number} 人" "{number} people";
-    old_answer() "节点的数据是旧的，之后的情况不明。截至" "The node's answer is old, and what happened since is unknown. As of";
+    old_answer() "服务器的数据是旧的，之后的情况不明。截至" "The node's answer is old, and what happened since is unknown. As of";
     all_steps() "全部步骤" "All steps";
     step_list() "名单" "The list";
     step_notice() "公示" "Notice period";
     step_digits() "报数字" "Digits";
-    step_contributions() "提交随机数" "Contributions";
+    step_contributions() "确认开摇" "Contributions";
     step_draw() "摇号" "Draw";
     step_results() "公布结果" "Results";
     step_objections() "异议期" "Objections";
@@ -320,7 +320,7 @@ messages! {
     save_problems() "保存问题清单" "Save the list of problems";
     confirm_line(line) "第 {line} 行没有错，照原样读取" "Line {line} is right: read it as it is";
     confirm_lines(lines) "第 {lines} 行没有错，照原样读取" "Lines {lines} are right: read them as they are";
-    tag_key_missing() "规则中写的标签密钥不在本机，请把它放到密钥文件夹。" "The tag key that the rules name is not here. Put it into the folder with the keys.";
+    tag_key_missing() "规则中写的查重密钥不在本机，请把它放到密钥文件夹。" "The tag key that the rules name is not here. Put it into the folder with the keys.";
     prepare_for_notary() "准备交给公证处的文件" "Prepare the file for the notary";
     make_file() "生成并发送" "Make and send it";
     hand_to_notary() "交给公证处" "Hand it to the notary";
@@ -351,7 +351,7 @@ messages! {
     numbers_to_remove() "要移除的编号" "Numbers to remove";
     remove_hint() "例如 18, 44。只补登时留空。" "For example 18, 44. Leave it empty to only add people.";
     minutes() "写明原因的记录" "Minutes with the reasons";
-    only_hash() "文件留在本机，账本只记它的指纹。" "The file stays here. The ledger gets only its fingerprint.";
+    only_hash() "文件留在本机，账本只记它的校验码。" "The file stays here. The ledger gets only its fingerprint.";
     draft_correction() "起草更正" "Draft the correction";
     dice_hint() "按掷出的顺序，例如 3 1 4 1 5。" "In their order, for example 3 1 4 1 5.";
     digits_hint(number) "按报出的顺序，共 {number} 个，0 到 9。" "In the order of the calls: {number} digits from 0 to 9.";
@@ -359,9 +359,9 @@ messages! {
     callers_hint() "按同样的顺序填编号，例如 18, 44, 7。" "Their numbers in the same order, for example 18, 44, 7.";
     recording() "现场录像" "Recording of the event";
     record_digits() "记入账本" "Record the digits";
-    contributions_until() "提交随机数的截止时间：" "Contributions close at";
+    contributions_until() "确认开摇的截止时间：" "Contributions close at";
     seed_key_missing() "规则规定本单位参与，但参与摇号的密钥不在本机。请把它放到密钥文件夹。" "Your office has to contribute, but its key for contributions is not here. Put it into the folder with the keys.";
-    contribute() "提交随机数" "Contribute";
+    contribute() "确认开摇" "Contribute";
     stop_waiting() "停止等待" "Stop waiting";
     still_awaited() "还没有提交的单位：" "Still awaited:";
     draw_hint() "办事台等待随机数公布，然后摇号。哪家单位摇号，结果都相同。" "The desk waits for the random number, and then draws. The result is the same whichever office does it.";
@@ -390,7 +390,7 @@ messages! {
     about_lottery() "这次摇号" "About this lottery";
     stage_label() "阶段" "Stage";
     attempt_label() "第几次摇号" "Attempt";
-    short_contribution_period() "提交随机数的期限不到一分钟。有一家单位来不及提交，这一次摇号就可能作废。" "The period for contributions is less than a minute. If an office misses it, the attempt may have to be voided.";
+    short_contribution_period() "确认开摇的期限不到一分钟。有一家单位来不及提交，这一次摇号就可能作废。" "The period for contributions is less than a minute. If an office misses it, the attempt may have to be voided.";
     who_could_choose() "谁能左右结果" "Who could choose the result";
     other_draws(number) "主办方另有 {number} 场正式摇号同时进行，或未经公证处确认。如果它们为同一件事而摇，就可能有人在几个结果中作了挑选：" "Other real lotteries of this organiser that ran at the same time or are not certified: {number}. If one is for the same event, somebody may have picked the better result:";
     not_proven() "账本不能证明" "What the ledger does not prove";
@@ -426,7 +426,7 @@ messages! {
     tiers_and_prizes() "组别和名额" "Tiers and prizes";
     tier_name(number) "组别 {number}" "Tier {number}";
     tier_prizes(number) "组别 {number} 的名额" "Prizes of tier {number}";
-    rounds() "分轮：未中签者参加下一组别" "rounds: whoever is not drawn takes part in the next tier";
+    rounds() "分轮：未中签者参加下一组别" "Yes: the tiers are drawn in rounds";
     unit_list() "房源清单" "List of flats";
     unit_list_hint() "要有“房号”一列。中签者按摇出的顺序从清单中选房，每套只能选一次。不选房的摇号不需要。" "It has a column \"unit\". Winners choose from it in an order that is drawn, each flat once. Other lotteries need none.";
     order_of_choice() "没有清单，但中签者按摇出的顺序选择" "there is no list, but winners choose in an order that is drawn";
@@ -441,7 +441,7 @@ messages! {
     notice_period_hint() "锁定后的名单公示多久。0：不公示，也不能更正。" "How long the locked list is public. 0: it is not, and cannot be corrected.";
     digits_from_applicants() "当众报数字的申请人数" "Applicants who call a digit each";
     digits_from_applicants_hint() "留空：没有这一步。" "Leave it empty to go without.";
-    contribution_period() "提交随机数的时间" "Time for contributions";
+    contribution_period() "确认开摇的时间" "Time for contributions";
     objection_period() "异议期" "Period for objections";
     unit() "时间单位" "Unit";
     unit_seconds() "秒" "seconds";
@@ -449,7 +449,7 @@ messages! {
     unit_hours() "小时" "hours";
     unit_days() "天" "days";
     offices() "各单位" "Offices";
-    cards_are_missing() "还没有收到公证处和登记单位的名片。请它们生成标签密钥并打开办事台，名片会自动送到；也可以把名片文件放到收件箱。" "The cards of the notary and the registrar have not arrived. They come by themselves once these offices have made their tag keys and opened their desks. You can also add them to the inbox as files.";
+    cards_are_missing() "还没有收到公证处和登记单位的名片。请它们生成查重密钥并打开办事台，名片会自动送到；也可以把名片文件放到收件箱。" "The cards of the notary and the registrar have not arrived. They come by themselves once these offices have made their tag keys and opened their desks. You can also add them to the inbox as files.";
     rules() "规则" "rules";
     open_similar() "用同样的规则另开一场摇号" "Open another lottery with the same rules";
     draft_rules() "起草规则" "Draft the rules";
@@ -458,7 +458,7 @@ messages! {
     members() "成员机构" "Members";
     institution() "机构" "Institution";
     role() "角色" "Role";
-    node_address() "节点地址" "Address of the node";
+    node_address() "服务器地址" "Address of the node";
     certified_by(threshold, members, roles) "{members} 家中至少 {threshold} 家、{roles} 种角色签名后，账本才得到认证。" "The ledger is certified by {threshold} of {members} members, of at least {roles} roles.";
     change_members() "变更成员" "Change the members";
     change_members_hint() "选择加入或退出的机构。要更换一家，两项都选。现任成员机构签名后生效。" "Choose who joins or leaves. To replace a member, choose both. The present members have to sign.";
@@ -494,14 +494,13 @@ messages! {
     region() "地区" "Region";
     issue_codes() "发放健康码" "Issue codes";
     people_list() "人员名单" "List of people";
-    people_list_hint() "要有证件号码一列。账本上只有加密指纹。不选名单则发放不记名的码。" "With a column of identity numbers. The ledger gets only salted hashes. Without a list, the codes are bound to nobody.";
+    people_list_hint() "要有证件号码一列。证件号码不会离开这台电脑。不选名单则发放不记名的码。" "With a column of ID numbers, which stay on this computer. Without a list, the codes are bound to nobody.";
     id_column() "证件号码在哪一列" "Column with the identity numbers";
     how_many() "数量" "Number of codes";
     how_many_hint() "没有名单时填写。" "Only without a list.";
     valid_days() "有效天数" "Valid for how many days";
     order_status() "改变状态" "Change the status";
-    codes_list() "健康码名单" "List of codes";
-    codes_list_hint() "发放时保存的文件，或其中几行：要有 code 一列。" "The file that was saved when they were issued, or some of its lines, with the column code.";
+    codes_list_hint() "有姓名和证件号码即可。也可以用发放时保存的文件，或其中几行。" "Names and ID numbers are enough. You can also choose the file that was saved with the codes, or some of its lines.";
     order_reason() "理由" "Reason";
     order_reason_hint() "授权中列出的理由之一。" "One of the reasons in your mandate.";
     legal_basis() "法律依据" "Legal basis";
@@ -513,21 +512,20 @@ messages! {
     operator() "经办人代号" "Who gives the order";
     operator_hint() "编号或代称，不要写姓名：所有人都能看到。" "A number or a pseudonym, not a name: everybody can see it.";
     rule_version() "本单位规定的版本" "Version of your own rules";
-    my_tasks() "发放和赋码决定" "Issued and ordered";
+    my_tasks() "以前办完的工作" "Finished earlier";
     resume_task() "继续" "Go on";
     remove_task() "不再办理" "Drop it";
     order_awaits_approval() "等待批准。批准后点“继续”，名单上的码才会改变。" "It waits for the approval. Then choose \"Go on\": only that changes the codes.";
     interrupted() "还没有完成。" "It is not finished.";
     save_codes() "保存健康码" "Save the codes";
-    appeals() "申诉" "Appeals";
-    no_appeals() "没有待处理的申诉。" "No appeal waits for a decision.";
+
     appeal_about(reason) "针对赋码决定“{reason}”的申诉" "Appeal against an order for \"{reason}\"";
     grant_appeal() "申诉成立" "Grant it";
     reject_appeal() "驳回申诉" "Reject it";
     decision() "处理结果" "Decision";
     decision_hint() "成立后，健康码要用新赋码决定更正。" "If you grant it, correct the code with a new order.";
     own_acts() "本单位的全部行为" "All acts of your office";
-    own_acts_hint(height) "截至第 {height} 个区块，已证明没有遗漏。" "As of block {height}, it is proven that none is missing.";
+    own_acts_hint() "已证明没有遗漏，截至" "It is proven that none is missing, as of";
     act() "行为" "Act";
     act_unknown() "未知" "unknown";
     act_ordered() "作出赋码决定" "ordered";
@@ -540,24 +538,25 @@ messages! {
     no_authority() "本单位不是发码部门，也不处理申诉。" "Your office neither issues codes nor decides appeals.";
 
     // Settings.
-    welcome() "第一次使用：请填写节点地址，并选择账本的创世文件。两者由您的运维人员提供。" "To begin, enter the address of a node, and choose the ledger's genesis file. Your operator has both.";
+    welcome() "第一次使用：请填写服务器地址，并选择账本的账本设立文件。两者由您的运维人员提供。" "To begin, enter the address of a node, and choose the ledger's genesis file. Your operator has both.";
     connection() "连接" "Connection";
-    connection_hint() "节点、创世文件、查询网址" "Nodes, genesis file, page for applicants";
+    technical_terms() "运维人员和手册的叫法：服务器即节点（node）；账本设立文件即创世文件（genesis.bin）；查重密钥即标签密钥（tag key）；校验码即指纹（hash）；确认开摇即提交随机数（contribution）；随机数来源即信标（beacon）。" "A node is a member's server. The genesis file founds the ledger. Tag keys find people who have applied twice. A fingerprint is a hash. The source of random numbers is a beacon.";
+    connection_hint() "服务器、账本设立文件、查询网址" "Nodes, genesis file, page for applicants";
     telephones_hint() "等待其他单位时，显示在它的名称旁边" "Shown beside an office that you wait for";
     members_hint() "账本由谁共同保管" "Who keeps the ledger";
-    node_health_hint() "只有运行节点的单位需要" "Only for offices that run one";
-    nodes() "节点地址" "Address of your node";
+    node_health_hint() "只有运行服务器的单位需要" "Only for offices that run one";
+    nodes() "服务器地址" "Address of your node";
     nodes_hint() "例如 https://notary.example:7401。" "For example https://notary.example:7401.";
-    spare_nodes() "备用节点" "Spare nodes";
-    spare_nodes_hint() "请向运维人员索取其他成员机构的节点地址，用逗号分开。上面的节点停机时，办事台自动改用它们。" "Ask your operator for the nodes of other members, and separate them with commas. If the node above is down, the desk uses them.";
-    other_nodes_hint() "本单位的节点不能使用时，办事台改问其他节点，并同样核对它们的回答。地址请向运维人员索取。" "When your node cannot be used, the desk asks other ones, and verifies their answers in the same way. Your operator has their addresses.";
+    spare_nodes() "备用服务器" "Spare nodes";
+    spare_nodes_hint() "请向运维人员索取其他成员机构的服务器地址，用逗号分开。上面的服务器停机时，办事台自动改用它们。" "Ask your operator for the nodes of other members, and separate them with commas. If the node above is down, the desk uses them.";
+    other_nodes_hint() "本单位的服务器不能使用时，办事台改问其他服务器，并同样核对它们的回答。地址请向运维人员索取。" "When your node cannot be used, the desk asks other ones, and verifies their answers in the same way. Your operator has their addresses.";
     addresses_are_guesses() "预先填好的地址是推测的：请确认，不用的请清空。" "The addresses that are filled in are guesses: confirm them, and empty those that you do not want.";
     replicas() "只读副本地址" "Addresses of read replicas";
     replicas_hint() "可以不填。副本只用于查询，不会收到记录的内容和收件箱的请求。" "Optional. Replicas only answer questions, and get no content of entries and no requests of the inbox.";
-    use_other_nodes() "使用其他成员机构的节点" "Use the nodes of other members";
-    another_node() "其他节点的地址" "Address of another node";
-    use_these_nodes() "使用这些节点" "Use these nodes";
-    genesis() "创世文件" "Genesis file";
+    use_other_nodes() "使用其他成员机构的服务器" "Use the nodes of other members";
+    another_node() "其他服务器的地址" "Address of another node";
+    use_these_nodes() "使用这些服务器" "Use these nodes";
+    genesis() "账本设立文件" "Genesis file";
     genesis_hint() "它决定您信任哪个账本。" "It decides which ledger you trust.";
     page_address() "查询网址" "Page for applicants";
     page_address_hint() "印在凭证上，申请人用它查询结果。" "It is printed on receipts, and shows applicants their results.";
@@ -568,7 +567,7 @@ messages! {
     compare_number() "请与各机构公布的编号对照。" "Compare it with the number that the institutions published.";
     keys() "密钥" "Keys";
     signing_key() "签名密钥" "Signing key";
-    tag_key() "标签密钥" "Tag key";
+    tag_key() "查重密钥" "Tag key";
     seed_key() "参与摇号的密钥" "Key for contributions";
     make(key) "生成{key}" "Make a {key}";
     new_passphrase() "新密钥的口令" "Passphrase of the new key";
@@ -584,7 +583,7 @@ messages! {
     keys_are_in() "密钥文件夹：" "The keys are in the folder";
     cards() "名片" "Cards";
     card_hint() "开设摇号的单位需要您的名片。名片里没有秘密。" "Whoever opens a lottery needs your card. It contains no secrets.";
-    card_without_tag() "公证处和登记单位请先生成标签密钥，再保存名片。" "Notaries and registrars: make a tag key first, and then save the card.";
+    card_without_tag() "公证处和登记单位请先生成查重密钥，再保存名片。" "Notaries and registrars: make a tag key first, and then save the card.";
     save_card() "保存本单位名片" "Save your card";
     cards_received() "已收到的名片：" "Cards of other offices:";
     telephones() "其他单位的电话" "Telephone numbers of other offices";
@@ -593,6 +592,31 @@ messages! {
 /// Checks that each version of a text is in its language.
 #[cfg(test)]
 pub fn check(name: &str, zh: &str, en: &str) {
+    // Clerks do not know these. Only the page about the office's own node and the table of terms have them.
+    let is_technical = name.starts_with("node_socket")
+        || [
+            "node_health",
+            "node_is_healthy",
+            "no_socket",
+            "blocks",
+            "technical_terms",
+        ]
+        .contains(&name);
+    for word in [
+        "节点",
+        "区块",
+        "创世",
+        "标签密钥",
+        "指纹",
+        "信标",
+        "提交随机数",
+        "盐",
+    ] {
+        assert!(
+            is_technical || !zh.contains(word),
+            "{name} has {word}: {zh}"
+        );
+    }
     // Names of languages and punctuation.
     if matches!(
         name,

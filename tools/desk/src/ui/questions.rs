@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::system;
-use cairn_office::code::codes_file;
+use cairn_office::code::{codes_file, people};
 use cairn_office::lottery::choices_file::{self, Offer};
 use cairn_office::table::{ListSource, Question, Table};
 use maud::{Markup, html};
@@ -138,7 +138,7 @@ fn next_question(field: ListField, list: &ListSource, column: String) -> Option<
         ListField::Applicants => return None,
         ListField::Units => Offer::headed(table),
         ListField::Choices => choices_file::headed(table),
-        ListField::Codes => codes_file::List::headed(table),
+        ListField::Codes => people::headed(table, &column),
         ListField::Holders if column.is_empty() => {
             table.headed(&[&codes_file::column_of_identities(list).ok()?])
         }

@@ -120,7 +120,7 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     ] {
         db.execute_batch(added)?;
     }
-    acts::APPEALS.create(&db)?;
+    acts::create_appeals(&db)?;
     acts::CODE_ENDS.create(&db)?;
     migrate::from(&db, version)?;
     db.set_prepared_statement_cache_capacity(64);

@@ -2,8 +2,8 @@
 //! identity documents, a column `salt`.
 //!
 //! All invalid lines and duplicates are reported. A file of new codes is complete and synced before
-//! it gets its final name. Each code stands beside its holder's line and masked document number; whole
-//! numbers are never written.
+//! it gets its final name. Each code stands beside its holder's line, masked document number and two check
+//! letters; whole numbers are never written.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -29,7 +29,10 @@ use crate::text::language::Both;
 pub(super) const CODE: &str = "code";
 /// Column with the salt that opens the commitment to the holder's document. Only the holder should
 /// get it.
-const SALT: &str = "salt";
+pub(super) const SALT: &str = "salt";
+/// Column with the [`identity_check`] of each holder.
+#[doc(hidden)]
+pub const IDENTITY_CHECK: &str = "identity_check";
 /// The usual name of the column with the numbers of the holders' identity documents.
 pub const ID_CARD: &str = "id_card";
 
@@ -78,11 +81,9 @@ impl List {
     /// Like [`List::read_noting`].
     #[doc(hidden)]
     pub fn noting(list: &ListSource, problems: &mut Problems) -> Result<List, Failure> {
-        let listed = unique(&list.path, &table(list, CODE)?, CODE, problems, code)?;
-        let listed = listed.into_iter().map(|(line, code)| Listed { code, line });
         Ok(List {
             file: list.path.clone(),
-            codes: listed.collect(),
+            codes: listed(&list.path, &table(list, CODE)?, problems)?,
         })
     }
 
@@ -95,6 +96,23 @@ impl List {
             codes: listed.collect(),
         }
     }
+}
+
+/// The valid codes of a table.
+pub(super) fn listed(
+    path: &Path,
+    table: &Table,
+    problems: &mut Problems,
+) -> Result<Vec<Listed>, Failure> {
+    let codes = unique(path, table, CODE, problems, code)?.into_iter();
+    Ok(codes.map(|(line, code)| Listed { code, line }).collect())
+}
+
+/// Two letters that depend on a document's number. In a city, a hundred holders share a masked number, and each would
+/// have to be looked up. One byte of a hash leaves many numbers possible, and no program takes letters for a number.
+pub(super) fn identity_check(number: &str) -> String {
+    let byte = blake3::hash(number.as_bytes()).as_bytes()[0];
+    String::from_iter([byte >> 4, byte & 15].map(|half| char::from(b'a' + half)))
 }
 
 /// A code that was or will be issued.
@@ -184,6 +202,29 @@ impl Holders<'_> {
     }
 }
 
+/// Some codes of a file that an issue has written, each with the line of its holder in that issue's list.
+#[doc(hidden)]
+pub fn lines_of(
+    path: &Path,
+    is_wanted: impl Fn(&[u8; 32]) -> bool,
+) -> Result<Vec<Listed>, Failure> {
+    let table = table(&ListSource::named(path).unchecked(), CODE)?.of_any_length();
+    let read = || -> Result<Vec<Listed>, TableError> {
+        let (code, line) = (table.column(CODE)?, table.column(beside::COLUMNS[0])?);
+        let (mut rows, mut row, mut found) = (table.body()?, StringRecord::new(), Vec::new());
+        while rows.next_row(&mut row)?.is_some() {
+            let code = row
+                .get(code)
+                .and_then(|it| hex_32(CODE, it).ok())
+                .filter(&is_wanted);
+            let listed = code.zip(row.get(line).and_then(|it| it.parse().ok()));
+            found.extend(listed.map(|(code, line)| Listed { code, line }));
+        }
+        Ok(found)
+    };
+    read().map_err(|error| error.failure(path))
+}
+
 /// Reads the holders' document numbers in normalised spelling, in the file's order. They are in the
 /// column with this name.
 pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
@@ -200,23 +241,33 @@ pub fn identity_column(path: &Path) -> Result<String, Failure> {
 #[doc(hidden)]
 pub fn column_of_identities(list: &ListSource) -> Result<String, Failure> {
     let table = table(list, ID_CARD)?;
+    heading_of_identities(&table).ok_or_else(|| unclear_identities(&list.path, &table))
+}
+
+/// Like [`identity_column`], for a table whose header is found.
+pub(super) fn heading_of_identities(table: &Table) -> Option<String> {
     if table.has(ID_CARD) {
-        return Ok(ID_CARD.to_owned());
+        return Some(ID_CARD.to_owned());
     }
     let has_numbers = |name: &&String| {
         let is_id = ["id", "id number", "id_number"].contains(&name.to_lowercase().as_str());
-        is_id || Personal::of(name, std::iter::empty()) == Some(Personal::Documents)
+        let is_added = [beside::COLUMNS[1], IDENTITY_CHECK].contains(&name.as_str());
+        is_id || !is_added && Personal::of(name, std::iter::empty()) == Some(Personal::Documents)
     };
     let found: Vec<&String> = table.header().iter().filter(has_numbers).collect();
-    if let [column] = found[..] {
-        return Ok(column.clone());
-    }
-    let all = table.headings();
-    let all = all.map_err(|error| error.failure(&list.path))?;
+    (found.len() == 1).then(|| found[0].clone())
+}
+
+/// Asks for the column of identities.
+pub(super) fn unclear_identities(path: &Path, table: &Table) -> Failure {
+    let all = match table.headings() {
+        Ok(all) => all,
+        Err(error) => return error.failure(path),
+    };
     let unclear = format_args!("name the column with the identity numbers, one of: {all}");
-    Err(file_error(&list.path, unclear).in_chinese(format!(
+    file_error(path, unclear).in_chinese(format!(
         "看不出证件号码在哪一列。请填写其中一列的名称：{all}"
-    )))
+    ))
 }
 
 /// Like [`read_id_cards`]: the line of each holder, and the numbers.
@@ -252,6 +303,7 @@ pub(super) fn create_locked(
         let mut lines = CsvWriter::for_programs(file);
         let added = beside::COLUMNS
             .into_iter()
+            .chain([IDENTITY_CHECK])
             .filter(|_| !holders.numbers.is_empty());
         lines.row(
             [CODE]
@@ -263,7 +315,8 @@ pub(super) fn create_locked(
             for bytes in [code].into_iter().chain(salt) {
                 lines.push(&hex::encode(bytes));
             }
-            lines.row(holders.beside(at).into_iter().flatten())?;
+            let check = holders.numbers.get(at).map(|it| identity_check(it));
+            lines.row(holders.beside(at).into_iter().flatten().chain(check))?;
         }
         lines.finish().map(drop)
     });
@@ -293,7 +346,7 @@ fn code(Cell { text, .. }: Cell<'_>) -> Result<[u8; 32], Both> {
     hex_32(CODE, text).or_else(|what| health_code(text).map(|code| code.0).map_err(|_| what))
 }
 
-fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
+pub(super) fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
     let mut bytes = [0; 32];
     hex::decode_to_slice(field, &mut bytes).map_err(|_| {
         Both::of(
@@ -305,7 +358,7 @@ fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
 }
 
 /// The list in a file, with the header that names `column`.
-fn table(list: &ListSource, column: &str) -> Result<Table, Failure> {
+pub(super) fn table(list: &ListSource, column: &str) -> Result<Table, Failure> {
     let table = Table::open(list, None).map_err(|error| error.failure(&list.path))?;
     Ok(table.headed(&[column]))
 }
@@ -319,41 +372,48 @@ fn unique<T: Ord + Clone>(
     value: impl Fn(Cell<'_>) -> Result<T, Both>,
 ) -> Result<Vec<(u64, T)>, Failure> {
     let before = problems.count();
-    let found = parse(table, column, problems, value).map_err(|error| error.failure(path))?;
-    if found.is_empty() && problems.count() == before {
-        let none = file_error(path, format_args!("there is no {column} in this file"));
-        return Err(none.in_chinese(format!("文件的“{column}”一列没有内容；请检查文件。")));
+    let (mut found, mut lines_of) = (Vec::new(), BTreeMap::new());
+    let take = |line, value: T, problems: &mut Problems| match lines_of.insert(value.clone(), line)
+    {
+        Some(before) => problems.tell(line, || {
+            Both::of(
+                format!("与第 {before} 行重复；请删掉一行"),
+                format!("the same {column} as in line {before}"),
+            )
+        }),
+        None => found.push((line, value)),
+    };
+    each(table, column, problems, value, take).map_err(|error| error.failure(path))?;
+    match found.is_empty() && problems.count() == before {
+        true => Err(nothing_in(path, column)),
+        false => Ok(found),
     }
-    Ok(found)
 }
 
-fn parse<T: Ord + Clone>(
+pub(super) fn nothing_in(path: &Path, column: &str) -> Failure {
+    let none = file_error(path, format_args!("there is no {column} in this file"));
+    none.in_chinese(format!("文件的“{column}”一列没有内容；请检查文件。"))
+}
+
+/// Gives `take` each valid value of a column, with its line.
+pub(super) fn each<T>(
     table: &Table,
     column: &str,
     problems: &mut Problems,
     value: impl Fn(Cell<'_>) -> Result<T, Both>,
-) -> Result<Vec<(u64, T)>, TableError> {
+    mut take: impl FnMut(u64, T, &mut Problems),
+) -> Result<(), TableError> {
     let place = table.column(column)?;
-    let mut found = Vec::new();
-    let mut lines_of = BTreeMap::new();
     let mut rows = table.body_noting(place, problems)?;
     let mut row = StringRecord::new();
     while let Some(line) = rows.next_row(&mut row)? {
         match value(rows.cell(&row, place)) {
-            Ok(value) => match lines_of.insert(value.clone(), line) {
-                Some(before) => problems.tell(line, || {
-                    Both::of(
-                        format!("与第 {before} 行重复；请删掉一行"),
-                        format!("the same {column} as in line {before}"),
-                    )
-                }),
-                None => found.push((line, value)),
-            },
+            Ok(value) => take(line, value, problems),
             Err(_) if totals::is_total(&row, place) => problems.tell(line, || TOTAL.into()),
             Err(what) => problems.tell(line, || what),
         }
     }
-    Ok(found)
+    Ok(())
 }
 
 #[cfg(test)]
@@ -412,7 +472,7 @@ mod tests {
         let text = std::fs::read_to_string(&path).unwrap();
         let ends: Vec<_> = text
             .lines()
-            .filter_map(|line| line.splitn(3, ',').last())
+            .filter_map(|line| Some(line.splitn(3, ',').last()?.rsplit_once(',')?.0))
             .collect();
         assert_eq!(
             ends,

@@ -11,6 +11,8 @@ pub mod handout;
 pub mod issue;
 pub mod mandate;
 pub mod order;
+#[doc(hidden)]
+pub mod people;
 pub mod recognise;
 #[doc(hidden)]
 pub mod renew;

@@ -30,6 +30,8 @@ pub mod told;
 pub use files::{
     applicants, choices_file, cohort, receipt_file, receipts, record, tag_files, tag_key,
 };
+#[doc(hidden)]
+pub use queries::chances;
 pub use queries::{
     applicant, audit_roster, check, choices, compare_roster, counter, export, fetch, history,
     ledger_rows, list, listed, pending, public_list, results, units, watch, winners,

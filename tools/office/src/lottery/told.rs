@@ -135,6 +135,14 @@ pub fn others(others: &OtherDraws) -> Option<Both> {
     ))
 }
 
+/// Whether other draws deserve a warning, and not only a mention: one has a result that no notary has certified, or
+/// is not named.
+#[doc(hidden)]
+pub fn are_suspicious(others: &OtherDraws) -> bool {
+    let named = others.draws();
+    named.iter().any(|it| it.is_uncertified) || others.count() > Some(named.len() as u64)
+}
+
 /// The number of the other draws, and their list.
 pub(super) fn listed_others(others: &OtherDraws) -> Option<(u64, Both)> {
     let all = others.count().filter(|all| *all > 0)?;

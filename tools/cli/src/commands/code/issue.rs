@@ -5,16 +5,21 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use cairn_client::session::{self, Session};
+use cairn_client::system;
+use cairn_ledger::code::effective_status;
 use cairn_office::code::codes_file;
 use cairn_office::code::handout::{Handout, page_address};
 use cairn_office::code::issue::{self, People};
+use cairn_office::code::people::{Held, find};
 use cairn_office::key_file;
 use cairn_office::table::Table;
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
 use serde::Serialize;
 
+use super::people::warn;
 use super::values::{BodyVisibility, visibility};
+use crate::commands::status_label::label;
 use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -47,6 +52,10 @@ pub struct Issue {
     /// Column of --holders with the numbers of the documents, if it has another name
     #[arg(long, value_name = "NAME", requires = "holders")]
     identity_column: Option<String>,
+    /// The --out of an earlier run; can be repeated. Whoever has a code of the region in these files gets no other,
+    /// even if it has expired
+    #[arg(long, value_name = "FILE", requires = "holders")]
+    issued: Vec<PathBuf>,
     #[command(flatten)]
     workbook: Workbook,
     /// Number of days for which the codes are valid
@@ -97,7 +106,21 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
         args.identity_column = None;
     }
     let authority = key_file::author(&args.key)?;
-    let (lines, people) = people(&args)?;
+    let (mut lines, mut people) = people(&args)?;
+    let session = session::connect(&global.settings()?).await?;
+    let left_out = match &mut people {
+        People::Holders(numbers) if !args.issued.is_empty() => {
+            Some(leave_out(&session, &args, &mut lines, numbers).await?)
+        }
+        _ => None,
+    };
+    if left_out.is_some() && lines.is_empty() {
+        let result = serde_json::json!({ "codes": 0, "entries": 0, "left_out": left_out });
+        output::print(global, &result, |_| {
+            vec![line("codes", "0, because everybody has one")]
+        });
+        return Ok(());
+    }
     let what = issue::Issue {
         people,
         region: args.region.clone(),
@@ -105,7 +128,6 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
         out: args.out.clone(),
         visibility: visibility(EntryKind::CodeIssue, args.visibility),
     };
-    let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, EntryKind::CodeIssue, what.visibility);
     let bar = progress::bar(global, 0, "codes");
     let issued = issue::issue_to(&session, &authority, what, &lines, &bar).await?;
@@ -124,9 +146,49 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
         seconds,
         links: args.links.map(|path| path.display().to_string()),
         sheets,
+        left_out,
     };
     output::print(global, &issued, Issued::table);
     Ok(())
+}
+
+/// Removes and names those who have a code, and returns their lines.
+async fn leave_out(
+    session: &Session,
+    args: &Issue,
+    lines: &mut Vec<u64>,
+    numbers: &mut Vec<String>,
+) -> Result<Vec<u64>, Failure> {
+    // A pattern of the shell also matches the file of the run that this one continues.
+    let mut files = args.issued.clone();
+    files.retain(|file| !is_same_file(file, &args.out));
+    let mut all = Vec::from_iter(lines.drain(..).zip(numbers.drain(..)));
+    let mut held = find(session, &files, &all).await?;
+    held.retain(|it| it.state.region == args.region);
+    let status = |it: &Held| {
+        let status = effective_status(&it.state, system::now_ms().max(it.state.valid_from_ms));
+        status.map_or("expired", label)
+    };
+    let people = held.chunk_by(|one, next| one.listed.line == next.listed.line);
+    let people = people.map(|codes| {
+        (
+            codes[0].listed.line,
+            Vec::from_iter(codes.iter().map(status)).join(", "),
+        )
+    });
+    let people = Vec::from_iter(people);
+    let what = "a code already, and no new one; cairn code renew --issued renews expired ones";
+    warn(
+        &args
+            .workbook
+            .of(args.holders.as_deref().unwrap_or(&args.out)),
+        what,
+        &people,
+    );
+    let left_out = Vec::from_iter(people.into_iter().map(|(line, _)| line));
+    all.retain(|(line, _)| left_out.binary_search(line).is_err());
+    (*lines, *numbers) = all.into_iter().unzip();
+    Ok(left_out)
 }
 
 /// Writes what holders get, and returns the files of sheets.
@@ -140,7 +202,10 @@ async fn hand_out(
     };
     let mut handout = Handout::read(&session.chain.id, &args.out, page)?;
     if let Some(links) = &args.links {
-        let mut inputs = [&args.out, &args.key].into_iter().chain(&args.holders);
+        let mut inputs = [&args.out, &args.key]
+            .into_iter()
+            .chain(&args.holders)
+            .chain(&args.issued);
         if inputs.any(|input| is_same_file(input, links)) {
             let links = links.display();
             let message = format!("--links would overwrite {links}; choose another file");
@@ -202,6 +267,9 @@ struct Issued {
     /// The files with the holders' sheets.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     sheets: Vec<String>,
+    /// With `--issued`: the lines of those who have a code already.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    left_out: Option<Vec<u64>>,
 }
 
 impl Issued {
@@ -214,6 +282,11 @@ impl Issued {
             line("file", &self.file),
             line("time", format!("{:.2} s, certified", self.seconds)),
         ];
+        lines.extend(
+            self.left_out
+                .iter()
+                .map(|it| line("left out", count(it.len() as u64))),
+        );
         lines.extend(self.links.iter().map(|file| line("links", file)));
         match &self.sheets[..] {
             [] => {}

@@ -9,6 +9,7 @@ mod check_in;
 mod issue;
 mod mandate;
 mod order;
+mod people;
 mod recognise;
 mod renew;
 mod status;
@@ -29,6 +30,8 @@ Examples:
     --out codes.csv
   cairn code issue --key authority.key --region suzhou --holders people.csv --valid-days 30 \\
     --out codes.csv --page https://health.example --links links.csv --sheets sheets
+  cairn code issue --key authority.key --region suzhou --holders updated.csv --valid-days 30 \\
+    --issued codes.csv --out newcomers.csv
 
 If the command is interrupted, run it again with the same file: it continues with the same codes.
 Run it again in the same way to write links or sheets for codes that are issued already.")]
@@ -51,6 +54,7 @@ Example:
     --from codes.csv --limit 500 --lapses-days 7 --on-lapse green --contact \"tel. 12345\" \\
     --operator \"desk 7\" --rule-version 2022-3 --receipt order.json
 
+With --issued codes.csv, --from can be a list of names and identity numbers.
 Use --dry-run instead of --receipt to see what would be rejected. If the command is interrupted, run it
 again with the same --receipt file: it continues the same order. If the approver's key is on another
 machine, use --draft instead of --approver-key.")]

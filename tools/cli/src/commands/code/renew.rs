@@ -5,15 +5,16 @@ use std::time::Instant;
 
 use cairn_client::{session, system};
 use cairn_ledger::edition::CHECK_INS_AFTER_EXPIRY;
-use cairn_office::code::codes_file::List;
 use cairn_office::code::days::Days;
 use cairn_office::code::renew::{self, HeldBack};
 use cairn_office::key_file;
+use cairn_office::problems::Problems;
 use cairn_proto::v1::EntryKind;
 use clap::Args;
 use serde::Serialize;
 
 use super::issue::is_same_file;
+use super::people::{Found, Issued};
 use super::values::{BodyVisibility, parse_text, visibility};
 use crate::exit::Failure;
 use crate::global::Global;
@@ -33,9 +34,11 @@ pub struct Renew {
     /// The region of the codes
     #[arg(long, value_name = "NAME", value_parser = parse_text)]
     region: String,
-    /// Workbook or CSV file with the health codes in a column "code"
+    /// Workbook or CSV file with the health codes in a column "code", or with --issued, the people
     #[arg(long, value_name = "FILE")]
     from: PathBuf,
+    #[command(flatten)]
+    issued: Issued,
     #[command(flatten)]
     workbook: Workbook,
     /// The codes are valid until the end of the region's day, so many days from today
@@ -60,7 +63,17 @@ pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
         return Err(Failure::Usage(message));
     }
     let authority = key_file::author(&args.key)?;
-    let codes = List::of(&args.workbook.warning(&args.from, List::headed))?;
+    let (mut problems, list) = (Problems::default(), (&*args.from, &args.workbook));
+    let Found {
+        list: codes,
+        not_found,
+    } = args
+        .issued
+        .codes(global, list, &args.region, &mut problems)
+        .await?;
+    if !problems.is_empty() {
+        return Err(problems.into_failure(&args.from));
+    }
     let session = session::connect(&global.settings()?).await?;
     let days = Days::of_region(&session, &args.region).await?;
     let valid_until_ms = renew::end_after(&days, args.valid_days, system::now_ms());
@@ -85,6 +98,7 @@ pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
         already_valid: result.already_valid,
         not_renewed: result.held_back.len() as u64,
         not_renewed_codes: result.held_back.iter().map(HeldBackView::of).collect(),
+        not_found,
         entries: result.entries,
         valid_until_ms,
         days_of: days.label(valid_until_ms),
@@ -111,6 +125,9 @@ struct RenewedView {
     already_valid: u64,
     not_renewed: u64,
     not_renewed_codes: Vec<HeldBackView>,
+    /// With `--issued`: the lines of the people for whom no code was found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    not_found: Option<Vec<u64>>,
     entries: u64,
     valid_until_ms: u64,
     days_of: String,

@@ -197,7 +197,7 @@ fn forms_offer_the_mandates_in_force_and_find_the_column_of_identities() {
     let again = "姓名,证件号码\n乙,E87654321\n甲,E12345678\n";
     let again = [("people", "b.csv", again.as_bytes())];
     let review = desk.get(&desk.submit("/codes/issue", &fields, &again).unwrap());
-    for words in ["乙, 甲", "1 of them already have a valid code"] {
+    for words in ["甲 (line 3)", "Left out, because they have a code: 1."] {
         assert!(review.contains(words), "{review}");
     }
 }

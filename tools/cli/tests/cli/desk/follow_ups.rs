@@ -5,7 +5,7 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::CodeStatus::{self, Green, Red, Yellow};
 use cairn_proto::v1::{self, EntryKind, Role};
 
-use super::html::{lines, text};
+use super::html::{forms, lines, text};
 use super::orders::{give, household, offered, review, statuses};
 use super::{Desk, facts, wait_until};
 use crate::fake::genesis::{
@@ -68,15 +68,7 @@ fn days_left(live: &Live, n: u8) -> u64 {
 fn follow_up(desk: &Desk) -> String {
     let page = desk.get("/codes");
     let form = offered(&page, "follow-up").unwrap_or_else(|| panic!("{}", text(&page)));
-    let mut fields = form.values();
-    for name in ["basis", "contact", "operator", "version"] {
-        let value = page
-            .split(&format!("name=\"{name}\" value=\""))
-            .nth(1)
-            .unwrap();
-        fields.push((name, value.split('"').next().unwrap()));
-    }
-    let sent = desk.submit(&form.action, &fields, &[]);
+    let sent = desk.submit(&form.action, &form.values(), &[]);
     sent.unwrap_or_else(|page| panic!("{}", text(&page)))
 }
 
@@ -99,16 +91,9 @@ fn a_contact_who_tests_positive_turns_red_and_the_yellow_days_follow_unless_an_o
     order(&live, Green, 0, &[(2, 3)]);
     grant_appeal(&live, yellow, 3);
     wait_until("the end of red", || statuses(&live) == ["green"; 3]);
-    assert!(
-        lines(&desk.get("/"), "tasks")
-            .iter()
-            .any(|it| it.contains("follow-up"))
-    );
-    let check = follow_up(&desk);
-    let page = desk.get(&check);
-    assert_eq!(facts(&page, "left_out"), ["2"]);
-    assert!(page.contains("Made green by a later order") && page.contains("An appeal was granted"));
-    give(&desk, &check);
+    let inbox = text(&desk.get("/"));
+    assert!(inbox.contains("Yellow for 1 Wang"), "{inbox}");
+    give(&desk, &follow_up(&desk));
     assert_eq!(statuses(&live), ["yellow", "green", "green"]);
     assert_eq!(days_left(&live, 1), 14);
     assert!(facts(&desk.get("/codes"), "follow_up").is_empty());
@@ -128,8 +113,7 @@ fn an_appeal_against_the_earlier_order_still_counts_when_its_follow_up_is_split(
     grant_appeal(&live, yellow, 2);
     order(&live, Red, 1_500, &[(2, 3)]);
     wait_until("the end of red", || statuses(&live)[1] == "green");
-    let page = desk.get(&follow_up(&desk));
-    assert!(page.contains("An appeal was granted"), "{}", text(&page));
+    assert!(facts(&desk.get("/codes"), "follow_up").is_empty());
 }
 
 #[test]
@@ -178,6 +162,96 @@ fn a_mandate_that_may_not_shorten_gets_an_order_until_the_earlier_end() {
     give(&desk, &follow_up(&desk));
     assert_eq!(statuses(&live), ["red", "red", "green"]);
     assert_eq!([1, 2].map(|n| days_left(&live, n)), [10, 14]);
+}
+
+#[test]
+fn a_clerk_can_avoid_the_gap_and_is_told_its_price() {
+    let live = household(FREE_REGION);
+    let desk = Desk::start(&live, &live.node.url);
+    give(&desk, &review(&desk, FREE_REGION, (Yellow, "14"), &[1]));
+    give(&desk, &review(&desk, FREE_REGION, (Red, "10"), &[1]));
+    let page = desk.get("/codes");
+    let price_ms: u64 = facts(&page, "price")[0].parse().unwrap();
+    assert_eq!(price_ms.div_ceil(DAY), 4);
+    let form = offered(&page, "extend").unwrap();
+    give(
+        &desk,
+        &desk.submit(&form.action, &form.values(), &[]).unwrap(),
+    );
+    assert_eq!(
+        (&statuses(&live)[0], days_left(&live, 1)),
+        (&"red".into(), 14)
+    );
+    assert!(facts(&desk.get("/codes"), "follow_up").is_empty());
+}
+
+#[test]
+fn whoever_is_released_before_the_review_is_left_out_and_unseen_changes_are_named() {
+    let live = household(FREE_REGION);
+    let desk = Desk::start(&live, &live.node.url);
+    give(
+        &desk,
+        &review(&desk, FREE_REGION, (Yellow, "14"), &[1, 2, 3]),
+    );
+    // The desk is closed while Zhao is cleared.
+    order(&live, Green, 0, &[(3, 2)]);
+    order(&live, Red, 1_500, &[(1, 2), (2, 2), (3, 3)]);
+    wait_until("the end of red", || statuses(&live) == ["green"; 3]);
+    let page = desk.get("/codes");
+    let (doubted, certain): (Vec<_>, Vec<_>) = page
+        .split("id=\"follow-up-")
+        .skip(1)
+        .partition(|it| it.contains("Ask first"));
+    assert_eq!(
+        [facts(doubted[0], "people"), facts(certain[0], "people")],
+        [["1"], ["2"]]
+    );
+    let form = forms(certain[0]).remove(0);
+    let check = desk.submit(&form.action, &form.values(), &[]).unwrap();
+    order(&live, Green, 0, &[(2, 3)]);
+    give(&desk, &desk.confirm(&check).unwrap());
+    assert_eq!(statuses(&live), ["yellow", "green", "green"]);
+}
+
+#[test]
+fn the_follow_ups_of_an_earlier_release_stay_due_or_dropped() {
+    let live = household(FREE_REGION);
+    let yellow = order(&live, Yellow, 14 * DAY, &[(1, 1), (2, 1)]);
+    let mut desk = Desk::start(&live, &live.node.url);
+    give(&desk, &review(&desk, FREE_REGION, (Red, "10"), &[1, 2]));
+    desk.kill();
+    let codes = std::path::PathBuf::from(live.path("desk/codes"));
+    std::fs::remove_file(codes.join("seen.json")).unwrap();
+    let file = codes
+        .read_dir()
+        .unwrap()
+        .next()
+        .unwrap()
+        .unwrap()
+        .path()
+        .join("task.json");
+    let mut task: serde_json::Value =
+        serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
+    let follow_up_of = |n: u8| {
+        serde_json::json!({
+            "origin": { "id": format!("{n:016}"), "of": "earlier", "earlier": yellow.to_string() },
+            "term": { "status": 2, "lapses_at_ms": now_ms() + 14 * DAY, "on_lapse": 1 },
+            "people": [[n + 1, code(n).to_string()]],
+            "names": {},
+        })
+    };
+    task["reviewed"]["follow_ups"] = [1, 2].map(follow_up_of).to_vec().into();
+    task["dropped"] = vec![format!("{:016}", 2)].into();
+    task.as_object_mut()
+        .unwrap()
+        .retain(|key, _| key != "effect" && key != "not_found");
+    std::fs::write(file, task.to_string()).unwrap();
+
+    order(&live, Red, 1_500, &[(1, 3), (2, 3)]);
+    wait_until("the end of red", || statuses(&live) == ["green"; 3]);
+    let desk = Desk::start(&live, &live.node.url);
+    give(&desk, &follow_up(&desk));
+    assert_eq!(statuses(&live), ["yellow", "green", "green"]);
 }
 
 #[test]

@@ -7,7 +7,7 @@ pub struct Form {
     pub action: String,
     /// Whether it is in a panel that is marked as the office's task, and not folded away.
     pub is_task: bool,
-    /// What a browser would send untouched: hidden fields, and what each list has selected.
+    /// What a browser would send untouched: hidden fields, the grounds of an order, and what each list has selected.
     pub fields: Vec<(String, String)>,
     /// The names and values of its buttons that have them.
     pub buttons: Vec<(String, String)>,
@@ -45,6 +45,10 @@ pub fn forms(page: &str) -> Vec<Form> {
             let chosen = chosen.or_else(|| tags(select, "option").next())?;
             Some((attribute(select, "name")?, attribute(chosen, "value")?))
         });
+        let grounds =
+            ["basis", "contact", "operator", "version"].map(|it| format!("name=\"{it}\""));
+        let grounds = tags(html, "input")
+            .filter(|tag| html.contains("/codes/") && grounds.iter().any(|it| tag.contains(it)));
         let files = inputs("type=\"file\"").filter(|tag| tag.contains(" required"));
         Form {
             action: attribute(html, "action").unwrap(),
@@ -52,6 +56,7 @@ pub fn forms(page: &str) -> Vec<Form> {
                 && !panel.contains("</section>")
                 && !is_folded,
             fields: inputs("type=\"hidden\"")
+                .chain(grounds)
                 .filter_map(pair)
                 .chain(selected)
                 .collect(),

@@ -146,6 +146,70 @@ fn an_opening_commits_to_its_flats_and_names_who_could_choose_and_other_draws() 
 }
 
 #[test]
+fn several_tiers_need_a_choice_about_rounds_and_flats_need_one_column() {
+    let live = Live::of(Ledger::current());
+    let desk = Desk::of(&live, "en", &["organiser"]);
+    let fields = rules_form(&desk, &live, 2);
+    let send = |more: &[(&str, &str)], files: &[(&str, &str, &str)]| {
+        let second = [("tier", "others"), ("prizes", "2")];
+        let all = [&borrowed(&fields), &second[..], more].concat();
+        desk.post("/lotteries/new", &all, files)
+    };
+    assert!(send(&[], &[]).unwrap_err().contains("choose in step 1"));
+    let flats = [("units", "flats.csv", "楼栋,房号\n1,101\n2,101\n")];
+    let refused = send(&[("rounds", "yes")], &flats).unwrap_err();
+    assert!(refused.contains("join both columns"), "{refused}");
+    send(&[("rounds", "no")], &[]).unwrap();
+}
+
+#[test]
+fn before_the_lock_both_offices_see_that_an_earlier_tier_is_worse_off() {
+    fn tiers(rules: &mut v1::LotteryOpen) {
+        rules.seed_profile = v1::SeedProfile::Closed.into();
+        rules.tiers.push(rules.tiers[0].clone());
+        "priority".clone_into(&mut rules.tiers[0].name);
+        (rules.tiers[0].quota, rules.tiers[0].waiting_list) = (1, 0);
+    }
+    let rounds = |rules: &mut v1::LotteryOpen| {
+        tiers(rules);
+        rules.tiers[0].then = 1;
+    };
+    let cases: [(fn(&mut _), _, _); 2] =
+        [(tiers, ["25.0", "75.0"], 1), (rounds, ["57.1", "42.9"], 0)];
+    for (rules, chances, warnings) in cases {
+        let mut lottery = Lottery::opened(Ledger::current(), rules);
+        lottery.fill();
+        let (page, ledger) = (format!("/lottery/{}", lottery.id), lottery.ledger);
+        for office in ["organiser", "notary"] {
+            let live = Live::of(ledger.clone());
+            let desk = Desk::of(&live, "en", &[office]);
+            let page = desk.settled(&page);
+            assert_eq!(facts(&page, "chance"), chances, "{page}");
+            assert_eq!(facts(&page, "worse_off").len(), warnings);
+        }
+    }
+}
+
+#[test]
+fn a_couple_that_has_applied_twice_is_named() {
+    let lottery = Lottery::open(Ledger::current());
+    let (page, live) = (format!("/lottery/{}", lottery.id), Live::of(lottery.ledger));
+    let desk = Desk::of(&live, "en", &["registrar", "registrar-tag"]);
+    for (spouse, pairs) in [("A100001", &["1"][..]), ("A100009", &[])] {
+        let list = format!("身份证号,配偶身份证号\nA100001,无\nA100002,无\nA100003,{spouse}\n");
+        let file = [("list", "list.csv", &list[..])];
+        desk.post(&format!("{page}/list"), &[], &file).unwrap();
+        desk.settled(&page);
+        let columns = [("identity", "身份证号")];
+        desk.post(&format!("{page}/columns"), &columns, &[])
+            .unwrap();
+        let shown = desk.settled(&page);
+        assert_eq!(facts(&shown, "shared"), pairs, "{shown}");
+        assert_eq!(shown.contains("lines 2 and 4"), !pairs.is_empty());
+    }
+}
+
+#[test]
 fn a_lottery_shows_its_attempts_and_the_organisers_other_draws() {
     let first = Lottery::open(Ledger::current()).contributed();
     let (other, second) = (first.id.to_string(), Lottery::whole(first.ledger));

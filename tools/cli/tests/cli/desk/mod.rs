@@ -12,6 +12,7 @@ mod inbox;
 mod lotteries;
 mod orders;
 mod outputs;
+mod people;
 mod refusals;
 mod review;
 mod slow;

@@ -87,7 +87,7 @@ fn mistakes_with_files_rules_and_callers() {
     let mut fields = rules_form(&desk, &live, 2);
     fields.retain(|(name, _)| *name != "contributions");
     let refused = desk.post("/lotteries/new", &borrowed(&fields), &[]);
-    says(&refused.unwrap_err(), "提交随机数的时间");
+    says(&refused.unwrap_err(), "最长 30 天");
 }
 
 #[test]

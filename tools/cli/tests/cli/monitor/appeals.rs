@@ -8,7 +8,7 @@ use super::auditor::{Auditor, Run};
 use crate::codes::court::{Case, appeal, decide, erase};
 use crate::fake::genesis::{AUTHORITY, HEALTH, REGION, mandate, public};
 use crate::fake::{Ledger, Node};
-use crate::scene::codes::{DAY, GRANTERS, Order, codes};
+use crate::scene::codes::{DAY, GRANTERS, Order, codes, issue};
 
 fn replayed(auditor: &Auditor, ledger: &Ledger) -> Run {
     auditor.once(&[&Node::for_auditors(ledger).url], &[], 0)
@@ -72,6 +72,64 @@ fn a_setting_turns_on_the_events_and_an_appeal_is_overdue_once_for_each_step() {
             .unwrap();
         follow(&patient, &corrected);
         assert_eq!((patient.query(table), rows.len()), (rows, 2));
+    }
+}
+
+#[test]
+fn each_code_of_a_milder_correction_counts_for_one_granted_appeal() {
+    let mut ledger = Ledger::in_edition(8);
+    let until_ms = ledger.now + 90 * DAY;
+    issue(&mut ledger, REGION, 1..=2, until_ms);
+    let rule = v1::RegionRule {
+        region: REGION.to_owned(),
+        appeals_role: Role::Government.into(),
+        ..Default::default()
+    };
+    ledger.submit(EntryKind::RegionRule, &GRANTERS, &[], &rule);
+    let order = Order::of(CodeStatus::Red, &[(1, 1), (2, 1)]).give(&mut ledger);
+    for n in [1, 2] {
+        let appeal = v1::Appeal {
+            order_id: order.to_bytes(),
+            code: codes([n]),
+            statement_commitment: vec![1; 32].into(),
+        };
+        let (_, entry) = ledger.submit(EntryKind::Appeal, &[HEALTH], &order.0, &appeal);
+        decide(
+            &mut ledger,
+            &cairn_ledger::hash::plain(&entry.envelope),
+            true,
+        );
+    }
+    ledger.restricted = Some(EntryKind::StatusOrder);
+    for (status, change, overdue) in [
+        (CodeStatus::Red, (1, 2), 2),
+        (CodeStatus::Yellow, (1, 3), 1),
+        (CodeStatus::Green, (2, 2), 0),
+    ] {
+        let mut correction = Order::of(status, &[change]);
+        correction.body.corrects = order.to_bytes();
+        correction.give(&mut ledger);
+        ledger.advance_to(ledger.now + 6 * DAY);
+        for follow in [replayed, unreplayed] {
+            let auditor = Auditor::of(&ledger);
+            auditor.configure("[appeals]\noverdue_days = 5");
+            assert_eq!(
+                follow(&auditor, &ledger).all("appeal-overdue").len(),
+                overdue,
+                "{status:?}"
+            );
+            // An earlier release has counted all of them as corrected.
+            let copy = rusqlite::Connection::open(auditor.path("copy")).unwrap();
+            copy.execute_batch("DROP TABLE corrections; UPDATE appeals SET is_corrected = TRUE")
+                .unwrap();
+            follow(&auditor, &ledger);
+            assert_eq!(
+                auditor
+                    .query("SELECT id FROM appeals WHERE NOT is_corrected")
+                    .len(),
+                overdue
+            );
+        }
     }
 }
 

@@ -44,43 +44,41 @@ pub fn outcome(desk: &Desk) -> Markup {
     widgets::job(desk.messages(), "appeals", desk.jobs.get(JOB).as_deref())
 }
 
-/// The appeals that this office has to decide, and the forms that take a pass.
-pub async fn section(
+/// The appeals that this office has to decide.
+pub async fn due(
     desk: &Desk,
     session: &Session,
     own: &[Author],
     filed: &[Filed],
 ) -> Result<Markup, DeskError> {
-    if own.is_empty() {
-        return Ok(html! {});
-    }
     let msg = desk.messages();
-    let open = to_decide(session, own, filed).await?;
     Ok(html! {
-        section {
-            h2 { (msg.appeals()) }
-            @if open.is_empty() { p.hint { (msg.no_appeals()) } }
-            @for (appeal, _) in open {
-                section.next {
-                    h3 { (heading(msg, appeal)) }
-                    (described(desk, session, appeal).await?)
-                    (decision_form(msg, appeal))
-                }
-            }
-            details {
-                summary { (msg.file_appeal()) }
-                (widgets::form("/codes/appeal", &html! {
-                    (pass_field(msg))
-                    (file(msg, "document", &msg.holder_statement(), &msg.only_hash(), Need::Required))
-                    button { (msg.go_on()) }
-                }))
-            }
-            details {
-                summary { (msg.find_appeal()) }
-                (widgets::form("/codes/find", &html! { (pass_field(msg)) button.second { (msg.find_it()) } }))
+        @for (appeal, _) in to_decide(session, own, filed).await? {
+            section.next {
+                h2 { (heading(msg, appeal)) }
+                (described(desk, session, appeal).await?)
+                (decision_form(msg, appeal))
             }
         }
     })
+}
+
+/// The forms that take a pass.
+pub fn forms(msg: Messages) -> Markup {
+    html! {
+        details {
+            summary { (msg.file_appeal()) }
+            (widgets::form("/codes/appeal", &html! {
+                (pass_field(msg))
+                (file(msg, "document", &msg.holder_statement(), &msg.only_hash(), Need::Required))
+                button { (msg.go_on()) }
+            }))
+        }
+        details {
+            summary { (msg.find_appeal()) }
+            (widgets::form("/codes/find", &html! { (pass_field(msg)) button.second { (msg.find_it()) } }))
+        }
+    }
 }
 
 /// One appeal, with the form for its decision if that is this office's.

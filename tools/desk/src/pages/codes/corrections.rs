@@ -1,44 +1,47 @@
 //! What an authority has to do after an appeal was granted: a decision changes no code, so it orders
 //! the correction.
 //!
-//! The task lasts until the ledger proves that the contested order no longer restricts the code.
+//! The task lasts until the ledger proves that the contested order no longer restricts the code. The correction gives
+//! the code the status of the other orders that hold.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use cairn_client::session::Session;
 use cairn_client::system;
-use cairn_ledger::code::NAMESPACE;
-use cairn_ledger::facts::{CodeFacts, EffectiveStatus};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::appeal::{self, Filed};
+use cairn_office::code::order::holding::Restriction;
+use cairn_office::code::order::overlap::Term;
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
-use super::tasks::Task;
-use super::{appeals, appellants, forms, orders};
+use super::tasks::{self, NewStatus};
+use super::watch::{self, Work, contested};
+use super::{appeals, appellants, follow_ups, forms, orders, people, selection};
+use crate::cases::{Case, Code};
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::store::folder::Folder;
 use crate::store::keys::Author;
 use crate::ui::form::Form;
-use crate::ui::widgets::{self, notice};
+use crate::ui::widgets::{self, fact, notice};
 
-/// The granted appeals against this authority's orders for which no correction is drafted yet, each
-/// with its code if that is known.
-pub async fn due<'a>(
-    desk: &Desk,
-    session: &Session,
-    authority: &Author,
-    filed: &'a [Filed],
-) -> Result<Vec<(&'a Filed, Option<Hash>)>, DeskError> {
-    let tasks = Task::all(&desk.folder);
-    let granted = filed.iter().filter(|appeal| {
-        let is_drafted = tasks.iter().any(|task| task.follows(&appeal.id));
-        appeal.order.authority == authority.id && needs_order(appeal) && !is_drafted
-    });
-    let granted: Vec<&Filed> = granted.collect();
+/// The granted appeals for which this desk has drafted no correction.
+fn uncorrected(work: &Work) -> impl Iterator<Item = &Filed> {
+    watch::granted(&work.filed).filter(|it| !work.tasks.iter().any(|task| task.follows(&it.id)))
+}
+
+/// The codes of those appeals, as far as they are known.
+pub fn appellants(folder: &Folder, work: &Work) -> BTreeSet<Code> {
+    let codes = uncorrected(work).filter_map(|it| appellants::known(folder, &it.id));
+    codes.map(|it| it.0).collect()
+}
+
+/// Searches this desk's orders for the others.
+pub async fn seek_appellants(desk: &Desk, work: &Work) -> Result<(), DeskError> {
     let mut unknown = BTreeMap::<&[u8], Vec<&Filed>>::new();
-    for appeal in &granted {
+    for appeal in uncorrected(work) {
         if appellants::known(&desk.folder, &appeal.id).is_none() && !has_lapsed(appeal) {
             unknown.entry(&appeal.order_id).or_default().push(appeal);
         }
@@ -46,69 +49,81 @@ pub async fn due<'a>(
     for (order_id, appeals) in unknown {
         appellants::search(desk, order_id, &appeals).await?;
     }
-    let mut found = Vec::new();
-    for appeal in granted {
-        let code = appellants::known(&desk.folder, &appeal.id);
-        let is_due = match &code {
-            Some(code) => is_restricted(session, appeal, code).await?,
-            None => !has_lapsed(appeal),
+    Ok(())
+}
+
+/// The corrections that this authority has to order, each with its person if that is known.
+pub fn due<'a>(
+    folder: &Folder,
+    work: &'a Work,
+    authority: &Author,
+) -> Vec<(&'a Filed, Option<&'a Case>)> {
+    let due = |appeal: &'a Filed| {
+        let is_ours = appeal.order.authority == authority.id;
+        let Some(code) = appellants::known(folder, &appeal.id) else {
+            return (is_ours && needs_order(appeal) && !has_lapsed(appeal))
+                .then_some((appeal, None));
         };
-        if is_due {
-            found.push((appeal, code));
-        }
-    }
-    Ok(found)
+        let case = work.case(&code.0).filter(|it| is_restricted(appeal, it))?;
+        // This desk may have continued another authority's order.
+        let shown = Hash::from_slice(&case.state.order_id);
+        let has_continued = work.tasks.iter().any(|it| it.order_id() == shown);
+        (is_ours && needs_order(appeal) || has_continued).then_some((appeal, Some(case)))
+    };
+    uncorrected(work).filter_map(due).collect()
 }
 
 /// The corrections that are due, each with its form.
 pub async fn section(
     desk: &Desk,
     session: &Session,
+    (work, mandates): (&Work, &[v1::Mandate]),
     authority: &Author,
-    mandates: &[v1::Mandate],
-    filed: &[Filed],
 ) -> Result<Markup, DeskError> {
     let msg = desk.messages();
-    let form = |appeal: &Filed, code: Option<Hash>| {
-        let contested = appeal.order.order.clone().unwrap_or_default();
-        let Some(mandate) = mandates.iter().find(|it| it.region == contested.region) else {
-            return notice("care", &html! { p { (msg.no_mandate()) } });
-        };
-        let preset = v1::StatusOrder {
-            status: CodeStatus::Green.into(),
-            legal_basis: msg.basis_of_correction(appeal.state.leaf_index),
-            operator: String::new(),
-            ..contested
-        };
-        let id = html! { input type="hidden" name="appeal" value=(appeal.id); };
-        match code {
-            Some(_) => widgets::form(
-                "/codes/correct",
-                &html! {
-                    (id) (forms::order_fields(msg, mandate, &preset))
-                },
-            ),
-            None => widgets::form(
-                "/codes/identify",
-                &html! {
-                    p { (msg.correction_needs_pass()) }
-                    (id) (appeals::pass_field(msg)) button { (msg.resume_task()) }
-                },
-            ),
-        }
-    };
     Ok(html! {
-        @for (appeal, code) in due(desk, session, authority, filed).await? {
+        @for (appeal, case) in due(&desk.folder, work, authority) {
+            @let order = appeal.order.order.clone().unwrap_or_default();
+            @let id = html! { input type="hidden" name="appeal" value=(appeal.id); };
+            @let correct = |fields: Markup| widgets::form("/codes/correct", &html! { (id) (fields) });
+            @let preset = |order| v1::StatusOrder {
+                status: CodeStatus::Green.into(),
+                legal_basis: msg.basis_of_correction(appeal.state.leaf_index),
+                ..order
+            };
             section.next id={ "correct-" (appeal.id) } {
                 h2 { (msg.correct_after_appeal(appeal.state.leaf_index)) }
+                @if let Some(case) = case { (people::all_named(msg, &[case])) }
                 (appeals::described(desk, session, appeal).await?)
-                @if code.is_none() {
-                    (widgets::job(msg, &format!("search-{}", appeal.id), appellants::job(desk, appeal).as_deref()))
+                @match (mandates.iter().find(|it| it.region == order.region), case) {
+                    (None, _) => (notice("care", &html! { p { (msg.no_mandate()) } })),
+                    (Some(_), None) => {
+                        (widgets::job(msg, &format!("search-{}", appeal.id), appellants::job(desk, appeal).as_deref()))
+                        (widgets::form("/codes/identify", &html! {
+                            p { (msg.correction_needs_pass()) }
+                            (id) (appeals::pass_field(msg)) button { (msg.resume_task()) }
+                        }))
+                    }
+                    (Some(mandate), Some(case)) => @match other_order(case, mandate) {
+                        None => (correct(forms::order_fields(msg, mandate, &preset(follow_ups::grounds(session, work, contested(appeal)).await?)))),
+                        Some(other) => {
+                            (notice("care", &html! {
+                                p { (fact("still_holds", other.term.status().as_str_name(), &html! { (msg.other_order_holds()) })) " " (selection::term(msg, other.term)) }
+                                @if !other.is_certain { p { (msg.may_have_been_released()) } }
+                            }))
+                            (correct(forms::grounds(msg, mandate, &preset(follow_ups::grounds(session, work, other.order).await?), &html! {})))
+                        }
+                    },
                 }
-                (form(appeal, code))
             }
         }
     })
+}
+
+/// The order that the appeal has not ended, if this mandate can give its status. Otherwise that becomes a follow-up.
+fn other_order(case: &Case, mandate: &v1::Mandate) -> Option<Restriction> {
+    let strictest = case.holding.strictest(system::now_ms());
+    strictest.filter(|it| forms::allows(mandate, it.term))
 }
 
 /// Keeps the code of a scanned pass, if it is the appeal's.
@@ -128,43 +143,60 @@ pub async fn identify(desk: &Desk, form: &Form) -> Result<(), DeskError> {
 /// Drafts the order that corrects the code of a granted appeal.
 pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let session = desk.session().await?;
-    let appeal = appeals::find(&session, form.text("appeal")).await?;
-    forms::check_duration(desk, form).await?;
-    let all = Task::all(&desk.folder);
-    let is_drafted = all.iter().any(|task| task.follows(&appeal.id));
-    let code = appellants::known(&desk.folder, &appeal.id);
+    let (work, authority) = (
+        Work::read(desk, &session).await?,
+        tasks::authority(desk, &session).await?,
+    );
+    let mut due = due(&desk.folder, &work, &authority).into_iter();
+    let Some((appeal, Some(named))) = due.find(|(it, _)| it.id.to_string() == form.text("appeal"))
+    else {
+        return Err(needless());
+    };
     // The page may be old: a correction must not overwrite a later order.
-    match code.filter(|_| needs_order(&appeal) && !is_drafted) {
-        Some(code) if is_restricted(&session, &appeal, &code).await? => {
-            orders::correct(desk, form, &appeal, &code).await
+    let case = work.present(desk, &session, &[named.code]).await?.pop();
+    let case = case
+        .filter(|it| is_restricted(appeal, it))
+        .ok_or_else(needless)?;
+    let region = &case.state.region;
+    let mandate = forms::in_force(&session, &authority.id, region).await?;
+    let mut new = match other_order(&case, &mandate.unwrap_or_default()) {
+        _ if form.is_set("status") => {
+            forms::check_duration(desk, form).await?;
+            NewStatus::of(&desk.folder, form)?
         }
-        _ => Err(DeskError::message(
-            "这项申诉现在不需要起草更正。请刷新本页。",
-            "This appeal needs no further correction. Reload the page.",
-        )),
-    }
+        Some(other) => {
+            let grounds = follow_ups::grounds(&session, &work, other.order).await?;
+            NewStatus::restoring(&desk.folder, form, other.term, &grounds)?
+        }
+        None => return Err(follow_ups::not_due()),
+    };
+    (new.corrects, new.appeal) = (hex::encode(&appeal.order_id), appeal.id.to_string());
+    orders::for_cases(desk, form, region, new, &[named]).await
+}
+
+/// The refusal of a correction that would overwrite a later order, or repeat one.
+fn needless() -> DeskError {
+    DeskError::message(
+        "这项申诉现在不需要起草更正。请刷新本页。",
+        "This appeal needs no further correction. Reload the page.",
+    )
 }
 
 /// Whether the appeal was granted without naming an order that corrects the code.
 fn needs_order(appeal: &Filed) -> bool {
     let decision = appeal.state.decision.as_ref();
-    decision.is_some_and(|it| it.granted && it.correcting_order_id.is_empty())
+    decision.is_some_and(|it| it.correcting_order_id.is_empty())
 }
 
 /// Whether the contested order has turned all of its codes green by itself.
 fn has_lapsed(appeal: &Filed) -> bool {
     let order = appeal.order.order.clone().unwrap_or_default();
-    order.on_lapse() == CodeStatus::Green && (1..=system::now_ms()).contains(&order.lapses_at_ms)
+    Term::of_order(&order).is_over(system::now_ms())
 }
 
-/// Whether the code is yellow or red, and the contested order is still the last one that changed it.
-async fn is_restricted(session: &Session, appeal: &Filed, code: &Hash) -> Result<bool, DeskError> {
-    let state: Option<v1::CodeState> = session.map_message(NAMESPACE, code.as_bytes()).await?;
-    let state = state.filter(|state| state.order_id == appeal.order_id);
-    Ok(state.is_some_and(|state| {
-        // A clock that is behind must not make the state seem not valid yet.
-        let at_ms = system::now_ms().max(state.valid_from_ms);
-        let status = CodeFacts::at(&state, at_ms).status;
-        matches!(status, EffectiveStatus::Valid(status) if status != CodeStatus::Green)
-    }))
+/// Whether the contested order, or one that continues it, restricts the code now or later. It may have expired.
+fn is_restricted(appeal: &Filed, case: &Case) -> bool {
+    let shown = Hash::from_slice(&case.state.order_id).unwrap_or_default();
+    case.holding.are_one(shown, contested(appeal))
+        && !Term::of_code(&case.state).is_over(system::now_ms())
 }

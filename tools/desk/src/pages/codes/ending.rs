@@ -4,9 +4,10 @@ use cairn_client::session::{Session, parse_hash};
 use cairn_client::submit::is_checked;
 use cairn_client::system;
 use cairn_client::text::count;
+use cairn_office::code::order::overlap::Term;
 use cairn_office::code::{codes_file, order, states};
 
-use super::tasks::Task;
+use super::tasks::{InEffect, Task};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
@@ -29,7 +30,7 @@ async fn finish_if_in_effect(
     session: &Session,
     task: &mut Task,
 ) -> Result<(), DeskError> {
-    if task.is_done() || task.order.is_none() {
+    if task.effect.is_some() || task.order.is_none() {
         return Ok(());
     }
     // A task whose file is damaged can still be given up.
@@ -38,15 +39,17 @@ async fn finish_if_in_effect(
             .ok()
             .flatten()
     };
-    let Some(id) = parse_hash(&task.draft).ok().or_else(signed) else {
+    let id = task.order_id().or_else(|| parse_hash(&task.draft).ok());
+    let Some(id) = id.or_else(signed) else {
         return Ok(());
     };
-    if let Some(effect) = states::order(session, &id)
-        .await?
-        .0
-        .and_then(|it| it.effect)
-    {
+    let state = states::order(session, &id).await?.0.unwrap_or_default();
+    if let Some((order, effect)) = state.order.zip(state.effect) {
         task.finish_order(&id, effect.changed);
+        task.effect = Some(InEffect {
+            at_ms: effect.timestamp_ms,
+            term: Term::of_order(&order),
+        });
         task.write(&desk.folder)?;
     }
     Ok(())

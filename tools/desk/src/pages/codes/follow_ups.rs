@@ -1,202 +1,267 @@
-//! The days that are left of an order which a stricter one has displaced, as a task.
-//!
-//! A follow-up belongs to the task whose review found it. It is due as soon as the ledger shows a milder status than
-//! its own, also if that is earlier than expected. It ends when an order is drafted for it, or its days are over.
+//! The tasks for people whose codes are, or will be, milder than an order that holds for them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use cairn_client::session::{Session, parse_hash};
+use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::count;
-use cairn_office::code::order::overlap::{RestOf, Term};
-use cairn_office::code::states;
+use cairn_ledger::hash::{self, Hash};
+use cairn_office::code::order::overlap::{Overlap, Term};
+use cairn_office::code::{edition, states};
 use cairn_office::terms;
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
-use super::tasks::{FollowUp, NewStatus, Origin, Task};
-use super::{ending, forms, orders, people, selection};
+use super::tasks::NewStatus;
+use super::watch::Work;
+use super::{Urgency, forms, orders, people, selection, tasks};
+use crate::cases::Case;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, fact, notice, untrusted};
+use crate::ui::widgets::{self, fact, notice, time, untrusted};
 
-/// So many codes are read at once to see whether a follow-up is due. The first ones are due first.
-const AT_ONCE: usize = 1_000;
-
-/// A follow-up that is not done.
-pub struct Open<'a> {
-    task: &'a Task,
-    /// The follow-up.
-    pub follow_up: &'a FollowUp,
+/// People who need the same order at the same time.
+pub struct FollowUp<'a> {
+    /// Its id in forms and addresses.
+    pub id: String,
+    /// The people.
+    pub people: Vec<&'a Case>,
     /// When it will be due. None: it is.
     pub due_ms: Option<u64>,
+    /// The order that holds, and what will be left of it then.
+    order: Hash,
+    term: Term,
+    is_certain: bool,
+    /// What their codes have now.
+    shown: Term,
 }
 
-impl Open<'_> {
+/// An order that the page offers.
+struct Offer {
+    term: Term,
+    /// The values of its form.
+    grounds: v1::StatusOrder,
+}
+
+/// All that are not drafted yet, the earliest first.
+pub fn all<'a>(desk: &Desk, work: &'a Work) -> Vec<FollowUp<'a>> {
+    let drafted = work
+        .tasks
+        .iter()
+        .filter(|it| it.is_restoring() && !it.is_done());
+    let drafted = drafted.filter_map(|it| it.to_order(&desk.folder).ok().flatten());
+    let drafted = BTreeSet::from_iter(drafted.flat_map(|it| it.codes.codes).map(|it| it.code));
+    let (mut all, now_ms) = (BTreeMap::new(), system::now_ms());
+    for case in work.cases.iter().filter(|it| !drafted.contains(&it.code)) {
+        let shown = Term::of_code(&case.state).left_at(now_ms);
+        let Some((due_ms, holds)) = case.holding.shortfall(shown, now_ms) else {
+            continue;
+        };
+        // The correction of a code that is too strict also gives it the remaining days.
+        let order = Hash::from_slice(&case.state.order_id).unwrap_or_default();
+        if due_ms > now_ms && !case.holding.has(order) {
+            continue;
+        }
+        let key = format!("{:?}", (&case.state.region, holds, shown));
+        let id = hash::plain(key.as_bytes()).to_string()[..16].to_owned();
+        let follow_up = all.entry((due_ms, id.clone())).or_insert(FollowUp {
+            id,
+            people: Vec::new(),
+            due_ms: (due_ms > now_ms).then_some(due_ms),
+            order: holds.order,
+            term: holds.term,
+            is_certain: holds.is_certain,
+            shown,
+        });
+        follow_up.people.push(case);
+    }
+    all.into_values().collect()
+}
+
+impl FollowUp<'_> {
     /// What to do, in a few words.
     pub fn title(&self, msg: Messages) -> String {
-        let people = count(self.follow_up.people.len() as u64);
-        let status = terms::code_status(self.term().status()).in_language(msg.0);
-        match self.follow_up.origin.of {
-            RestOf::Both => msg.order_is_missing(status, people),
-            RestOf::Earlier | RestOf::New => msg.order_remaining_days(status, people),
-        }
+        let status = terms::code_status(self.term.status()).in_language(msg.0);
+        msg.order_remaining_days(status, count(self.people.len() as u64))
     }
 
-    fn term(&self) -> Term {
-        let at_ms = self.due_ms.unwrap_or_else(system::now_ms);
-        self.follow_up.term.left_at(at_ms)
+    fn state(&self) -> &v1::CodeState {
+        &self.people[0].state
     }
 
-    /// The order whose days it has, for the values of its form. The earlier one may be another authority's.
-    async fn before(&self, session: &Session) -> Result<v1::StatusOrder, DeskError> {
-        let own = self
-            .task
-            .order
-            .clone()
-            .unwrap_or_default()
-            .body(&self.task.region);
-        let Ok(id) = parse_hash(&self.follow_up.origin.earlier) else {
-            return Ok(own);
+    /// The remaining days if they are due. Until then, the present status until their end, so that there is no gap.
+    /// None if the mandate does not allow that. The rules decide when it is signed.
+    async fn offer(
+        &self,
+        session: &Session,
+        work: &Work,
+        mandate: &v1::Mandate,
+    ) -> Result<Option<Offer>, DeskError> {
+        let (term, order) = match (self.due_ms, self.term.free_from_ms()) {
+            (None, _) => {
+                let (order, now_ms) = (
+                    self.term.applied_to(v1::StatusOrder::default()),
+                    system::now_ms(),
+                );
+                let overlap = Overlap::of(
+                    &order,
+                    self.state(),
+                    Some(mandate),
+                    now_ms,
+                    edition(session).await?,
+                );
+                let longer = overlap.filter(|it| !it.is_allowed).and_then(|it| it.rest());
+                (longer.map_or(self.term, |it| it.term), self.order)
+            }
+            (Some(_), Some(end_ms))
+                if self.is_certain && self.shown.status() > CodeStatus::Green =>
+            {
+                let order = Hash::from_slice(&self.state().order_id).unwrap_or_default();
+                (Term::new(self.shown.status(), end_ms), order)
+            }
+            (Some(_), _) => return Ok(None),
         };
-        let earlier = states::order(session, &id).await?.0.and_then(|it| it.order);
-        Ok(v1::StatusOrder {
-            operator: own.operator.clone(),
-            ..earlier.unwrap_or(own)
-        })
-    }
-}
-
-/// The follow-ups of these tasks that are not done.
-pub async fn open<'a>(session: &Session, tasks: &'a [Task]) -> Result<Vec<Open<'a>>, DeskError> {
-    let drafted = BTreeSet::from_iter(tasks.iter().filter_map(|it| Some(&it.origin()?.id)));
-    let mut all = Vec::new();
-    for task in tasks {
-        for follow_up in &task.reviewed.follow_ups {
-            let (Origin { id, of, .. }, now_ms) = (&follow_up.origin, system::now_ms());
-            // Those who are not restricted enough do not wait for the approval of the others' order.
-            let has_begun = task.is_done() || *of == RestOf::Both;
-            if !has_begun || drafted.contains(id) || task.dropped.contains(id) {
-                continue;
-            }
-            if let Some(due_ms) = due(session, follow_up, now_ms).await? {
-                let due_ms = Some(due_ms).filter(|it| *it > now_ms);
-                all.push(Open {
-                    task,
-                    follow_up,
-                    due_ms,
-                });
-            }
+        if !forms::allows(mandate, term) {
+            return Ok(None);
         }
+        let grounds = grounds(session, work, order).await?;
+        Ok(Some(Offer { term, grounds }))
     }
-    Ok(all)
 }
 
-/// When the first of its codes is milder than it would order. None if that is never so from now on.
-async fn due(
+/// An order that holds, for the values of a form. It may be another authority's, or have left all of its people out.
+pub async fn grounds(
     session: &Session,
-    follow_up: &FollowUp,
-    now_ms: u64,
-) -> Result<Option<u64>, DeskError> {
-    let term = follow_up.term.left_at(now_ms);
-    if term.status() == CodeStatus::Green && term.lapses_at_ms == 0 {
-        return Ok(None);
-    }
-    for people in follow_up.people.chunks(AT_ONCE) {
-        let codes = people.iter().filter_map(|(_, code)| parse_hash(code).ok());
-        let states = states::proven(session, &Vec::from_iter(codes.map(|it| it.0)), 0).await?;
-        let states = states.iter().flatten();
-        let first = states
-            .filter_map(|it| term.exceeds(Term::of_code(it), now_ms))
-            .min();
-        if first.is_some() {
-            return Ok(first);
-        }
-    }
-    Ok(None)
-}
-
-/// The follow-ups, with a form for each one that is due.
-pub async fn section(
-    desk: &Desk,
-    session: &Session,
-    mandates: &[v1::Mandate],
-) -> Result<Markup, DeskError> {
-    let (msg, tasks) = (desk.messages(), ending::tasks(desk, session).await?);
-    Ok(html! {
-        @for open in open(session, &tasks).await? {
-            @let FollowUp { origin, people, names, .. } = open.follow_up;
-            @let id = html! { input type="hidden" name="follow-up" value=(origin.id); };
-            @let mandate = mandates.iter().find(|it| it.region == open.task.region);
-            section.next id={ "follow-up-" (origin.id) } {
-                h2 { (fact("follow_up", if open.due_ms.is_some() { "coming" } else { "due" }, &html! { (open.title(msg)) })) }
-                p { (people::listed(msg, names, people.len())) }
-                p { (untrusted(&open.task.region)) " · " (selection::term(msg, open.term())) }
-                p { @match origin.of {
-                    RestOf::Both => (msg.why_longer_order()),
-                    RestOf::Earlier => (msg.why_rest_of_earlier()),
-                    RestOf::New => (msg.why_rest_of_new()),
-                } }
-                @if let Some(due_ms) = open.due_ms { p { (msg.follow_up_is_due_at()) " " strong { (widgets::appointment(due_ms)) } } }
-                @match mandate.filter(|it| allows(it, &open)) {
-                    None => (notice("care", &html! { p { (msg.follow_up_needs_mandate()) } })),
-                    Some(_) if open.due_ms.is_some() => {}
-                    Some(mandate) => (widgets::form("/codes/follow-up", &html! {
-                        (id) (forms::grounds(msg, mandate, &open.before(session).await?, &html! {}))
-                    })),
-                }
-                details {
-                    summary { (msg.remove_task()) }
-                    (widgets::form("/codes/drop-follow-up", &html! {
-                        (id) p { (msg.dropping_follow_up()) } button.second { (msg.remove_task()) }
-                    }))
-                }
-            }
-        }
+    work: &Work,
+    order: Hash,
+) -> Result<v1::StatusOrder, DeskError> {
+    let own = |task: &tasks::Task| Some(task.order.as_ref()?.body(&task.region));
+    let has_it = |task: &&tasks::Task| {
+        task.reviewed
+            .follow_ups
+            .iter()
+            .any(|it| it.origin.order() == order)
+    };
+    let recorded = states::order(session, &order)
+        .await?
+        .0
+        .and_then(|it| it.order);
+    let found = recorded.or_else(|| work.tasks.iter().filter(has_it).find_map(own));
+    Ok(v1::StatusOrder {
+        operator: work.tasks.iter().find_map(own).unwrap_or_default().operator,
+        ..found.unwrap_or_default()
     })
 }
 
-/// Whether the mandate has the follow-up's status, for so long. The rules decide when it is signed.
-fn allows(mandate: &v1::Mandate, open: &Open<'_>) -> bool {
-    let (term, from_ms) = (open.term(), open.due_ms.unwrap_or_else(system::now_ms));
-    let length_ms = term.lapses_at_ms.checked_sub(from_ms);
-    mandate.statuses().any(|it| it == term.status())
-        && (mandate.max_duration_ms == 0
-            || length_ms.is_some_and(|it| it <= mandate.max_duration_ms))
+/// The follow-ups of this urgency, with their forms.
+pub async fn section(
+    desk: &Desk,
+    session: &Session,
+    (work, mandates): (&Work, &[v1::Mandate]),
+    urgency: Urgency,
+) -> Result<Markup, DeskError> {
+    let (msg, mut all) = (desk.messages(), all(desk, work));
+    all.retain(|it| Urgency::of(it.due_ms) == urgency);
+    let mut parts = Vec::new();
+    for follow_up in &all {
+        let mandate = mandates
+            .iter()
+            .find(|it| it.region == follow_up.state().region);
+        let offer = match mandate {
+            Some(mandate) => follow_up.offer(session, work, mandate).await?,
+            None => None,
+        };
+        parts.push(part(msg, follow_up, mandate.zip(offer)));
+    }
+    Ok(html! { @for part in &parts { (part) } })
 }
 
-/// Drafts the order of the follow-up that a form names.
-pub async fn give(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
-    let session = desk.session().await?;
-    let tasks = ending::tasks(desk, &session).await?;
-    let mut all = open(&session, &tasks).await?.into_iter();
-    let Some(open) =
-        all.find(|it| it.follow_up.origin.id == form.text("follow-up") && it.due_ms.is_none())
-    else {
-        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::follow_up_is_not_due);
-        return Err(DeskError::message(zh, en));
+fn part(msg: Messages, follow_up: &FollowUp<'_>, offer: Option<(&v1::Mandate, Offer)>) -> Markup {
+    let (region, due_ms) = (&follow_up.state().region, follow_up.due_ms);
+    let id = html! { input type="hidden" name="follow-up" value=(follow_up.id); };
+    let form = |step: &str, mandate, offer: &Offer| {
+        let fields = forms::grounds(msg, mandate, &offer.grounds, &html! {});
+        widgets::form(&format!("/codes/{step}"), &html! { (id) (fields) })
     };
-    let new = NewStatus::following(
-        &desk.folder,
-        form,
-        open.follow_up,
-        &open.before(&session).await?,
-    )?;
-    orders::follow(desk, form, open.task, new).await
+    let care = |text: String| notice("care", &html! { p { (text) } });
+    html! {
+        section.next id={ "follow-up-" (follow_up.id) } {
+            h2 { (fact("follow_up", if due_ms.is_some() { "coming" } else { "due" }, &html! { (follow_up.title(msg)) })) }
+            (people::all_named(msg, &follow_up.people))
+            p { (untrusted(region)) " · " (selection::term(msg, follow_up.term)) }
+            @if !follow_up.is_certain { (fact("uncertain", "", &care(msg.may_have_been_released()))) }
+            @match (due_ms, &offer) {
+                (None, None) => (care(msg.follow_up_needs_mandate())),
+                (None, Some((mandate, offer))) => {
+                    p { (msg.why_remaining_days()) }
+                    @if offer.term != follow_up.term { p { (msg.why_longer_order()) " " (selection::term(msg, offer.term)) } }
+                    (form("follow-up", mandate, offer))
+                }
+                (Some(due_ms), offer) => {
+                    p { (msg.follow_up_is_due_at()) " " strong { (widgets::appointment(due_ms)) } }
+                    p { (msg.gap_before_follow_up()) }
+                    @if let Some((mandate, offer)) = offer {
+                        @let [kept, instead] = [offer.term, follow_up.term].map(|it| terms::code_status(it.status()).in_language(msg.0));
+                        details {
+                            summary { (msg.avoid_gap(kept)) }
+                            (notice("care", &html! { p {
+                                strong { (fact("price", offer.term.lapses_at_ms - due_ms, &html! { (msg.price_of_no_gap(kept, instead)) })) }
+                                " " (time(due_ms)) " – " (time(offer.term.lapses_at_ms))
+                            } }))
+                            (form("extend", mandate, offer))
+                        }
+                    }
+                }
+            }
+            details {
+                summary { (msg.remove_task()) }
+                (widgets::form("/codes/drop-follow-up", &html! {
+                    (id) p { (msg.dropping_follow_up()) } button.second { (msg.remove_task()) }
+                }))
+            }
+        }
+    }
+}
+
+/// Drafts the order that the page offers for a follow-up of this urgency.
+pub async fn give(desk: &Arc<Desk>, form: &Form, urgency: Urgency) -> Result<(), DeskError> {
+    let session = desk.session().await?;
+    let work = Work::read(desk, &session).await?;
+    let follow_up = named(desk, &work, form).filter(|it| Urgency::of(it.due_ms) == urgency);
+    let follow_up = follow_up.ok_or_else(not_due)?;
+    let (region, authority) = (
+        &follow_up.state().region,
+        tasks::authority(desk, &session).await?,
+    );
+    let mandate = forms::in_force(&session, &authority.id, region).await?;
+    let offer = follow_up
+        .offer(&session, &work, &mandate.unwrap_or_default())
+        .await?;
+    let offer = offer.ok_or_else(not_due)?;
+    let new = NewStatus::restoring(&desk.folder, form, offer.term, &offer.grounds)?;
+    orders::for_cases(desk, form, region, new, &follow_up.people).await
 }
 
 /// Drops the follow-up that a form names.
-pub fn give_up(desk: &Desk, form: &Form) -> Result<(), DeskError> {
-    let id = form.text("follow-up");
-    for mut task in Task::all(&desk.folder) {
-        if task.reviewed.follow_ups.iter().any(|it| it.origin.id == id) {
-            desk.jobs.ensure_idle(&task.job_key())?;
-            task.dropped.insert(id.to_owned());
-            task.write(&desk.folder)?;
-        }
-    }
+pub async fn give_up(desk: &Desk, form: &Form) -> Result<(), DeskError> {
+    let work = Work::read(desk, &*desk.session().await?).await?;
+    let follow_up = named(desk, &work, form).ok_or_else(not_due)?;
+    let codes = Vec::from_iter(follow_up.people.iter().map(|it| it.code));
+    work.past(desk).drop_order(follow_up.order, &codes)?;
+    desk.cases.lock().found = None;
     Ok(())
+}
+
+fn named<'a>(desk: &Desk, work: &'a Work, form: &Form) -> Option<FollowUp<'a>> {
+    let mut all = all(desk, work).into_iter();
+    all.find(|it| it.id == form.text("follow-up"))
+}
+
+/// The refusal of a form from an old page.
+pub fn not_due() -> DeskError {
+    let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::follow_up_is_not_due);
+    DeskError::message(zh, en)
 }

@@ -3,12 +3,15 @@
 use std::collections::BTreeSet;
 
 use cairn_client::session::Session;
+use cairn_client::system;
 use cairn_ledger::code::{DAY_MS, MANDATE_NAMESPACE, mandate_key};
 use cairn_office::audit::acts::Acts;
+use cairn_office::code::order::overlap::Term;
 use cairn_office::terms;
 use cairn_proto::v1::{self, ActKind, CodeStatus, Role};
 use maud::{Markup, html};
 
+use super::look_up;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::keys;
@@ -49,7 +52,15 @@ pub async fn in_force(
     Ok(state.filter(|it| !it.revoked).and_then(|it| it.mandate))
 }
 
-/// The forms for new codes and for renewals, and one for an order in each region.
+/// Whether the mandate has this status, for so long. The rules decide when an order is signed.
+pub fn allows(mandate: &v1::Mandate, term: Term) -> bool {
+    let length_ms = term.lapses_at_ms.checked_sub(system::now_ms());
+    mandate.statuses().any(|it| it == term.status())
+        && (mandate.max_duration_ms == 0
+            || length_ms.is_some_and(|it| it <= mandate.max_duration_ms))
+}
+
+/// The forms for one person, for new codes and for renewals, and one for an order in each region.
 pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
     if mandates.is_empty() {
         return notice("care", &html! { p { (msg.no_mandate()) } });
@@ -61,13 +72,19 @@ pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
             }
         }))
     };
+    let column = field(
+        &msg.id_column(),
+        &msg.id_column_is_found(),
+        &html! { input name="column"; },
+    );
     html! {
+        details { summary { (msg.look_up_person()) } (look_up::form(msg)) }
         details {
             summary { (msg.issue_codes()) }
             (widgets::form("/codes/issue", &html! {
                 (region)
                 (widgets::list(msg, ListField::Holders, &msg.people_list(), &msg.people_list_hint(), Need::Optional))
-                (field(&msg.id_column(), &msg.id_column_is_found(), &html! { input name="column"; }))
+                (column)
                 (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
                 (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
                 button { (msg.go_on()) }
@@ -77,7 +94,8 @@ pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
             summary { (msg.renew_codes()) }
             (widgets::form("/codes/renew", &html! {
                 (region)
-                (widgets::list(msg, ListField::Codes, &msg.codes_to_renew(), &msg.codes_list_hint(), Need::Required))
+                (widgets::list(msg, ListField::Codes, &msg.people_list(), &msg.codes_list_hint(), Need::Required))
+                (column)
                 (field(&msg.renew_days(), &msg.renew_days_hint(), &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
                 button { (msg.go_on()) }
             }))
@@ -86,7 +104,8 @@ pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
             details {
                 summary { (msg.order_status()) @if mandates.len() > 1 { " · " (untrusted_str(&mandate.region)) } }
                 (widgets::form("/codes/order", &html! {
-                    (widgets::list(msg, ListField::Codes, &msg.codes_list(), &msg.codes_list_hint(), Need::Required))
+                    (widgets::list(msg, ListField::Codes, &msg.people_list(), &msg.codes_list_hint(), Need::Required))
+                    (column)
                     (order_fields(msg, mandate, &v1::StatusOrder::default()))
                 }))
             }

@@ -2,6 +2,7 @@
 //!
 //! Both are made when they are asked for, so they always have the page's address from the settings.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
@@ -9,6 +10,7 @@ use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::session::read_genesis;
 use cairn_office::CsvWriter;
+use cairn_office::code::codes_file::IDENTITY_CHECK;
 use cairn_office::code::handout::{Handout, LINK};
 use cairn_office::table::{ListSource, Reading, Table};
 use cairn_platform::own_file;
@@ -93,9 +95,19 @@ fn export_csv(desk: &Desk, task: &Task) -> Result<Vec<u8>, Failure> {
         links.push(LINK.to_owned());
         links.extend(handout(desk, task)?.links());
     }
+    let left_out = task.lines_without_code(&desk.folder)?;
     let joined = || -> Option<Vec<u8>> {
-        let issued = read_table(&ListSource::new(&codes, Reading::default()), "code")?;
-        let list = people.and_then(|(list, column)| read_table(&list, column));
+        let issued = read_table(
+            &ListSource::new(&codes, Reading::default()),
+            "code",
+            &BTreeSet::new(),
+        )?;
+        let list = people.and_then(|(list, column)| read_table(&list, column, &left_out));
+        // Only the desk needs this last column, and programs expect the link in its place.
+        let width = issued[0]
+            .iter()
+            .take_while(|it| *it != IDENTITY_CHECK)
+            .count();
         // They have the same order. One line more or less would give people others' codes.
         let list = list.filter(|list| list.len() == issued.len());
         let mut out = CsvWriter::for_people(Vec::new()).ok()?;
@@ -104,19 +116,26 @@ fn export_csv(desk: &Desk, task: &Task) -> Result<Vec<u8>, Failure> {
                 out.push_exact(field);
             }
             let link = links.get(at).map(String::as_str);
-            out.row(code.iter().chain(link)).ok()?;
+            out.row(code.iter().take(width).chain(link)).ok()?;
         }
         out.finish().ok()
     };
     joined().map_or_else(plain, Ok)
 }
 
-/// All lines of the table that has this column, the names of the columns first.
-fn read_table(list: &ListSource, column: &str) -> Option<Vec<StringRecord>> {
+/// The other lines of the table that has this column, the names of the columns first.
+fn read_table(
+    list: &ListSource,
+    column: &str,
+    left_out: &BTreeSet<u64>,
+) -> Option<Vec<StringRecord>> {
     let table = Table::open(list, None).ok()?.headed(&[column]);
     let mut all = vec![StringRecord::from(table.header().to_vec())];
     let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
-    while rows.next_row(&mut row).ok()?.is_some() {
+    while let Some(line) = rows.next_row(&mut row).ok()? {
+        if left_out.contains(&line) {
+            continue;
+        }
         // A confirmed line of another width must not move the columns behind it.
         let fields = (0..table.width()).map(|at| row.get(at).unwrap_or_default());
         all.push(fields.collect());

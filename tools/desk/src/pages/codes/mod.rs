@@ -1,13 +1,14 @@
 //! Health codes: an authority issues codes and orders their status, any office files appeals, others
 //! decide them, and each authority sees its own acts.
 //!
-//! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them.
-//! - `orders`: the review of an order. `selection` says whom it includes, and `follow_ups` has what is left to
-//!   order later. `relief` finds who no longer needs that. `ending`: giving a task up.
+//! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them. `ending`: giving
+//!   one up.
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
-//! - `people`: the names in a list, for its review.
-//! - `handouts`: the codes, links and sheets of a finished issue.
-//! - `renewals`: the task that gives codes a later end. `renewal_job` does its work.
+//! - `lists`: the codes of the people in a list. `look_up`: those of one person. `people`: their names.
+//! - `issuing`: the review of new codes. `handouts`: their file, links and sheets.
+//! - `orders`: the review of an order. `selection` says whom it includes.
+//! - `watch`: compares codes with the orders that hold, whose past `seen` has. `follow_ups`: what is left to order.
+//! - `renewals`: the tasks that give codes a later end. `renewal_job` does their work.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
 //!   `appellants` finds the code for it.
 
@@ -18,15 +19,19 @@ mod ending;
 mod follow_ups;
 mod forms;
 mod handouts;
+mod issuing;
+mod lists;
+mod look_up;
 mod orders;
 mod people;
-mod relief;
 mod renewal_job;
 mod renewals;
+mod seen;
 mod selection;
 mod task_list;
 mod tasks;
 mod texts;
+mod watch;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -45,6 +50,7 @@ use cairn_office::code::{appeal, states};
 use cairn_proto::v1::{self, ActKind, EntryKind, Role};
 use maud::{Markup, html};
 
+use crate::cases::Case;
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::exchange;
@@ -53,8 +59,9 @@ use crate::store::keys::{self, Author};
 use crate::store::offices::Office;
 use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{Tab, notice, time, untrusted};
+use crate::ui::widgets::{self, Tab, notice, time, untrusted};
 use tasks::{ApprovalStage, Task};
+use watch::Work;
 
 /// Acts that the page shows; the newest ones.
 const MAX_ACTS: usize = 200;
@@ -64,10 +71,25 @@ const MAX_ACTS: usize = 200;
 pub struct Waiting {
     /// What to do, in the user's language.
     pub title: String,
+    /// The people whom it is about. May be empty.
+    pub people: String,
     /// The page where it is done.
     pub address: String,
     /// When it will be due, if it is not yet.
     pub due_ms: Option<u64>,
+}
+
+/// Whether a task can be done now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Urgency {
+    Due,
+    Coming,
+}
+
+impl Urgency {
+    fn of(due_ms: Option<u64>) -> Urgency {
+        due_ms.map_or(Urgency::Due, |_| Urgency::Coming)
+    }
 }
 
 /// The addresses of this part.
@@ -76,6 +98,7 @@ pub fn routes() -> Router<Arc<Desk>> {
         .route("/codes", get(show))
         .route("/codes/{step}", post(handle_step))
         .route("/codes/appeal/{id}", get(appeals::show))
+        .route("/codes/person/{id}", get(look_up::show))
         .route("/codes/file/{id}", get(handouts::codes))
         .route("/codes/not-renewed/{id}", get(renewals::held_back))
         .route("/codes/left-out/{id}", get(task_list::left_out_file))
@@ -91,32 +114,55 @@ async fn show(State(desk): State<Arc<Desk>>) -> Response {
         exchange::refresh(&desk, &session).await;
         let own = keys::authors(&session, &desk.keys()).await?;
         let filed = appeal::all(&session, &mut *desk.appeals.lock().await).await?;
-        let of_authority = match own.iter().find(|author| author.role == Role::Authority) {
-            Some(authority) => {
-                let acts = acts_of(&session, &authority.id).await?;
-                let mandates = forms::mandates(&session, &authority.id, &acts).await?;
-                html! {
-                    (corrections::section(&desk, &session, authority, &mandates, &filed).await?)
-                    (follow_ups::section(&desk, &session, &mandates).await?)
-                    (task_list::section(&desk, &session, authority).await?)
-                    (forms::all(msg, &mandates))
-                    (own_acts(msg, &acts))
-                }
-            }
-            None => html! {},
+        let [first, last] = match own.iter().find(|author| author.role == Role::Authority) {
+            Some(authority) => of_authority(&desk, &session, authority).await?,
+            None => Default::default(),
         };
         let body = html! {
             div.page {
                 h1 { (msg.codes()) }
                 @if own.is_empty() { p.hint { (msg.no_authority()) } }
                 (appeals::outcome(&desk))
-                (of_authority)
-                (appeals::section(&desk, &session, &own, &filed).await?)
+                (appeals::due(&desk, &session, &own, &filed).await?)
+                (first)
+                @if !own.is_empty() { (appeals::forms(msg)) }
+                (last)
             }
         };
         Ok(Reply::Page(msg.codes(), body))
     };
     desk.show(Tab::Codes, desk.jobs.render(reply)).await
+}
+
+/// An authority's parts of the page: what is due with its forms, and then what is coming or done.
+async fn of_authority(
+    desk: &Desk,
+    session: &Session,
+    authority: &Author,
+) -> Result<[Markup; 2], DeskError> {
+    let (msg, acts) = (desk.messages(), acts_of(session, &authority.id).await?);
+    let (work, mandates) = (
+        Work::read(desk, session).await?,
+        forms::mandates(session, &authority.id, &acts).await?,
+    );
+    let (known, (last_done, earlier)) =
+        ((&work, &mandates[..]), task_list::done(desk, &work.tasks));
+    let first = html! {
+        @if !work.is_complete { (widgets::job(msg, "watch", desk.jobs.get(watch::JOB).as_deref())) }
+        (corrections::section(desk, session, known, authority).await?)
+        (follow_ups::section(desk, session, known, Urgency::Due).await?)
+        (renewals::section(desk, &work, Urgency::Due)?)
+        (task_list::open(desk, session, authority, &work.tasks).await?)
+        (last_done)
+        (forms::all(msg, &mandates))
+    };
+    let last = html! {
+        (follow_ups::section(desk, session, known, Urgency::Coming).await?)
+        (renewals::section(desk, &work, Urgency::Coming)?)
+        (earlier)
+        (own_acts(msg, &acts))
+    };
+    Ok([first, last])
 }
 
 async fn acts_of(session: &Session, authority: &[u8]) -> Result<Acts, DeskError> {
@@ -159,24 +205,60 @@ pub async fn waiting(
     session: &Session,
     own: &[Author],
 ) -> Result<Vec<Waiting>, DeskError> {
-    let msg = desk.messages();
-    let mut all = Vec::new();
-    let tasks = ending::tasks(desk, session).await?;
-    for open in follow_ups::open(session, &tasks).await? {
-        all.push(Waiting {
-            title: open.title(msg),
-            address: format!("/codes#follow-up-{}", open.follow_up.origin.id),
-            due_ms: open.due_ms,
-        });
+    if own.is_empty() {
+        return Ok(Vec::new());
     }
-    let mut add = |title, address| {
+    let (msg, work, mut all) = (
+        desk.messages(),
+        Work::read(desk, session).await?,
+        Vec::new(),
+    );
+    let mut add = |title, people: &[&Case], address, due_ms| {
         all.push(Waiting {
             title,
+            people: people::first_named(msg, people, people::MAX_NAMED),
             address,
-            due_ms: None,
+            due_ms,
         })
     };
-    for task in tasks {
+    if !work.is_complete {
+        add(
+            msg.codes_are_being_checked(),
+            &[],
+            "/codes".to_owned(),
+            None,
+        );
+    }
+    for authority in own.iter().filter(|author| author.role == Role::Authority) {
+        for (appeal, case) in corrections::due(&desk.folder, &work, authority) {
+            let title = msg.correct_after_appeal(appeal.state.leaf_index);
+            add(
+                title,
+                case.as_slice(),
+                format!("/codes#correct-{}", appeal.id),
+                None,
+            );
+        }
+    }
+    for it in follow_ups::all(desk, &work) {
+        add(
+            it.title(msg),
+            &it.people,
+            format!("/codes#follow-up-{}", it.id),
+            it.due_ms,
+        );
+    }
+    for it in renewals::later(&desk.folder, &work)? {
+        if it.due_ms != Some(u64::MAX) {
+            add(
+                it.title(msg),
+                &it.people,
+                format!("/codes#{}", it.anchor()),
+                it.due_ms,
+            );
+        }
+    }
+    for task in &work.tasks {
         let is_interrupted = !task.is_done() && desk.jobs.ensure_idle(&task.job_key()).is_ok();
         let title = match task.approval(&desk.folder, session).await? {
             _ if is_interrupted && !task.changed_lines.is_empty() => {
@@ -187,21 +269,11 @@ pub async fn waiting(
             Some(ApprovalStage::Expired) => msg.order_expired_redraft(task.title(msg)),
             Some(ApprovalStage::Awaited | ApprovalStage::Refused) | None => continue,
         };
-        add(title, format!("/codes#order-{}", task.id));
+        add(title, &[], format!("/codes#order-{}", task.id), None);
     }
-    if own.is_empty() {
-        return Ok(all);
-    }
-    let filed = appeal::all(session, &mut *desk.appeals.lock().await).await?;
-    for authority in own.iter().filter(|author| author.role == Role::Authority) {
-        for (appeal, _) in corrections::due(desk, session, authority, &filed).await? {
-            let title = msg.correct_after_appeal(appeal.state.leaf_index);
-            add(title, format!("/codes#correct-{}", appeal.id));
-        }
-    }
-    for (appeal, _) in appeals::to_decide(session, own, &filed).await? {
+    for (appeal, _) in appeals::to_decide(session, own, &work.filed).await? {
         let title = msg.decide_appeal(appeal.state.leaf_index);
-        add(title, format!("/codes/appeal/{}", appeal.id));
+        add(title, &[], format!("/codes/appeal/{}", appeal.id), None);
     }
     Ok(all)
 }
@@ -228,9 +300,9 @@ pub async fn after_approval(
 /// All acts of an authority, with the proof that none is missing.
 fn own_acts(msg: Messages, all: &Acts) -> Markup {
     html! {
-        section {
-            h2 { (msg.own_acts()) }
-            p { (msg.own_acts_hint(count(all.height))) " " (time(all.as_of_ms)) }
+        details {
+            summary { (msg.own_acts()) }
+            p { (msg.own_acts_hint()) " " (time(all.as_of_ms)) }
             div.wide tabindex="0" {
                 table {
                     thead { tr { th { (msg.when()) } th { (msg.act()) } th { (msg.region()) } th { (msg.order_reason()) } th { (msg.codes_changed()) } } }
@@ -277,8 +349,11 @@ async fn handle_step(
             "decide" => appeals::decide(&desk, &form).await?,
             "identify" => corrections::identify(&desk, &form).await?,
             "correct" => corrections::start(&desk, &form).await?,
-            "issue" => tasks::issue(&desk, &form).await?,
+            "issue" => issuing::issue(&desk, &form).await?,
             "renew" => renewals::begin(&desk, &form).await?,
+            "renew-later" => renewals::begin_later(&desk, &form).await?,
+            "drop-renewal" => renewals::give_up(&desk, &form)?,
+            "person" => return look_up::find(&desk, &form).await,
             "order" => {
                 forms::check_duration(&desk, &form).await?;
                 orders::give(&desk, &form).await?;
@@ -287,8 +362,9 @@ async fn handle_step(
                 let task = Task::read(&desk.folder, form.text("task"))?;
                 tasks::start(&desk, task, review::passphrases_on_page(&form)).await?;
             }
-            "follow-up" => follow_ups::give(&desk, &form).await?,
-            "drop-follow-up" => follow_ups::give_up(&desk, &form)?,
+            "follow-up" => follow_ups::give(&desk, &form, Urgency::Due).await?,
+            "extend" => follow_ups::give(&desk, &form, Urgency::Coming).await?,
+            "drop-follow-up" => follow_ups::give_up(&desk, &form).await?,
             "redraft" => orders::draft_again(&desk, &form).await?,
             "remove" => {
                 ending::give_up(&desk, Task::read(&desk.folder, form.text("task"))?).await?

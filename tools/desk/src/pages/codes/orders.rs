@@ -2,13 +2,13 @@
 //!
 //! The task keeps the states that the review has shown, and no order is signed for others.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::fs;
 use std::sync::Arc;
 
+use cairn_client::session::Session;
+use cairn_client::system;
 use cairn_ledger::canonical;
-use cairn_ledger::hash::Hash;
-use cairn_office::code::appeal::Filed;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::edition;
 use cairn_office::problems::Problems;
@@ -17,24 +17,30 @@ use cairn_proto::v1::{self, EntryKind};
 use maud::html;
 
 use super::selection::{Circumstances, Selection};
-use super::tasks::{self, LIST, NewStatus, Reviewed, Task};
-use super::{ending, forms, people, relief};
+use super::tasks::{self, NewStatus, Reviewed, Task};
+use super::watch::Work;
+use super::{ending, forms, lists, people};
+use crate::cases::{Case, Code};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::review::{Proposal, confirmed};
-use crate::store::folder;
 use crate::store::keys::Passphrases;
 use crate::ui::checks::CHOSEN;
-use crate::ui::form::{Form, ListField};
+use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::fact;
 
-/// The codes that an order is reviewed for.
-enum Codes<'a> {
-    /// The list in the file with this name.
-    Listed(&'a str, &'a ListSource),
-    /// The code of a correction, whose purpose is to ease it.
-    Corrected(Hash),
+/// What an order is reviewed for.
+struct Subject<'a> {
+    region: &'a str,
+    new: &'a NewStatus,
+    /// The list with the names, and its codes.
+    list: ListSource,
+    codes: List,
+    /// The file that the clerk has just chosen.
+    chosen: Option<&'a lists::Chosen<'a>>,
+    /// Whether it is a correction of the codes' present order, whose purpose is to ease them.
+    may_ease: bool,
 }
 
 /// An order whose review the clerk has confirmed.
@@ -58,62 +64,60 @@ impl Confirmed {
 
 /// Gives the order that a form describes.
 pub async fn give(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
-    let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
-    let (list, new) = (codes.as_decided(), NewStatus::of(&desk.folder, form)?);
-    let listed = Codes::Listed(&codes.name, &list);
-    let confirmed = review(desk, form, form.text("region"), &new, listed).await?;
-    let mut task = Task::new(&desk.folder, form, Some(codes))?;
+    let (chosen, new) = (
+        lists::Chosen::of(desk, form).await?,
+        NewStatus::of(&desk.folder, form)?,
+    );
+    let subject = Subject {
+        region: form.text("region"),
+        new: &new,
+        list: chosen.file.as_decided(),
+        codes: chosen.matched.list.clone(),
+        chosen: Some(&chosen),
+        may_ease: false,
+    };
+    let confirmed = review(desk, form, subject).await?;
+    let mut task = chosen.task(&desk.folder, form)?;
     task.order = Some(new);
     confirmed.start(desk, task).await
 }
 
-/// Gives the order that corrects one code after its appeal was granted, as a form describes it.
-pub async fn correct(
+/// Gives an order for people whom the desk has found itself: a follow-up, or a correction.
+pub async fn for_cases(
     desk: &Arc<Desk>,
     form: &Form,
-    appeal: &Filed,
-    code: &Hash,
-) -> Result<(), DeskError> {
-    let mut new = NewStatus::of(&desk.folder, form)?;
-    (new.corrects, new.appeal) = (hex::encode(&appeal.order_id), appeal.id.to_string());
-    let confirmed = review(
-        desk,
-        form,
-        form.text("region"),
-        &new,
-        Codes::Corrected(*code),
-    )
-    .await?;
-    let mut task = Task::new(&desk.folder, form, None)?;
-    (task.order, task.has_list) = (Some(new), true);
-    let list = format!("code\n{code}\n");
-    folder::write(&task.dir(&desk.folder).join(LIST), list.as_bytes())?;
-    confirmed.start(desk, task).await
-}
-
-/// Gives the order of a follow-up of `task`.
-pub async fn follow(
-    desk: &Arc<Desk>,
-    form: &Form,
-    task: &Task,
+    region: &str,
     new: NewStatus,
+    people: &[&Case],
 ) -> Result<(), DeskError> {
-    let list = task.list(&desk.folder);
-    let confirmed = review(desk, form, &task.region, &new, Codes::Listed("", &list)).await?;
-    let mut next = task.with_same_list(&desk.folder)?;
-    next.order = Some(new);
-    confirmed.start(desk, next).await
+    let file = lists::of_cases(&desk.folder, people)?;
+    let subject = Subject {
+        region,
+        new: &new,
+        list: file.as_decided(),
+        codes: List::of(&file.as_decided())?,
+        chosen: None,
+        may_ease: !new.corrects.is_empty(),
+    };
+    let confirmed = review(desk, form, subject).await?;
+    let mut task = Task::new(&desk.folder, form, Some(&file))?;
+    (task.order, task.region) = (Some(new), region.to_owned());
+    confirmed.start(desk, task).await
 }
 
 /// Replaces the unfinished order of a task by one for the present states of its codes, after a new review.
 pub async fn draft_again(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let mut task = Task::read(&desk.folder, form.text("task"))?;
     let new = task.order.clone().filter(|_| !task.is_done());
-    let (new, list) = (
-        new.ok_or_else(DeskError::unknown_step)?,
-        task.list(&desk.folder),
-    );
-    let confirmed = review(desk, form, &task.region, &new, Codes::Listed("", &list)).await?;
+    let subject = Subject {
+        region: &task.region,
+        new: &new.ok_or_else(DeskError::unknown_step)?,
+        list: task.list(&desk.folder),
+        codes: task.listed(&desk.folder)?,
+        chosen: None,
+        may_ease: false,
+    };
+    let confirmed = review(desk, form, subject).await?;
     ending::abandon(desk, &mut task).await?;
     if task.is_done() {
         return Ok(());
@@ -126,19 +130,13 @@ pub async fn draft_again(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError>
 }
 
 /// Shows the review of an order, until the clerk has confirmed it.
-async fn review(
-    desk: &Desk,
-    form: &Form,
-    region: &str,
-    new: &NewStatus,
-    codes: Codes<'_>,
-) -> Result<Confirmed, DeskError> {
+async fn review(desk: &Desk, form: &Form, subject: Subject<'_>) -> Result<Confirmed, DeskError> {
+    let Subject {
+        region, new, list, ..
+    } = &subject;
     let (msg, session, mut problems) =
         (desk.messages(), desk.session().await?, Problems::default());
-    let order = match codes {
-        Codes::Listed(_, list) => new.for_codes(region, List::of(list)?),
-        Codes::Corrected(code) => new.for_codes(region, List::given(&[code])),
-    };
+    let order = new.for_codes(region, subject.codes.clone());
     let effect = order.effect(&session, &mut problems).await?;
     if !problems.is_empty() {
         return Err(problems.into_failure(&order.codes.file).into());
@@ -147,25 +145,23 @@ async fn review(
     if let Some(days) = order.lapses_days {
         body.lapses_at_ms = tasks::after_days(form, days);
     }
-    let authority = tasks::authority(desk, &session).await?;
-    let selection = match codes {
-        Codes::Corrected(_) => Selection::default(),
-        Codes::Listed(..) => {
-            let mandate = forms::in_force(&session, &authority.id, region).await?;
-            let circumstances = Circumstances {
-                mandate: mandate.as_ref(),
-                edition: edition(&session).await?,
-                relieved: match &new.origin {
-                    Some(origin) => relief::relieved(desk, &session, origin, &order.codes).await?,
-                    None => BTreeMap::new(),
-                },
-                chosen: form.all(CHOSEN),
-            };
-            Selection::of(&body, &order.codes, &effect, &circumstances)
-        }
+    let (authority, work) = (
+        tasks::authority(desk, &session).await?,
+        Work::without_cases(desk, &session).await?,
+    );
+    let mandate = forms::in_force(&session, &authority.id, region).await?;
+    let circumstances = Circumstances {
+        mandate: mandate.as_ref(),
+        edition: edition(&session).await?,
+        relieved: relieved(desk, &session, &work, new, &order.codes).await?,
+        chosen: form.all(CHOSEN),
+    };
+    let selection = match subject.may_ease {
+        true => Selection::default(),
+        false => Selection::of(&body, &order.codes, &effect, &circumstances),
     };
     let left_out = selection.left_out();
-    let (count, root) = effect.changes_without(|code| left_out.contains_key(code));
+    let (count, root) = effect.changes_without(|code| left_out.contains(code));
     let body = v1::StatusOrder {
         count: u32::try_from(count).unwrap_or(u32::MAX),
         changes_root: root.to_bytes(),
@@ -174,41 +170,63 @@ async fn review(
     let mut proposal = Proposal::new(EntryKind::StatusOrder, canonical::encode(&body), &authority);
     proposal.visibility = order.visibility;
     let statuses = effect.statuses();
-    let statuses = fact(
-        "statuses",
-        &statuses.en,
-        &html! { strong { (statuses.told(msg.0)) } },
-    );
-    proposal.facts.push((msg.statuses_now(), statuses));
-    let mut reviewed = Reviewed::default();
-    if let Codes::Listed(file, list) = codes {
-        let included = order
-            .codes
-            .codes
-            .iter()
-            .filter(|it| !left_out.contains_key(&it.code));
-        let lines = Vec::from_iter(included.map(|it| it.line).take(people::MAX_NAMED + 1));
-        let named = people::named_among(msg, file, list.clone(), |line| lines.contains(&line));
-        proposal.facts.push(named);
-        // The list of a task has passed its check before.
-        if !file.is_empty() {
-            proposal
-                .facts
-                .extend(people::confirmed(msg, list, List::headed));
-        }
-        proposal.choice = selection.choice(msg, &body, list);
-        reviewed = selection.reviewed(list, new.origin.as_ref());
-    }
+    let told = html! { strong { (statuses.told(msg.0)) } };
+    let included = order
+        .codes
+        .codes
+        .iter()
+        .filter(|it| !left_out.contains(&it.code));
+    let file = subject.chosen.map_or("", |it| &it.file.name);
+    proposal.facts = vec![
+        (msg.statuses_now(), fact("statuses", &statuses.en, &told)),
+        people::named(msg, file, list, included.map(|it| it.line)),
+    ];
+    proposal
+        .facts
+        .extend(subject.chosen.and_then(|it| it.confirmed_lines(msg)));
+    proposal.choice = html! {
+        @if let Some(chosen) = subject.chosen { (chosen.unknown(msg)) }
+        (selection.choice(msg, &body, list))
+    };
+    let mut reviewed = selection.reviewed(&body, list);
     reviewed.root = root.to_string();
+    if new.is_restoring() {
+        // Its days are those of an order that holds anyway.
+        reviewed.follow_ups.clear();
+    }
     let passphrases = confirmed(desk, &session, form, proposal).await?;
-    if count == 0 && reviewed.follow_ups.is_empty() && new.origin.is_none() {
+    if count == 0 && reviewed.follow_ups.is_empty() && !new.is_restoring() {
         return Err(DeskError::message(
             "名单上的人都没有选入，所以没有签名。请勾选要改变的人，或者返回。",
             "Everybody on the list is left out, so nothing was signed. Tick those whose status is to change, or go back.",
         ));
     }
+    // The order replaces these states, and nothing else remembers them.
+    work.past(desk)
+        .observe(&session, &effect.ordered_before)
+        .await?;
     Ok(Confirmed {
         passphrases: (count > 0).then_some(passphrases),
         reviewed,
     })
+}
+
+/// The codes of a follow-up for which its status no longer holds.
+async fn relieved(
+    desk: &Desk,
+    session: &Session,
+    work: &Work,
+    new: &NewStatus,
+    list: &List,
+) -> Result<BTreeSet<Code>, DeskError> {
+    if !new.is_restoring() {
+        return Ok(BTreeSet::new());
+    }
+    let codes = Vec::from_iter(list.codes.iter().map(|it| it.code));
+    let is_relieved = |case: &&Case| {
+        let strictest = case.holding.strictest(system::now_ms());
+        strictest.is_none_or(|it| i32::from(it.term.status()) < new.status)
+    };
+    let cases = work.present(desk, session, &codes).await?;
+    Ok(cases.iter().filter(is_relieved).map(|it| it.code).collect())
 }

@@ -1,36 +1,37 @@
-//! Names the people of a list for the review of an issue or an order. The ledger has only their codes.
+//! Names people for reviews and tasks. The ledger has only their codes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
+use cairn_client::system;
 use cairn_office::CsvWriter;
-use cairn_office::code::codes_file::{List, Listed};
-use cairn_office::lottery::public_list::Personal;
+use cairn_office::code::codes_file::{self, Listed};
+use cairn_office::code::order::overlap::Term;
+use cairn_office::code::people::{described, names};
 use cairn_office::table::{ListSource, Reading, Table};
-use csv::StringRecord;
+use cairn_proto::v1;
 use maud::{Markup, html};
 
-use crate::store::folder::Upload;
+use super::seen::Past;
+use super::selection;
+use crate::cases::{Case, Code};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, untrusted, untrusted_str};
 
-/// So many people are named.
+/// So many people are named in a sentence.
 pub const MAX_NAMED: usize = 20;
+/// So many people are shown one by one.
+pub const MAX_SHOWN: usize = 500;
 
-/// The file's name, and the first people if it has a column of names.
-pub fn named(msg: Messages, list: &Upload) -> (String, Markup) {
-    named_among(msg, &list.name, list.as_decided(), |_| true)
-}
-
-/// Like [`named`], for some lines.
-pub fn named_among(
+/// The file's name, and the people in the first of these lines if it has a column of names.
+pub fn named(
     msg: Messages,
     file: &str,
-    list: ListSource,
-    is_wanted: impl Fn(u64) -> bool,
+    list: &ListSource,
+    lines: impl Iterator<Item = u64>,
 ) -> (String, Markup) {
-    let names = names(list, MAX_NAMED + 1, is_wanted);
-    let mut names = Vec::from_iter(names.unwrap_or_default().into_values());
+    let lines = Vec::from_iter(lines.take(MAX_NAMED + 1));
+    let mut names = Vec::from_iter(names(list, &lines).into_values());
     if let Some(further) = names.get_mut(MAX_NAMED) {
         "…".clone_into(further);
     }
@@ -56,9 +57,12 @@ pub fn confirmed(
     Some((msg.remarks(), fact("confirmed_lines", "", &lines)))
 }
 
-/// The people in these lines, which ascend.
-pub fn in_lines(msg: Messages, list: ListSource, lines: &[u64]) -> Vec<String> {
-    let names = names_in(list, lines);
+/// The people in these lines.
+pub fn in_lines(msg: Messages, list: &ListSource, lines: &[u64]) -> Vec<String> {
+    let names = names(
+        list,
+        &Vec::from_iter(BTreeSet::from_iter(lines.iter().copied())),
+    );
     let name = |line: &u64| names.get(line).map_or("", String::as_str);
     lines
         .iter()
@@ -66,10 +70,18 @@ pub fn in_lines(msg: Messages, list: ListSource, lines: &[u64]) -> Vec<String> {
         .collect()
 }
 
+/// The first of these lines, which ascend, each with its name, which may be empty.
+pub fn first_names(list: &ListSource, lines: &[u64]) -> BTreeMap<u64, String> {
+    let lines = &lines[..lines.len().min(MAX_NAMED)];
+    let mut found = BTreeMap::from_iter(lines.iter().map(|line| (*line, String::new())));
+    found.extend(names(list, lines));
+    found
+}
+
 /// The first of so many people, by their lines.
 pub fn listed(msg: Messages, names: &BTreeMap<u64, String>, all: usize) -> String {
     let mut people = Vec::from_iter(names.iter().map(|(line, name)| person(msg, *line, name)));
-    people.extend((all > names.len()).then(|| "…".to_owned()));
+    people.extend((all > names.len() && names.len() >= MAX_NAMED).then(|| "…".to_owned()));
     people.join(&msg.comma())
 }
 
@@ -81,22 +93,14 @@ fn person(msg: Messages, line: u64, name: &str) -> String {
     }
 }
 
-/// The names in these lines, which ascend.
-pub fn names_in(list: ListSource, lines: &[u64]) -> BTreeMap<u64, String> {
-    if lines.is_empty() {
-        return BTreeMap::new();
-    }
-    names(list, lines.len(), |line| lines.binary_search(&line).is_ok()).unwrap_or_default()
-}
-
 /// A list that can be chosen again for an order or a renewal. Each of the `rows`, which ascend, has a code with its
 /// line and name, and the values of further `columns`.
 pub fn file(
-    list: ListSource,
+    list: &ListSource,
     columns: &[&str],
     rows: &[(Listed, Vec<String>)],
 ) -> io::Result<Vec<u8>> {
-    let names = names_in(list, &Vec::from_iter(rows.iter().map(|(it, _)| it.line)));
+    let names = names(list, &Vec::from_iter(rows.iter().map(|(it, _)| it.line)));
     let mut out = CsvWriter::for_people(Vec::new())?;
     out.row([&["code", "list_line"], columns, &["name"]].concat())?;
     for (listed, values) in rows {
@@ -108,21 +112,88 @@ pub fn file(
     out.finish()
 }
 
-/// The names in the first lines that are wanted. None if the list has no column of names.
-fn names(
-    list: ListSource,
-    most: usize,
-    is_wanted: impl Fn(u64) -> bool,
-) -> Option<BTreeMap<u64, String>> {
-    let table = List::headed(Table::open(&list.unchecked(), None).ok()?);
-    let is_names = |column: &String| Personal::of_column(column) == Some(Personal::Names);
-    let column = table.header().iter().position(is_names)?;
-    let (mut rows, mut row, mut names) = (table.body().ok()?, StringRecord::new(), BTreeMap::new());
-    while names.len() < most
-        && let Some(line) = rows.next_row(&mut row).ok()?
-    {
-        let name = row.get(column).filter(|_| is_wanted(line));
-        names.extend(name.map(|name| (line, name.to_owned())));
+/// The holders of these codes, as the newest list that has each one describes them.
+pub fn names_of(past: Past<'_>, codes: &[Code]) -> BTreeMap<Code, String> {
+    let (folder, mut missing) = (past.folder, BTreeSet::from_iter(codes.iter().copied()));
+    missing.retain(|code| !past.cases.lock().names.contains_key(code));
+    let mut found = BTreeMap::from_iter(missing.iter().map(|code| (*code, String::new())));
+    for task in past.tasks.iter().filter(|it| it.has_list) {
+        if missing.is_empty() {
+            break;
+        }
+        let listed = match task.is_issue() {
+            true => codes_file::lines_of(&task.codes(folder), |code| missing.contains(code)),
+            false => task.listed(folder).map(|it| it.codes),
+        };
+        let mut listed = listed.unwrap_or_default();
+        listed.retain(|it| missing.contains(&it.code));
+        let names = described(
+            &task.list(folder),
+            &Vec::from_iter(listed.iter().map(|it| it.line)),
+        );
+        for Listed { code, line } in listed {
+            if let Some(name) = names.get(&line).filter(|it| !it.is_empty()) {
+                missing.remove(&code);
+                found.insert(code, name.clone());
+            }
+        }
     }
-    Some(names)
+    let known = &mut past.cases.lock().names;
+    known.extend(found);
+    let names = codes
+        .iter()
+        .filter_map(|code| Some((*code, known.get(code)?.clone())));
+    names.filter(|(_, name)| !name.is_empty()).collect()
+}
+
+/// Gives cases their names.
+pub fn name_cases(past: Past<'_>, cases: &mut [Case]) {
+    let mut names = names_of(past, &Vec::from_iter(cases.iter().map(|it| it.code)));
+    for case in cases {
+        case.name = names.remove(&case.code).unwrap_or_default();
+    }
+}
+
+/// The digits that the holder's sheet and phone show.
+pub fn digits(code: &Code) -> String {
+    hex::encode_upper(&code[..3])
+}
+
+/// The first so many of these people, by name.
+pub fn first_named(msg: Messages, people: &[&Case], most: usize) -> String {
+    let name = |case: &&Case| match case.name.as_str() {
+        "" => msg.code_with_digits(digits(&case.code)),
+        name => untrusted_str(name),
+    };
+    let mut names = Vec::from_iter(people.iter().map(name));
+    names.sort_unstable();
+    if names.len() > most {
+        names.truncate(most);
+        names.push("…".to_owned());
+    }
+    names.join(&msg.comma())
+}
+
+/// A paragraph with these people.
+pub fn all_named(msg: Messages, people: &[&Case]) -> Markup {
+    html! { p { (fact("people", people.len(), &html! { (first_named(msg, people, MAX_SHOWN)) })) } }
+}
+
+/// Whether an order restricts a code now or later, also if it has expired.
+pub fn is_restricted(state: &v1::CodeState) -> bool {
+    !Term::of_code(state).is_over(system::now_ms())
+}
+
+/// What a code shows now, and the restriction of an expired one.
+pub fn status(msg: Messages, state: &v1::CodeState) -> Markup {
+    let now_ms = system::now_ms();
+    let (term, has_expired) = (
+        Term::of_code(state).left_at(now_ms),
+        state.valid_until_ms <= now_ms,
+    );
+    html! {
+        @if has_expired { strong { (msg.status_expired()) } }
+        @if has_expired && is_restricted(state) { " · " }
+        @if !has_expired || is_restricted(state) { (selection::term(msg, term)) }
+    }
 }

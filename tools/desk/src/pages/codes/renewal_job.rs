@@ -42,7 +42,7 @@ pub async fn run(
                 vec![it.status_key().to_owned(), day.unwrap_or_default()],
             )
         });
-        let content = people::file(list, &["status", "renew_from"], &Vec::from_iter(rows));
+        let content = people::file(&list, &["status", "renew_from"], &Vec::from_iter(rows));
         let content = content.map_err(|error| file_error(held_back_file, &error))?;
         folder::write(held_back_file, &content)?;
     }

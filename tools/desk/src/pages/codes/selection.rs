@@ -3,7 +3,7 @@
 //! It includes everybody whom it makes stricter now, as far as the mandate allows that. Those whom it would make
 //! milder now, or merely shorten, are left out unless the clerk chooses them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cairn_client::system;
 use cairn_client::text::count;
@@ -16,15 +16,13 @@ use cairn_office::terms;
 use cairn_proto::v1;
 use maud::{Markup, html};
 
-use super::people;
-use super::relief::Relief;
+use super::people::{self, MAX_SHOWN};
 use super::tasks::{FollowUp, Origin, Reviewed};
+use crate::cases::Code;
 use crate::ui::checks::CHOSEN;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, notice, time};
 
-/// So many people of each group are shown one by one.
-const MAX_SHOWN: usize = 500;
 /// The value of the box that chooses all. Other boxes have a line of the list.
 const ALL: &str = "all";
 
@@ -34,8 +32,8 @@ pub struct Circumstances<'a> {
     pub mandate: Option<&'a v1::Mandate>,
     /// The ledger's edition.
     pub edition: Edition,
-    /// The codes that a follow-up should not restrict again without the clerk's word.
-    pub relieved: BTreeMap<[u8; 32], Relief>,
+    /// The codes of a follow-up for which its status no longer holds.
+    pub relieved: BTreeSet<Code>,
     /// The values of the boxes that the clerk has ticked.
     pub chosen: &'a [String],
 }
@@ -44,20 +42,20 @@ pub struct Circumstances<'a> {
 struct Person {
     listed: Listed,
     overlap: Option<Overlap>,
-    /// The order that the code is under.
-    order_id: bytes::Bytes,
-    relief: Option<Relief>,
+    /// When the code got its present status.
+    since_ms: u64,
+    is_relieved: bool,
     is_chosen: bool,
 }
 
 impl Person {
     fn is_stricter(&self) -> bool {
         let easing = self.overlap.map(|it| it.easing);
-        easing == Some(Easing::StricterButShorter) && self.relief.is_none()
+        easing == Some(Easing::StricterButShorter) && !self.is_relieved
     }
 
     fn can_be_chosen(&self) -> bool {
-        !self.is_stricter() && self.overlap.is_none_or(|it| it.is_allowed)
+        !self.is_stricter() && !self.is_relieved && self.overlap.is_some_and(|it| it.is_allowed)
     }
 
     fn is_included(&self) -> bool {
@@ -68,7 +66,7 @@ impl Person {
     fn rest(&self) -> Option<Rest> {
         let overlap = self
             .overlap
-            .filter(|_| !self.is_chosen && self.relief.is_none());
+            .filter(|_| !self.is_chosen && !self.is_relieved);
         overlap?.rest()
     }
 }
@@ -95,15 +93,15 @@ impl Selection {
             let state = eased.get(&listed.code);
             let overlap =
                 state.and_then(|it| Overlap::of(order, it, known.mandate, now_ms, known.edition));
-            let relief = known.relieved.get(&listed.code).copied();
-            if overlap.is_none() && relief.is_none() {
+            let is_relieved = known.relieved.contains(&listed.code);
+            if overlap.is_none() && !is_relieved {
                 return None;
             }
             let mut person = Person {
                 listed: *listed,
                 overlap,
-                order_id: state.map(|it| it.order_id.clone()).unwrap_or_default(),
-                relief,
+                since_ms: state.map_or(0, |it| it.valid_from_ms),
+                is_relieved,
                 is_chosen: false,
             };
             let is_ticked = takes_all || known.chosen.contains(&listed.line.to_string());
@@ -116,49 +114,37 @@ impl Selection {
         }
     }
 
-    /// The codes that the order does not have, with their lines.
-    pub fn left_out(&self) -> BTreeMap<[u8; 32], u64> {
+    /// The codes that the order does not have.
+    pub fn left_out(&self) -> BTreeSet<Code> {
         let people = self.people.iter().filter(|it| !it.is_included());
-        people.map(|it| (it.listed.code, it.listed.line)).collect()
+        people.map(|it| it.listed.code).collect()
     }
 
-    /// What the task keeps of it. `origin` is that of the order, if it is a follow-up itself.
-    pub fn reviewed(&self, list: &ListSource, origin: Option<&Origin>) -> Reviewed {
-        let continued = origin.and_then(|it| hex::decode(&it.earlier).ok());
-        let mut groups = BTreeMap::<(RestOf, Term, &[u8]), Vec<(u64, Listed)>>::new();
-        for person in &self.people {
-            if let Some(Rest { of, term, due_ms }) = person.rest() {
-                let earlier = match of {
-                    RestOf::Earlier => &person.order_id[..],
-                    // The days are still those of that order, so an appeal against it still counts.
-                    RestOf::New => continued.as_deref().unwrap_or_default(),
-                    RestOf::Both => &[],
-                };
-                let group = groups.entry((of, term, earlier)).or_default();
-                group.push((due_ms, person.listed));
-            }
-        }
-        let left_out = self.people.iter().filter(|it| !it.is_included());
-        let left_out = Vec::from_iter(left_out.map(|it| it.listed.line));
-        let all_lines = Vec::from_iter(self.people.iter().map(|it| it.listed.line));
-        let all_names = people::names_in(list.clone(), &all_lines);
-        let names = |lines: &mut dyn Iterator<Item = u64>| -> BTreeMap<u64, String> {
-            let name = |line: u64| (line, all_names.get(&line).cloned().unwrap_or_default());
-            lines.take(people::MAX_NAMED).map(name).collect()
-        };
-        let follow_ups = groups.into_iter().map(|((of, term, earlier), mut group)| {
-            group.sort_by_key(|(due_ms, _)| *due_ms);
-            FollowUp {
-                origin: Origin::new(of, earlier),
-                term,
-                names: names(&mut group.iter().map(|(_, it)| it.line)),
-                people: Vec::from_iter(group.iter().map(|(_, it)| (it.line, hex::encode(it.code)))),
-            }
+    /// What the task keeps of it. The order holds for those whom it leaves out, too.
+    pub fn reviewed(&self, order: &v1::StatusOrder, list: &ListSource) -> Reviewed {
+        let left_out = Vec::from_iter(self.people.iter().filter(|it| !it.is_included()));
+        let (at_once, later): (Vec<&Person>, Vec<&Person>) =
+            left_out.iter().partition(|it| it.is_stricter());
+        let term = Term::of_order(order);
+        let groups = [(RestOf::Both, at_once), (RestOf::New, later)].into_iter();
+        let follow_ups = groups.filter(|(_, people)| !people.is_empty() && !term.is_over(0));
+        let follow_ups = follow_ups.map(|(of, people)| FollowUp {
+            origin: Origin::new(of),
+            term,
+            since_ms: people.iter().map(|it| it.since_ms).max(),
+            people: Vec::from_iter(
+                people
+                    .iter()
+                    .map(|it| (it.listed.line, hex::encode(it.listed.code))),
+            ),
         });
         Reviewed {
-            left_out: self.left_out().keys().map(hex::encode).collect(),
+            left_out: self.left_out().iter().map(hex::encode).collect(),
             root: String::new(),
-            left_out_names: names(&mut left_out.into_iter()),
+            left_out_names: people::first_names(
+                list,
+                &Vec::from_iter(left_out.iter().map(|it| it.listed.line)),
+            ),
             follow_ups: follow_ups.collect(),
         }
     }
@@ -186,11 +172,12 @@ impl Selection {
                 (notice("care", &html! {
                     p { strong { (fact("stricter", included.len(), &html! { (msg.stricter_are_included(number(&included))) })) } }
                     (table(&included))
+                    p { (msg.gap_can_be_avoided()) }
                 }))
             }
             @if !others.is_empty() {
                 (notice("care", &html! {
-                    @let heading = match others.iter().any(|it| it.relief.is_some()) {
+                    @let heading = match others.iter().any(|it| it.is_relieved) {
                         true => msg.may_need_no_rest(number(&others)),
                         false => msg.order_eases(number(&others)),
                     };
@@ -221,7 +208,7 @@ pub fn term(msg: Messages, term: Term) -> Markup {
 
 fn table(msg: Messages, ordered: Term, list: &ListSource, people: &[&Person]) -> Markup {
     let lines = Vec::from_iter(people.iter().take(MAX_SHOWN).map(|it| it.listed.line));
-    let names = people::in_lines(msg, list.clone(), &lines);
+    let names = people::in_lines(msg, list, &lines);
     html! {
         div.wide tabindex="0" { table {
             thead { tr { th { (msg.person()) } th { (msg.status_now()) } th { (msg.what_follows()) } } }
@@ -231,16 +218,14 @@ fn table(msg: Messages, ordered: Term, list: &ListSource, people: &[&Person]) ->
                         label.box { input type="checkbox" name=(CHOSEN) value=(one.listed.line) checked[one.is_chosen]; (name) }
                     } @else { (name) }
                 }
-                td { @match (one.relief, one.overlap) {
-                    (Some(Relief::Released), _) => (msg.was_released()),
-                    (Some(Relief::Cleared), _) => (msg.was_cleared()),
-                    (Some(Relief::AppealGranted), _) => (msg.appeal_was_granted()),
-                    (None, overlap) => (term(msg, overlap.map(|it| it.present).unwrap_or_default())),
+                td { @match one.overlap {
+                    Some(overlap) if !one.is_relieved => (term(msg, overlap.present)),
+                    _ => (msg.was_relieved()),
                 } }
                 td {
                     @if one.is_included() { (term(msg, ordered)) } @else { (msg.keeps_status()) }
                     @if let Some(rest) = one.rest() { br; (msg.then_a_task()) " " (term(msg, rest.term.left_at(rest.due_ms))) }
-                    @if !one.is_stricter() && !one.can_be_chosen() { br; (msg.mandate_forbids_easing()) }
+                    @if !one.is_stricter() && !one.is_relieved && !one.can_be_chosen() { br; (msg.mandate_forbids_easing()) }
                 }
             } } }
         } }

@@ -6,12 +6,11 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::session::Session;
 use cairn_client::text::count;
-use cairn_office::code::codes_file::List;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
 use super::tasks::{ApprovalStage, Task};
-use super::{ending, people};
+use super::{lists, people};
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::pages::review;
@@ -19,48 +18,73 @@ use crate::store::folder::file_error;
 use crate::store::keys::Author;
 use crate::ui::widgets::{self, Tab, fact, notice, passphrase, time, untrusted};
 
-/// The tasks, the newest first.
-pub async fn section(
+/// The tasks that are not done, the newest first.
+pub async fn open(
     desk: &Desk,
     session: &Session,
     authority: &Author,
+    tasks: &[Task],
 ) -> Result<Markup, DeskError> {
-    let msg = desk.messages();
-    let tasks = ending::tasks(desk, session).await?;
     Ok(html! {
-        @if !tasks.is_empty() {
-            section {
-                h2 { (msg.my_tasks()) }
-                @for task in &tasks {
-                    section.next id={ "order-" (task.id) } {
-                        h3 { (task.title(msg)) }
-                        p { (untrusted(&task.region)) " · " (time(task.at_ms)) }
-                        @if task.is_done() { (finished(desk, task)) }
-                        @else { (unfinished(desk, authority, task, task.approval(&desk.folder, session).await?)) }
-                    }
-                }
-            }
+        @for task in tasks.iter().filter(|it| !it.is_done()) {
+            (part(desk, task, &unfinished(desk, authority, task, task.approval(&desk.folder, session).await?)))
         }
     })
+}
+
+/// The task that this desk has finished last, whose files the clerk may need now, and the others, folded away.
+pub fn done(desk: &Desk, tasks: &[Task]) -> (Markup, Markup) {
+    let mut done = Vec::from_iter(tasks.iter().filter(|it| it.is_done()));
+    // An order may have waited for its approval while later tasks were done.
+    done.sort_by_key(|it| {
+        std::cmp::Reverse(it.effect.as_ref().map_or(0, |it| it.at_ms).max(it.at_ms))
+    });
+    let mut parts = done
+        .iter()
+        .map(|task| part(desk, task, &finished(desk, task)));
+    let last = parts.next().unwrap_or_default();
+    let earlier = html! {
+        @if done.len() > 1 {
+            details #finished { summary { (desk.messages().my_tasks()) } @for part in parts { (part) } }
+        }
+    };
+    (last, earlier)
+}
+
+fn part(desk: &Desk, task: &Task, body: &Markup) -> Markup {
+    html! {
+        section.next id={ "order-" (task.id) } {
+            h2 { (task.title(desk.messages())) }
+            p { (untrusted(&task.region)) " · " (time(task.at_ms)) }
+            (body)
+        }
+    }
 }
 
 fn finished(desk: &Desk, task: &Task) -> Markup {
     let msg = desk.messages();
     let has_page = !desk.settings().page.is_empty();
-    let left_out = task.reviewed.left_out.len();
+    let (left_out, (not_found, names)) = (task.left_out(), &task.not_found);
+    let has_held_back = !task.is_issue() && task.held_back_file(&desk.folder).exists();
+    let is_whole = left_out + not_found == 0 && !has_held_back;
+    let were_left_out = match task.is_issue() {
+        true => msg.get_no_second_code(count(left_out as u64)),
+        false => msg.were_left_out(count(left_out as u64)),
+    };
     html! {
-        (notice(if left_out > 0 { "care" } else { "yes" }, &html! { p { strong { (msg.pick(&task.done.0, &task.done.1)) } } }))
+        (notice(if is_whole { "yes" } else { "care" }, &html! { p { strong { (msg.pick(&task.done.0, &task.done.1)) } } }))
+        (lists::not_found(msg, *not_found, &people::listed(msg, names, *not_found)))
         @if left_out > 0 {
             p {
-                strong { (fact("were_left_out", left_out, &html! { (msg.were_left_out(count(left_out as u64))) })) }
+                strong { (fact("were_left_out", left_out, &html! { (were_left_out) })) }
                 " " (people::listed(msg, &task.reviewed.left_out_names, left_out))
             }
             p.actions { a.button.second href={ "/codes/left-out/" (task.id) } download { (msg.save_left_out()) } }
         }
-        @if task.held_back_file(&desk.folder).exists() {
+        @if has_held_back {
             p.actions { a.button.second href={ "/codes/not-renewed/" (task.id) } download { (msg.save_not_renewed()) } }
         }
-        @if task.is_issue() {
+        @if task.codes(&desk.folder).exists() {
             p.actions {
                 a.button.second href={ "/codes/file/" (task.id) } download { (msg.save_codes()) }
                 @if has_page { a.button.second href={ "/codes/sheets/" (task.id) } { (msg.print_code_sheets()) } }
@@ -71,16 +95,17 @@ fn finished(desk: &Desk, task: &Task) -> Markup {
     }
 }
 
-/// The list of the people whom an order has left out, to be saved.
+/// The list of the people whom a task has left out, to be saved.
 pub async fn left_out_file(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Response {
     let reply = async {
         let task = Task::read(&desk.folder, &id)?;
         let list = task.list(&desk.folder);
-        let mut codes = List::of(&list)?.codes;
-        codes.retain(|it| task.reviewed.left_out.contains(&hex::encode(it.code)));
+        let mut codes = task.listed(&desk.folder)?.codes;
+        codes
+            .retain(|it| task.is_issue() || task.reviewed.left_out.contains(&hex::encode(it.code)));
         let rows = Vec::from_iter(codes.into_iter().map(|it| (it, Vec::new())));
-        let content = people::file(list.clone(), &[], &rows)
-            .map_err(|error| file_error(&list.path, &error))?;
+        let content =
+            people::file(&list, &[], &rows).map_err(|error| file_error(&list.path, &error))?;
         let name = format!("left-out-{}.csv", task.region);
         Ok(Reply::File(name, "text/csv; charset=utf-8", content))
     };
@@ -152,7 +177,7 @@ fn unfinished(
 fn changed(desk: &Desk, task: &Task) -> Markup {
     let (msg, lines) = (desk.messages(), &task.changed_lines);
     let named = &lines[..lines.len().min(people::MAX_NAMED)];
-    let mut names = people::in_lines(msg, task.list(&desk.folder), named);
+    let mut names = people::in_lines(msg, &task.list(&desk.folder), named);
     names.extend((lines.len() > named.len()).then(|| "…".to_owned()));
     let why = html! { (msg.codes_have_changed(count(lines.len() as u64))) };
     notice(

@@ -3,23 +3,50 @@
 use crate::ui::messages::messages;
 
 messages! {
-    have_a_code(number) "其中 {number} 人已经有本单位发放的有效健康码。再发放，他们各有两个码，改变其中一个不影响另一个。" "{number} of them already have a valid code from this desk. They would each have two, and an order for one leaves the other as it is.";
     no_mandate() "本单位现在没有这项授权，不能发码，也不能改变状态。请联系授权单位。" "Your office has no mandate in force for this, so it can neither issue nor change codes. Ask the granters.";
     id_column_is_found() "一般不用填写：会按列名自动查找。" "Usually left empty: the column is found by its name.";
     lapses_within(days) "黄码和红码必须在 1 到 {days} 天后失效，之后变为绿色。" "Yellow and red must lapse after 1 to {days} days. The codes are green again then.";
     appeal_contact_hint() "单位和电话。持码人的手机上会显示。" "An office and its telephone number. Holders see it on their phones.";
 
+    // People.
+    look_up_person() "查一个人" "Look a person up";
+    identity_number() "证件号码" "ID number";
+    has_no_code_here() "这个人没有本单位发放的健康码。" "This person has no code from this desk.";
+    knows_only_own_codes() "这里只查得到这个办事台按名单发放的码。是否有其他单位发放的码，这里不知道。" "This desk knows only the codes that it has issued from lists. It does not know whether other offices have issued any.";
+    were_not_found(people) "{people} 人在这个地区没有找到健康码，对他们不起作用：" "No code was found in this region, so nothing is done for these people: {people}.";
+    nobody_was_found() "名单上的人在这个地区都没有找到健康码，所以没有签名：" "No code was found in this region for anybody on the list, so nothing was signed:";
+    status_expired() "已过期" "Expired";
+    code_is_valid_until() "健康码有效至" "Code is valid until";
+    digits_on_sheet() "领取单上的六位编号" "Six digits on the sheet";
+    code_with_digits(digits) "健康码 {digits}" "code {digits}";
+    further_order_holds() "还有一项限制要补上：" "A further restriction has to be ordered:";
+    codes_are_being_checked() "健康码的状态还没有核对完，可能还有其他工作" "The codes are not all checked yet, so there may be further tasks";
+
+    // Issuing.
+    have_a_code(people) "名单上有 {people} 人在这个地区已经有健康码。" "People on the list who already have a code in this region: {people}.";
+    get_no_second_code(people) "{people} 人已经有健康码，不再发放。" "Left out, because they have a code: {people}.";
+    get_a_second_code(people) "您勾选的 {people} 人会再得到一个绿码，原来的码照样有效。" "Ticked by you, so that they get a green code beside the one that they have: {people}.";
+    renewal_is_offered(people) "其中 {people} 人的码已过期，确认之后可以续期。" "Of their codes, {people} have expired. After you confirm, you can renew them.";
+    choose_second_code() "确实要再发一个的，请勾选。新码是绿色的，现有的黄码或红码不会带过去。" "Tick those who are to get another one all the same. It is green, whatever status they have now.";
+    nobody_gets_a_code() "名单上的人都已经有健康码，所以没有发放新码。" "Everybody on the list has a code already, so none was issued.";
+    earlier_issue_is_open() "这个地区上一次发放还没有办完。请先点“继续”或“不再办理”，否则有人可能得到两个码。" "An earlier issue in this region is not finished. Go on with it or drop it first, or somebody could get two codes.";
+
     // Renewals.
     renew_codes() "健康码续期" "Renew codes";
-    codes_to_renew() "要续期的健康码" "Codes to renew";
     renew_days() "续期天数" "Renew for how many days";
     renew_days_hint() "从今天算起，到那一天结束为止。" "Counted from today, until the end of that day.";
     effect_of_renewal() "名单上的码改用新的到期时间，其他不变，链接和领取单继续有效。在延长的时间里会是黄码或红码的，不续期。" "The codes get the new end, and nothing else changes: links and sheets stay valid. A code that would be yellow or red in the added time is not renewed.";
     renewal_is_final() "不能撤销：到期时间不能提前。" "It cannot be undone: an end cannot be moved back.";
     codes_renewed(codes) "已续期 {codes} 个健康码。" "Renewed: {codes}.";
     codes_already_valid(codes) "{codes} 个的有效期本来就够长。" "Valid that long already: {codes}.";
-    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。名单里有姓名和可以续期的日期。" "Not renewed: {codes}, because they would be yellow or red in the added time. The list names them, and the day from which they can be renewed.";
+    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。可以续期时，收件箱会提示。" "Not renewed: {codes}, because they would be yellow or red in the added time. Your inbox says when they can be renewed.";
     save_not_renewed() "保存未续期的名单" "Save the codes that are not renewed";
+    renew_held_back(people) "健康码续期：{people} 人" "Renew the codes of {people}";
+    renewed_until() "续期到" "to be renewed until";
+    why_renew_now() "他们的码已经过期，或者会提前到期，现在可以续期了。" "Their codes have expired, or end too early, and can be renewed now.";
+    renewal_is_due_at() "限制结束后才能续期，收件箱届时会提示。在此之前码可能过期。预计：" "They can be renewed when their restriction ends, and your inbox says so then. Their codes may expire before that. Expected:";
+    renewal_awaits_release() "解除限制后才能续期，收件箱届时会提示。" "They can be renewed once their restriction is lifted, and your inbox says so then.";
+    dropping_renewal() "这一批没有续期的码都不再提醒。" "You are not reminded again of any code that this step has not renewed.";
 
     // Acts.
     act_renewed() "健康码续期" "codes renewed";
@@ -43,7 +70,7 @@ messages! {
     confirming_makes_task() "确认之后才会有剩余天数的待办工作，没有人选入时也是如此。" "The task for the remaining days is made when you confirm, also if nobody is included.";
     eased_are_left_out(people) "{people} 人没有选入，保持现在的状态。" "Left out, so that they keep their status: {people}.";
     eased_are_included(people) "您已选入 {people} 人。" "Included by you: {people}.";
-    choose_eased() "确实要改变的，请勾选，再点页面下方的按钮。签名之前，会按新的人数再请您核对一次。" "Tick those whose status is to change all the same, and press the button below. You then check the order again before anything is signed.";
+    choose_eased() "确实要改变的，请勾选，再点页面下方的按钮。他们原有的同级或更严格的限制随之全部结束。签名之前，会按新的人数再请您核对一次。" "Tick those whose status is to change all the same, and press the button below. That ends all of their earlier orders with this status or a stricter one. You then check the order again before anything is signed.";
     person() "人员" "Person";
     status_now() "现在" "Now";
     what_follows() "之后" "What follows";
@@ -54,10 +81,9 @@ messages! {
     mandate_forbids_shortening(people) "{people} 人需要另一个赋码决定：他们原有的限制结束得更晚，而本单位的权限不允许缩短。" "People who need an order of their own: {people}. Their present restriction lasts longer, and your mandate does not allow shortening it.";
     longer_order_is_offered() "确认之后，下一页就会给出这个决定，期限到原有的限制结束为止。在它生效之前，他们的状态不变。" "After you confirm, the next page offers that order, which lasts until the present restriction ends. They keep their status until it is in effect.";
     mandate_forbids_easing() "本单位的权限不允许放宽。" "Your mandate does not allow easing it.";
-    may_need_no_rest(people) "有 {people} 人现在可能不需要这些天数的限制。" "People who may not need these days now: {people}.";
-    was_released() "已通过打卡解除。" "Released by check-ins.";
-    was_cleared() "已被后来的决定改为绿码。" "Made green by a later order.";
-    appeal_was_granted() "申诉成立。" "An appeal was granted.";
+    may_need_no_rest(people) "有 {people} 人不再需要这个决定。" "People who no longer need this order: {people}.";
+    was_relieved() "限制已经结束或解除，或者申诉成立。" "The restriction is over, was lifted, or was contested successfully.";
+    gap_can_be_avoided() "剩余的天数生效之前，他们会短暂显示较轻的状态。那项工作里可以选择不留空档。" "Until those days are in effect, their codes are milder for a while. The task lets you avoid that gap.";
     nobody_is_included() "名单上没有人选入，所以没有签名，也没有改变任何健康码。" "Nobody on the list was included, so nothing was signed, and no code has changed.";
     save_left_out() "保存没有选入的名单" "Save those who were left out";
     only_first_are_shown(people) "只列出了前 {people} 人。" "Only the first {people} are shown.";
@@ -65,11 +91,14 @@ messages! {
     were_left_out(people) "{people} 人没有选入，状态不变：" "Left out, and not changed: {people}.";
 
     // Follow-ups.
-    order_is_missing(status, people) "还没有改为{status}：{people} 人" "Not changed yet: {status} for {people}";
     order_remaining_days(status, people) "补上剩余的天数：{status}，{people} 人" "Order the remaining days: {status} for {people}";
     why_longer_order() "本单位的权限不允许缩短他们原有的限制，所以这个决定要持续到原有的限制结束为止。" "Your mandate does not allow shortening their present restriction, so this order lasts until that one ends.";
-    why_rest_of_earlier() "更严格的决定取代了他们原有的限制，但结束得更早。不补上的话，他们会提前变为绿码。" "A stricter order has replaced their earlier restriction, but ends sooner. Without this order, they are free too early.";
-    why_rest_of_new() "他们当时有更严格的限制，所以没有选入。那项限制比这个决定结束得更早。" "They were left out because they had a stricter restriction, which ends before this order does.";
+    why_remaining_days() "有一个赋码决定对他们仍然有效，但一个码只能显示一种状态。这个决定生效之前，他们的码比应有的宽松。" "An order still holds for them, but a code has only one status. Until this order is in effect, their codes are milder than they should be.";
+    may_have_been_released() "这些码在别处改变过不止一次，办事台没有看到中间的状态。请先核实他们是否已被解除限制。" "These codes were changed more than once elsewhere, and this desk has not seen the status in between. Ask first whether these people were released.";
+    gap_before_follow_up() "从那时起到新的决定批准并生效，他们的码比应有的宽松，查验点可能放行。" "From then until the new order is approved and in effect, their codes are milder than they should be, and gates may admit them.";
+    avoid_gap(status) "不留空档：保持{status}，直到全部结束" "Avoid the gap: keep them {status} until the end";
+    price_of_no_gap(kept, instead) "代价：下面这段时间，他们是{kept}，而不是{instead}。" "The price: in this time, they are {kept} instead of {instead}.";
+    other_order_holds() "申诉不涉及另一个赋码决定，那个决定仍然有效。更正后的状态：" "The appeal was not against another order, which still holds. So the code is corrected to:";
     follow_up_is_due_at() "他们现在的状态结束时办理，收件箱届时会提示。预计：" "It is due when their present status ends, and your inbox says so then. Expected:";
     follow_up_needs_mandate() "本单位的权限不允许这个状态或这么长的期限。请通知有这项权限的发码部门。" "Your mandate does not have this status, or not for so long. Tell an authority whose mandate does.";
     dropping_follow_up() "这些人不再得到这项限制，这里也不再提醒。" "These people do not get this restriction, and you are not reminded again.";

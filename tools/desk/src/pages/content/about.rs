@@ -3,6 +3,7 @@
 //!
 //! Each fact is also marked for programs, with `data-fact` and `data-value`.
 
+use cairn_client::system;
 use cairn_client::text::count;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::others::OtherDraws;
@@ -80,15 +81,27 @@ pub fn other_draws(msg: Messages, others: &OtherDraws) -> Markup {
     let Some(draws) = others.count().filter(|draws| *draws > 0) else {
         return html! {};
     };
-    notice(
-        "care",
-        &html! {
-            p { strong { (msg.other_draws(count(draws))) } }
-            ul.bullets { @for other in others.draws() {
-                li { a href={ "/lottery/" (other.id) } { (fact("other_lottery", other.id, &untrusted(&other.title))) } }
-            } }
-        },
-    )
+    let named = others.draws();
+    let body = html! {
+        p { strong { (msg.other_draws(count(draws))) } }
+        ul.bullets { @for other in named {
+            li { a href={ "/lottery/" (other.id) } { (fact("other_lottery", other.id, &untrusted(&other.title))) } }
+        } }
+    };
+    match told::are_suspicious(others) {
+        true => notice("care", &body),
+        false => html! { div.inset { (body) } },
+    }
+}
+
+/// A lottery's stage in words. Without digits, it is in that of the contributions while its list is public.
+pub fn stage(msg: Messages, lottery: &v1::LotteryState) -> String {
+    let is_public = schedule::notice_until(lottery).is_some_and(|it| system::now_ms() < it);
+    match lottery.stage() {
+        v1::LotteryStage::Contributing if is_public => msg.step_notice(),
+        v1::LotteryStage::Contributing => msg.step_contributions(),
+        stage => msg.stage(stage).to_owned(),
+    }
 }
 
 /// All facts, and what the ledger does not prove.
@@ -103,7 +116,11 @@ pub fn section(msg: Messages, lottery: &Proven, facts: &LotteryFacts) -> Markup 
     let mut rows = vec![
         (
             msg.stage_label(),
-            fact("stage", stage_label(stage), &html! { (msg.stage(stage)) }),
+            fact(
+                "stage",
+                stage_label(stage),
+                &html! { (self::stage(msg, &lottery.state)) },
+            ),
         ),
         (
             msg.attempt_label(),

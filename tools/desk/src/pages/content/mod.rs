@@ -7,6 +7,7 @@
 
 pub mod about;
 pub mod body_view;
+pub mod chances;
 pub mod fields;
 pub mod members;
 pub mod summary;

@@ -82,6 +82,8 @@ pub async fn of(
         let period = msg.duration(rules.redemption_window_ms);
         facts.push((msg.redemption_period(), html! { (period) }));
         facts.push((msg.how_to_redeem(), html! { (msg.phone_or_paper()) }));
+    } else if !rules.order_of_choice {
+        facts.push((msg.how_to_redeem(), html! { (msg.no_counter()) }));
     }
     facts.push((
         msg.identities(),
@@ -89,12 +91,14 @@ pub async fn of(
     ));
     facts.push((msg.attempts(), html! { (count(rules.max_attempts.into())) }));
     let beacon = beacon::completing(&session.chain, rules)
-        .map_err(|failure| failure.in_chinese("规则所写的随机数来源不在创世文件里。"))?;
+        .map_err(|failure| failure.in_chinese("规则所写的随机数来源不在账本设立文件里。"))?;
     facts.push((msg.randomness(), html! {
         @match beacon {
             None => { (msg.no_beacon()) }
-            Some(beacon) if beacon.private => { strong { (msg.private_beacon()) } " " (untrusted(&beacon.id)) }
-            Some(beacon) => { (msg.public_beacon()) " " (untrusted(&beacon.id)) }
+            Some(beacon) => {
+                @if beacon.private { strong { (msg.private_beacon()) } } @else { (msg.public_beacon()) }
+                details { summary { (msg.details()) } (untrusted(&beacon.id)) }
+            }
         }
     }));
     Ok(facts)

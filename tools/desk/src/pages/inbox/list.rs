@@ -147,7 +147,10 @@ async fn tasks(desk: &Desk, session: &Session, own: &[Author]) -> Result<Vec<Tas
     let waiting = codes::waiting(desk, session, own).await?;
     tasks.extend(waiting.into_iter().map(|waiting| Task {
         title: waiting.title,
-        about: desk.messages().codes(),
+        about: match waiting.people.is_empty() {
+            true => desk.messages().codes(),
+            false => waiting.people,
+        },
         address: waiting.address,
         when: waiting.due_ms.map(widgets::appointment),
     }));

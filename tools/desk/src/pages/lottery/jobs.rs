@@ -105,7 +105,7 @@ impl JobKind {
             JobKind::Register => Both::of("正在登记名单", "Registering the list"),
             JobKind::Compare => Both::of("正在逐行核对", "Comparing every row"),
             JobKind::Dice(_) => Both::of("正在记录数字", "Recording the digits"),
-            JobKind::Contribute => Both::of("正在提交随机数", "Contributing to the seed"),
+            JobKind::Contribute => Both::of("正在确认开摇", "Contributing to the seed"),
             JobKind::Object(..) => Both::of("正在记录异议", "Recording the objection"),
             JobKind::Promote(_) => Both::of("正在递补", "Promoting from the waiting list"),
             JobKind::Draw => Both::of(
@@ -392,7 +392,7 @@ impl<'a> Context<'a> {
             let _ = start(self.desk, self.id, JobKind::Draw, self.passphrases.clone());
         }
         Ok(Both::of(
-            "本单位的随机数已提交。",
+            "本单位已确认开摇。",
             "Your office has contributed.",
         ))
     }
@@ -527,7 +527,7 @@ impl<'a> Context<'a> {
     fn tag_key(&self, commitment: &[u8]) -> Result<&Key, DeskError> {
         self.roles.tag(commitment).ok_or_else(|| {
             DeskError::message(
-                "规则中写的标签密钥不在本机。",
+                "规则中写的查重密钥不在本机。",
                 "The tag key that the rules name is not on this machine.",
             )
         })

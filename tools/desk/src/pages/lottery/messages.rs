@@ -44,18 +44,22 @@ messages! {
     test_first() "请先做一次测试摇号：步骤相同，结果无效。" "Hold a test draw first: it has the same steps, and no prizes.";
     step_prizes() "名称和名额" "Title and prizes";
     step_periods() "申请人和期限" "Applicants and periods";
+    rounds_question() "有几个组别时：未中签的，还参加下一组别吗" "With several tiers: do those who are not drawn take part in the next one?";
+    rounds_hint() "不分轮时，优先组的中签率可能反而更低。锁定名单之前会显示各组的中签率。" "Without rounds, a priority tier can have the worse chance. You see each tier's chance before the list is locked.";
+    no_rounds() "不分轮：各组别只摇自己的名额" "No: each tier has only its own prizes";
+    choose_rounds() "有几个组别时，请在第 1 步选择是否分轮。" "With several tiers, choose in step 1 whether those who are not drawn take part in the next one.";
     tiers_hint() "不分组别的，只填第一行，例如“全部”。" "If there are no tiers, fill in only the first line, for example with \"all\".";
     waiting_hint() "有人放弃时依次递补。留空：正式选房摇号的候补与名额一样多，其他摇号不设。0：不设。" "They move up if a prize becomes free. If you leave it empty, a real draw of flats has as many as it has prizes, and other draws have none. 0: none.";
     no_waiting_list() "没有候补" "No waiting list";
     redemption_hint() "只在中签者到药店等柜台凭码领取时填写。0：不在柜台领取。" "Only if winners redeem their prizes at a counter, such as a pharmacy's. 0: they do not.";
     more_tiers() "更多组别" "More tiers";
     period_was_raised(before) "注意：已从原来的 {before} 延长到正式摇号常用的时长。可以再改。" "Note: this was {before}, and is raised to what is usual for a real draw. You can change it.";
-    contribution_period_hint() "使用随机数来源时，现场要等这么久，再等同样长的时间（最多 10 分钟），才能摇出结果。" "With a beacon, the hall waits this long, and as long again (at most 10 minutes), before the draw.";
-    randomness_hint() "不使用随机数来源时，最后提交随机数的单位会先知道结果，并且可以拒不提交。" "Without a beacon, the office that contributes last knows the result first, and can withhold its part.";
+    contribution_period_hint() "使用随机数来源时，现场要等这么久，再等同样长的时间（最多 3 分钟），才能摇出结果。" "With a source of random numbers, the hall waits this long, and as long again (at most 3 minutes), before the draw.";
+    randomness_hint() "不使用随机数来源时，最后确认开摇的单位会先知道结果，并且可以拒不提交。" "Without one, the office that contributes last knows the result first, and can withhold its part.";
     only_organisers() "只有登记为主办方的单位能开设摇号。本机没有这样的签名密钥，请看设置。" "Only an office that is registered as an organiser can open a lottery. This machine has no such signing key: see the settings.";
 
     // The list.
-    tags_were_sent() "文件里没有姓名和证件号，已通过节点发给" "The file has no names or identities, and has gone through the nodes to";
+    tags_were_sent() "文件里没有姓名和证件号，已通过服务器发给" "The file has no names or identities, and has gone through the nodes to";
     then_comes_back() "对方处理后，下一步会出现在这里。" "Once that office has taken its step, yours appears here.";
     by_file() "改用文件传递" "Use files instead";
     registrar_is_next() "登记单位正在准备或登记名单。它的文件到达后，下一步会出现在这里。" "The registrar prepares or registers the list. Once its file has arrived, your step appears here.";
@@ -75,16 +79,16 @@ messages! {
     delete_holder_keys() "删除领取密钥" "Delete the holder keys";
     has_holder_keys() "本机生成并保存着每位申请人的领取密钥。持有它们的人与柜台串通就能冒领，所以凭证发完后请删除。" "This desk has made every applicant's holder key, and still has them. Whoever has them could redeem a prize together with a shop, so delete them after you have handed out the receipts.";
     delete_keys_later() "公证处确认结果后，这里会出现删除的按钮。在那之前，更正名单还要用到它们。" "The button for that appears here once the result is certified. Until then, a correction of the list needs them.";
-    write_receipts_first() "凭证还没有生成。请先生成并发给申请人，否则删除密钥后谁也不能领取。" "The receipts are not written yet. Write them and hand them out first: otherwise nobody could redeem a prize.";
+    write_receipts_first() "凭证或链接名单还没有生成。请先生成并发给申请人，否则删除密钥后谁也不能领取。" "Neither the receipts nor their links are written yet. Write them and hand them out first: otherwise nobody could redeem a prize.";
     receipts_are_handed_out() "凭证都已发给申请人" "All applicants have their receipts";
-    deleting_is_final() "不能撤销：此后补发的凭证只能查询，不能领取。保存在别处的凭证和备份，请您自己删除。" "This cannot be undone: a receipt that is written again shows the result, but redeems nothing. Delete saved copies of receipts and backups yourself.";
+    deleting_is_final() "不能撤销：此后补发的凭证只能查询，不能领取。保存在别处的凭证、链接名单和备份，请您自己删除。" "This cannot be undone: a receipt that is written again shows the result, but redeems nothing. Delete saved copies of receipts, links and backups yourself.";
 
     // The draw.
     review_digits() "核对" "Review";
     read_digits_aloud() "还没有记入账本。请当众宣读一遍：记入后不能再改。" "Nothing is recorded yet. Read this aloud: it cannot be changed afterwards.";
     change_digits() "有错，修改" "Change it";
-    hall_waits_for_close() "即使各单位都已提交，也要等到截止，再等这一期随机数公布。" "Even if all have contributed, the draw waits for the close, and then for the beacon's round.";
-    round_of(beacon, round, kind) "随机数来源：{beacon} 第 {round} 期（{kind}）。" "The random number is round {round} of {beacon} ({kind}).";
+    hall_waits_for_close() "即使各单位都已提交，也要等到截止，再等这一期随机数公布。" "Even if all have contributed, the draw waits for the close, and then for the random number.";
+    round_of(beacon, round) "{beacon} 第 {round} 期" "Round {round} of {beacon}";
     round_from_key() "本机有它的密钥，不必联网获取。" "Its key is on this machine, so no relay is asked.";
     round_from_relay(relay) "本机向中继 {relay} 获取。" "This desk asks the relay {relay}.";
     through_proxy(proxy) "经系统代理 {proxy}。" " It uses the system's proxy {proxy}.";
@@ -113,9 +117,9 @@ messages! {
     void_attempt() "作废这一次摇号" "Void this attempt";
     void_reason_hint() "所有人都能看到，不要写姓名。" "Everybody can read it, so name nobody.";
     void_for_ruling() "针对整次摇号的异议已认定成立。" "An objection against the whole draw was upheld.";
-    void_for_close() "账本不能证明提交随机数在这一期随机数公布之前已经截止。" "The ledger does not prove that contributions closed before the beacon's round was public.";
+    void_for_close() "账本不能证明确认开摇在这一期随机数公布之前已经截止。" "The ledger does not prove that contributions closed before the random number was public.";
     void_from() "最早可以作废的时间：" "They can do so from";
-    void_for_absence() "有单位逾期没有提交随机数。它仍然可以补交；否则可以作废这一次。" "A contribution is late. It still counts if it comes. Otherwise, members can void this attempt.";
+    void_for_absence() "有单位逾期没有确认开摇。它仍然可以补交；否则可以作废这一次。" "A contribution is late. It still counts if it comes. Otherwise, members can void this attempt.";
     go_on_without() "以后不再等待：" "go on without ";
     draft_void() "起草作废" "Draft the void";
     no_attempt_left() "作废后不能再摇。" "No attempt is left after this void.";
@@ -140,9 +144,9 @@ messages! {
 
     // The window for contributions.
     coming_tasks() "即将要办的事" "Coming tasks";
-    window_is() "提交随机数的时间：" "The time to contribute is";
-    window_if_locked() "现在锁定的话，提交随机数的时间是：" "If the list is locked now, the time to contribute is";
-    window_after_digits(period) "公证处记录数字后，各单位须在 {period}内提交随机数。最早：" "Offices have to contribute within {period} after the notary has recorded the digits. That can be from";
+    window_is() "确认开摇的时间：" "The time to contribute is";
+    window_if_locked() "现在锁定的话，确认开摇的时间是：" "If the list is locked now, the time to contribute is";
+    window_after_digits(period) "公证处记录数字后，各单位须在 {period}内确认开摇。最早：" "Offices have to contribute within {period} after the notary has recorded the digits. That can be from";
     window_must_suit() "届时各参与单位须有人在办事台前。时间不合适的，请晚些再锁定。" "Each contributor needs somebody at its desk then. If that does not suit them, lock the list later.";
     publish_and_hand_out() "公示名单，发放凭证" "Publish the list, and hand out the receipts";
 }

@@ -22,7 +22,7 @@ use super::{disputes, hall, next, outputs, seed, winners};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange;
-use crate::pages::content::{about, summary};
+use crate::pages::content::{about, chances, summary};
 use crate::pages::lottery_files::basis::Basis;
 use crate::pages::lottery_files::files::{Files, INNER, OPEN_RECEIPTS, OUTER};
 use crate::pages::lottery_files::list;
@@ -45,7 +45,7 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
                         (untrusted(&rules.title))
                         @if rules.test_draw { " " strong.red { (msg.test_draw()) } }
                     }
-                    small { (msg.stage(lottery.state.stage())) " · " (msg.counted(count(taking_part(&lottery.state)), rules)) }
+                    small { (about::stage(msg, &lottery.state)) " · " (msg.counted(count(taking_part(&lottery.state)), rules)) }
                 }
             };
             match roles.takes_part(lottery) {
@@ -85,6 +85,15 @@ pub async fn page(view: &View<'_>, cards: &[Markup]) -> Result<Markup, DeskError
     let awaits_round = lottery.state.stage() == LotteryStage::Contributing;
     let organiser = authors::name(view.session, &lottery.state.organiser).await?;
     let rules = summary::of(msg, view.session, view.rules, &organiser).await?;
+    let (panels, is_open) = (
+        next::panels(view).await?,
+        view.pending.wait == Wait::Registration,
+    );
+    // The notary compares the list, and then signs its lock. The card of that draft has the chances.
+    let compares_first = is_open && view.notary().is_some() && panels.iter().any(|it| it.is_task);
+    let is_early = is_open || matches!(view.pending.wait, Wait::Notice { .. });
+    let is_busy = job.as_ref().is_some_and(|job| job.is_running());
+    let shows_chances = is_early && !is_busy && !view.is_drafted(EntryKind::RosterFreeze);
     Ok(html! {
         div.page data-soon[is_live] data-until=[view.pending.wait.until_ms()] {
             div.title {
@@ -102,8 +111,10 @@ pub async fn page(view: &View<'_>, cards: &[Markup]) -> Result<Markup, DeskError
                     (form(&view.address("stop"), &html! { button.second { (msg.stop_waiting()) } }))
                 }
             }
+            @if compares_first { @for panel in &panels { (panel) } }
             @for card in cards { (card) }
-            @for panel in next::panels(view).await? { (panel) }
+            @if shows_chances { (chances::section(view.desk, lottery).await?) }
+            @if !compares_first { @for panel in &panels { (panel) } }
             (about::warnings(msg, &facts))
             (winners::section(view))
             (hall::waiting_lists(view))

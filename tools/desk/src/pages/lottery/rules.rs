@@ -13,7 +13,7 @@ use cairn_client::text::count;
 use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::beacon::chain_hash;
-use cairn_ledger::lottery::rounds::most_rankings;
+use cairn_ledger::lottery::rounds::{are_consecutive, most_rankings};
 use cairn_ledger::lottery::rules::{MAX_LOTTERY_ROWS, MAX_TIERS};
 use cairn_office::entries;
 use cairn_office::lottery::choices_file::Offer;
@@ -45,8 +45,8 @@ const ROWS_PER_BATCH: u32 = 1_000;
 /// The most people if the form does not say it.
 const MAX_PEOPLE: u32 = 1_000_000;
 /// Least and most time from the close of contributions to the beacon's round, in milliseconds: half of it
-/// is left to certify the close.
-const BEACON_MARGIN_MS: (u64, u64) = (4_000, 600_000);
+/// is left to certify the close. That outlasts an election of a leader and a node's restart, and a hall waits for it.
+const BEACON_MARGIN_MS: (u64, u64) = (4_000, 180_000);
 /// An hour and a day in milliseconds.
 const HOUR: u64 = 3_600_000;
 const DAY: u64 = 24 * HOUR;
@@ -165,7 +165,10 @@ fn fields(
             }
         }
     };
-    let members = &session.chain.members.members;
+    let (members, beacons) = (
+        &session.chain.members.members,
+        &session.chain.genesis.beacons,
+    );
     let is_in = |member: &v1::Member| {
         let named = &before.contributors;
         named.is_empty() || named.iter().any(|one| one.seed_key == member.seed_key)
@@ -197,6 +200,7 @@ fn fields(
             }
         }
     };
+    let had_rounds = (before.tiers.len() > 1).then(|| are_consecutive(before));
     let shown = TIERS.0.max(before.tiers.len());
     // A test draw without a waiting list must not take it from the real one.
     let waiting = before.tiers.last().map(|tier| tier.waiting_list);
@@ -208,7 +212,13 @@ fn fields(
             legend { (msg.tiers_and_prizes()) small { (msg.tiers_hint()) } }
             @for at in 0..shown { (tier(at)) }
             @if shown < TIERS.1 { details { summary { (msg.more_tiers()) } @for at in shown..TIERS.1 { (tier(at)) } } }
-            label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (msg.rounds()) }
+            (field(&msg.rounds_question(), &msg.rounds_hint(), &html! {
+                select name="rounds" {
+                    option value="" { (msg.choose()) }
+                    option value="yes" selected[had_rounds == Some(true)] { (msg.rounds()) }
+                    option value="no" selected[had_rounds == Some(false)] { (msg.no_rounds()) }
+                }
+            }))
             (field(&msg.waiting(), &msg.waiting_hint(), &number("waiting", waiting)))
         }
         fieldset {
@@ -247,8 +257,11 @@ fn fields(
         }
         (field(&msg.randomness(), &msg.randomness_hint(), &html! {
             select name="beacon" {
-                @for beacon in &session.chain.genesis.beacons {
-                    option value=(beacon.id) selected[before.beacon == chain_hash(beacon)[..]] { (untrusted(&beacon.id)) " · " @if beacon.private { (msg.private_beacon()) } @else { (msg.public_beacon()) } }
+                @for beacon in beacons {
+                    option value=(beacon.id) selected[before.beacon == chain_hash(beacon)[..]] {
+                        @if beacon.private { (msg.private_beacon()) } @else { (msg.public_beacon()) }
+                        @if beacons.iter().filter(|it| it.private == beacon.private).count() > 1 { " · " (untrusted(&beacon.id)) }
+                    }
                 }
                 option value="" selected[!is_new_form && before.beacon.is_empty()] { (msg.no_beacon()) }
             }
@@ -437,7 +450,11 @@ fn max_rows(tiers: &[Tier], order_of_choice: bool) -> u32 {
 fn tiers(form: &Form, needs_list: bool) -> Result<Vec<Tier>, DeskError> {
     let names = form.all("tier").iter().zip(form.all("prizes"));
     let named: Vec<_> = names.filter(|(name, _)| !name.is_empty()).collect();
-    let rounds = form.is_set("rounds");
+    if named.len() > 1 && !form.is_set("rounds") {
+        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::choose_rounds);
+        return Err(DeskError::message(zh, en));
+    }
+    let rounds = form.text("rounds") != "no";
     let tiers = named.iter().enumerate().map(|(at, (name, prizes))| {
         let then = named.get(at + 1).filter(|_| rounds);
         let quota = prizes.parse::<u32>().map_err(|_| {

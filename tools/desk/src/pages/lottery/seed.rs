@@ -137,7 +137,8 @@ pub fn source(view: &View<'_>) -> Markup {
     };
     let round = view.lottery.state.beacon_round;
     html! {
-        p { (msg.round_of(untrusted_str(&beacon.id), round, kind)) }
+        p { (msg.randomness()) (msg.colon()) (kind) }
+        details { summary { (msg.details()) } p { (msg.round_of(untrusted_str(&beacon.id), round)) } }
         p {
             @match Origin::of(&view.files, &view.settings, &view.roles, beacon) {
                 Origin::Key(_) => { (fact("round_from", "key", &html! { (msg.round_from_key()) })) }

@@ -82,6 +82,11 @@ impl Files {
         self.has(name) && stamp.is_ok_and(|stamp| stamp == basis.of(state))
     }
 
+    /// Forgets from which state the file or folder was made.
+    pub fn unstamp(&self, name: &str) {
+        let _ = std::fs::remove_file(self.stamp_path(name));
+    }
+
     fn stamp_path(&self, name: &str) -> PathBuf {
         self.path(&format!("{name}.basis"))
     }

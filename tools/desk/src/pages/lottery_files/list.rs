@@ -25,11 +25,12 @@ use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
 use super::files::{Files, INNER, RECEIPTS, RETURNED};
+use super::households;
 use crate::error::DeskError;
 use crate::store::folder::{self, Upload, file_error};
 use crate::ui::form::Form;
 use crate::ui::messages::{Messages, messages};
-use crate::ui::widgets::untrusted;
+use crate::ui::widgets::{fact, notice, untrusted};
 
 /// The list, whatever its format.
 const LIST: &str = "list";
@@ -76,6 +77,9 @@ const OTHERS: [&str; 7] = [
 
 messages! {
     totals_to_skip() "这些行像是合计或备注，勾选的不算申请人" "These lines look like totals or notes. Those that are ticked are skipped";
+    two_lines(first, second) "第 {first} 行和第 {second} 行" "lines {first} and {second}";
+    lines_share_a_person(pairs) "有 {pairs} 处，同一个证件号码出现在两行里：" "Pairs of lines that have the same ID number in them: {pairs}.";
+    household_may_be_twice() "可能是同一个家庭申请了两次，例如申请人和配偶对调。如果不允许，请改正名单后重新选择。" "One household may have applied twice, for example with applicant and spouse exchanged. If that is not allowed, correct the list, and choose it again.";
     line_reads(line) "第 {line} 行：" "Line {line}: ";
     line_is_skipped(line) "已跳过第 {line} 行：" "Line {line} is skipped: ";
 }
@@ -126,6 +130,8 @@ pub struct List {
     pub contradicted: Vec<(Option<u64>, u64, String, String)>,
     /// Number of corrections of the roster when it was checked.
     pub checked_after: usize,
+    /// Pairs of lines that name one person.
+    pub shared: Vec<(u64, u64)>,
     /// Lines that look like totals or notes, each with its text. `reading` says which are skipped.
     totals: Vec<(u64, String)>,
 }
@@ -260,9 +266,18 @@ impl List {
         values.filter(|value| !is_known(value)).collect()
     }
 
-    /// What is left out of the list.
+    /// Who is in two lines, and what is left out of the list.
     pub fn notes(&self, msg: Messages) -> Markup {
+        let pairs = self.shared.iter().take(MAX_SHOWN_PROBLEMS);
+        let pairs = Vec::from_iter(pairs.map(|(first, second)| msg.two_lines(first, second)));
         html! {
+            @if !pairs.is_empty() {
+                (notice("care", &html! {
+                    p { strong { (fact("shared", self.shared.len(), &html! { (msg.lines_share_a_person(count(self.shared.len() as u64))) })) } }
+                    p { (pairs.join(&msg.comma())) }
+                    p { (msg.household_may_be_twice()) }
+                }))
+            }
             (self.hidden_parts(msg))
             @for (line, text) in self.totals.iter().filter(|(line, _)| self.is_skipped(line)) {
                 p.hint { (msg.line_is_skipped(line)) (untrusted(text)) }
@@ -444,6 +459,12 @@ impl List {
             false => 0,
         };
         self.by_tier = cohort.people_by_tier(tiers);
+        let (rule, table) = (
+            lottery.identity_rule()?,
+            self.table(files).filter(|_| is_valid),
+        );
+        let shared = table.and_then(|it| households::shared(&it, &self.identity, rule));
+        self.shared = shared.into_iter().flatten().take(MAX_PROBLEMS).collect();
         files.remove(&[PROBLEMS]);
         if !self.problems.is_empty() {
             let path = files.path(PROBLEMS);
@@ -452,7 +473,7 @@ impl List {
         }
         self.write(files)?;
         let people = count(self.people);
-        Ok(match is_valid {
+        Ok(match is_valid && self.shared.is_empty() {
             true => Both::of(
                 format!("名单没有问题，共 {people} 人。"),
                 format!("The list is valid: {people} people."),

@@ -38,6 +38,8 @@ pub struct Proposal<'a> {
     pub facts: Vec<(String, Markup)>,
     /// Boxes with which the person can change it on the page of its review.
     pub choice: Markup,
+    /// What else the step does. If that changes, the review is shown again.
+    pub beside_body: String,
 }
 
 impl<'a> Proposal<'a> {
@@ -50,6 +52,7 @@ impl<'a> Proposal<'a> {
             author,
             facts: Vec::new(),
             choice: html! {},
+            beside_body: String::new(),
         }
     }
 }
@@ -82,8 +85,10 @@ pub async fn confirmed(
         author,
         facts,
         choice,
+        beside_body,
     } = proposal;
-    let digest = hash::plain(&[kind.as_str_name().as_bytes(), &body].concat());
+    let digest =
+        hash::plain(&[kind.as_str_name().as_bytes(), &body, beside_body.as_bytes()].concat());
     let key = Unsigned(Hash::from_slice(&author.key.public).unwrap_or_default().0);
     let entry = drafts::compose(session, kind, visibility, body, &key)?;
     if let Some(why) = Review::of(desk, session, &entry).await?.explanation.blocker {

@@ -24,7 +24,7 @@ messages! {
 
     // What steps of one click do.
     effect_of_registration() "名单上的人各得到一个编号，已经登记的人编号不变。账本上没有姓名和证件号。" "Everybody on the list gets a number, or keeps theirs. The ledger gets no names or identities.";
-    effect_of_digits() "这些数字参与决定结果。各单位随即开始提交随机数，名单不能再更正。" "These digits help to decide the result. Contributions begin, and the list can no longer be corrected.";
+    effect_of_digits() "这些数字参与决定结果。各单位随即开始确认开摇，名单不能再更正。" "These digits help to decide the result. Contributions begin, and the list can no longer be corrected.";
     effect_of_contribution() "本单位提供一部分随机数，它参与决定结果。" "Your office adds its part of the random number, which helps to decide the result.";
     effect_of_round() "这一期随机数记入账本，结果随之确定。" "The beacon's round is recorded, and that fixes the result.";
     effect_of_results() "中签编号记入账本，任何人都能看到。" "The winning numbers are recorded, and anybody can read them.";

@@ -20,6 +20,7 @@ use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange::{self, OpenDraft};
 use crate::pages::content::about::{self, sentence};
+use crate::pages::content::chances;
 use crate::store::draft_store;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, notice, untrusted, untrusted_str, warning};
@@ -54,7 +55,10 @@ pub async fn of(
         kind @ EntryKind::RosterFreeze => {
             let body: v1::RosterFreeze = drafts::body_of(entry, kind)?;
             let lottery = lottery(session, &body.lottery_id).await?;
-            Ok(about::window_of_lock(msg, &lottery.state, system::now_ms()))
+            Ok(html! {
+                (chances::section(desk, &lottery).await?)
+                (about::window_of_lock(msg, &lottery.state, system::now_ms()))
+            })
         }
         EntryKind::StatusOrder => orders::warnings(desk, session, entry).await,
         kind @ EntryKind::LotteryVoid => {
@@ -89,6 +93,7 @@ async fn opening(
     Ok(html! {
         @if is_real && rules.notice_ms == 0 { (warning(&msg.lacks_notice_period())) }
         @if is_real && rules.order_of_choice && !has_waiting_list { (warning(&msg.lacks_waiting_list())) }
+        @if is_real && !rules.order_of_choice && rules.redemption_window_ms == 0 { (warning(&msg.lacks_counter())) }
         @if is_short { (warning(&msg.short_contribution_period())) }
         @if warns_of_others { (about::other_draws(msg, &review.others)) }
         @for text in rest { (notice("care", &html! { p { strong { (sentence(msg, &text)) } } })) }

@@ -1,12 +1,12 @@
 //! The table of appeals with their outcomes, and their events.
 //!
-//! Nothing public says for which code an appeal is. So any order that corrects the contested one counts as the
-//! correction, if it takes effect after the appeal or the decision names it.
+//! Nothing public says for which code an appeal is. So whether it is corrected is an estimate: each code of a milder order
+//! that corrects the contested one counts for one granted appeal, the oldest first.
 
 use cairn_client::text::timestamp;
 use cairn_ledger::chain::Chain;
 use cairn_proto::v1::{self, EntryKind};
-use rusqlite::{Connection, params};
+use rusqlite::{Connection, OptionalExtension as _, params};
 use serde_json::json;
 
 use super::act::Act;
@@ -16,22 +16,64 @@ use crate::copy::error::Result;
 use crate::copy::{outbox, read};
 use crate::event::{Event, EventType};
 
-pub(in crate::copy) const TABLE: AddedTable = AddedTable {
+const TABLE: AddedTable = AddedTable {
     name: "appeals",
     columns: "id,leaf,time,order_id,author,decided_at,granted,is_corrected",
     indexed_column: "id",
     rows: "
     WITH decisions AS MATERIALIZED (
         SELECT subject, time, body FROM records JOIN blocks USING (height) WHERE kind = 'decision' AND leaf NOT NULL
-    ), corrections AS MATERIALIZED (
-        SELECT body ->> 'corrects' AS corrects, max(took_effect_at) AS time FROM orders JOIN records USING (leaf) GROUP BY 1
     )
     SELECT a.id, a.leaf, blocks.time, a.subject AS order_id, a.author, d.time AS decided_at, d.body ->> 'granted' AS granted,
-        coalesce(c.time >= blocks.time OR d.body ->> 'correcting_order_id' != '', FALSE) AS is_corrected
+        FALSE AS is_corrected
     FROM records a JOIN blocks USING (height)
-    LEFT JOIN decisions d ON d.subject = a.id LEFT JOIN corrections c ON c.corrects = a.subject
+    LEFT JOIN decisions d ON d.subject = a.id
     WHERE a.kind = 'appeal' AND a.leaf NOT NULL",
 };
+
+/// The corrections in effect. `time` is when one took effect, or when a decision last named it.
+const CORRECTIONS: AddedTable = AddedTable {
+    name: "corrections",
+    columns: "id,corrects,time",
+    indexed_column: "corrects",
+    rows: "
+    WITH named AS MATERIALIZED (
+        SELECT body ->> 'correcting_order_id' AS id, max(time) AS time FROM records JOIN blocks USING (height)
+        WHERE kind = 'decision' AND leaf NOT NULL GROUP BY 1
+    )
+    SELECT o.id, body ->> 'corrects' AS corrects, max(took_effect_at, coalesce(named.time, '')) AS time
+    FROM orders o JOIN records USING (leaf) LEFT JOIN named ON named.id = o.id
+    WHERE took_effect_at NOT NULL AND body ->> 'corrects' != ''",
+};
+
+/// Creates the tables that are missing. An earlier release may have counted the corrections in another way.
+pub(in crate::copy) fn create_tables(db: &Connection) -> rusqlite::Result<()> {
+    TABLE.create(db)?;
+    CORRECTIONS.create(db)?;
+    recount(db, None)
+}
+
+/// Estimates which appeals against an order, or against all, are corrected. A correction counts if it is milder at once
+/// or ends earlier, and is not older than the appeal.
+fn recount(db: &Connection, order: Option<&str>) -> rusqlite::Result<()> {
+    let (appeals, corrections) = (TABLE.name_in(db)?, CORRECTIONS.name_in(db)?);
+    let update = format!(
+        "WITH milder AS MATERIALIZED (
+            SELECT corrects, c.time, new.changed FROM {corrections} c
+            JOIN orders new ON new.id = c.id JOIN orders old ON old.id = corrects
+            WHERE corrects = coalesce(?1, corrects) AND (
+                instr('green yellow red', new.status) < instr('green yellow red', old.status)
+                OR new.status = old.status AND new.on_lapse = 'green' AND coalesce(new.lapses_at < old.lapses_at, TRUE))
+        ), queue AS MATERIALIZED (
+            SELECT id, time, order_id, count(*) OVER earlier AS place, min(time) OVER earlier AS since FROM {appeals}
+            WHERE granted AND order_id = coalesce(?1, order_id) WINDOW earlier AS (PARTITION BY order_id ORDER BY leaf)
+        )
+        UPDATE {appeals} SET is_corrected = NOT is_corrected WHERE order_id = coalesce(?1, order_id) AND is_corrected != (id IN (
+            SELECT id FROM queue q WHERE (
+                SELECT sum(changed) >= place AND max(m.time) >= q.time FROM milder m WHERE corrects = order_id AND m.time >= since)))"
+    );
+    db.prepare_cached(&update)?.execute([order]).map(drop)
+}
 
 /// The table's name, if a user has taken the documented one.
 pub(crate) fn other_name_of_appeals(db: &Connection) -> Result<Option<String>> {
@@ -59,17 +101,20 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
             // The map shows a decision to everybody, also if its entry is restricted.
             let decision = act.body::<v1::Decision>();
             let granted = decision.as_ref().map(|it| it.granted);
-            let is_corrected = decision.is_some_and(|it| !it.correcting_order_id.is_empty());
-            let appeals = TABLE.name_in(db)?;
+            let (appeals, corrections) = (TABLE.name_in(db)?, CORRECTIONS.name_in(db)?);
+            let named = hex::encode(decision.unwrap_or_default().correcting_order_id);
+            let update = format!("UPDATE {corrections} SET time = ? WHERE id = ?");
+            db.prepare_cached(&update)?
+                .execute(params![act.time(), named])?;
             let update = format!(
-                "UPDATE {appeals} SET decided_at = ?, granted = ?, is_corrected = is_corrected OR ? WHERE id = ?"
+                "UPDATE {appeals} SET decided_at = ?, granted = ? WHERE id = ? RETURNING order_id"
             );
-            db.prepare_cached(&update)?.execute(params![
-                act.time(),
-                granted,
-                is_corrected,
-                subject
-            ])?;
+            let row = params![act.time(), granted, subject];
+            let order: Option<String> = db
+                .prepare_cached(&update)?
+                .query_row(row, |it| it.get(0))
+                .optional()?;
+            recount(db, order.as_deref())?;
             let did = granted.map_or(
                 "decided",
                 |granted| if granted { "granted" } else { "rejected" },
@@ -92,12 +137,13 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
     }
 }
 
-/// Notes that this order has taken effect.
-pub(super) fn corrected_by(db: &Connection, order: &v1::StatusOrder) -> Result<()> {
-    if !order.corrects.is_empty() {
-        let appeals = TABLE.name_in(db)?;
-        let update = format!("UPDATE {appeals} SET is_corrected = TRUE WHERE order_id = ?");
-        db.execute(&update, [hex::encode(&order.corrects)])?;
+/// Notes that the order of this chunk has taken effect. Its row has the number of its changes.
+pub(super) fn corrected_by(act: &Act<'_>, order: &v1::StatusOrder) -> Result<()> {
+    let (db, corrects) = (act.db(), hex::encode(&order.corrects));
+    if !corrects.is_empty() {
+        let insert = format!("INSERT INTO {} VALUES (?, ?, ?)", CORRECTIONS.name_in(db)?);
+        db.execute(&insert, params![act.subject(), corrects, act.time()])?;
+        recount(db, Some(&corrects))?;
     }
     Ok(())
 }

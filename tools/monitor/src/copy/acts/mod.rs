@@ -33,7 +33,7 @@ use rusqlite::Connection;
 use serde_json::json;
 
 use self::act::{Act, Reporter};
-pub(super) use self::appeals::TABLE as APPEALS;
+pub(super) use self::appeals::create_tables as create_appeals;
 pub(crate) use self::appeals::{other_name_of_appeals, report_overdue};
 pub(super) use self::expiry::TABLE as CODE_ENDS;
 pub(super) use self::later_rules::message as not_enforced;

@@ -130,7 +130,6 @@ pub(super) fn chunk(act: &Act<'_>, states: &OrderStates<'_>) -> Result<Option<Da
         return Ok(None);
     };
     let (db, authority, time_ms) = (act.db(), &act.signers.author, act.header.timestamp_ms);
-    super::appeals::corrected_by(db, &order)?;
     let mut update = db.prepare_cached(
         "UPDATE orders SET took_effect_at = ?, changed = ?, not_changed = ? WHERE id = ?",
     )?;
@@ -140,6 +139,7 @@ pub(super) fn chunk(act: &Act<'_>, states: &OrderStates<'_>) -> Result<Option<Da
         effect.rejected,
         act.subject()
     ])?;
+    super::appeals::corrected_by(act, &order)?;
     let mut count = db.prepare_cached(
         "INSERT INTO changed_codes VALUES (?, ?, ?, ?)
         ON CONFLICT DO UPDATE SET changed = changed + excluded.changed",

@@ -34,6 +34,8 @@ pub struct Effect {
     statuses: BTreeMap<Option<CodeStatus>, u64>,
     /// The codes that it would ease, in the order of their list.
     pub eased: Vec<Eased>,
+    /// The codes that earlier orders have changed, with their states.
+    pub ordered_before: Vec<([u8; 32], v1::CodeState)>,
     changes: Vec<Change>,
 }
 
@@ -75,6 +77,9 @@ impl Effect {
         Effect {
             statuses,
             eased: eased.collect(),
+            ordered_before: Vec::from_iter(
+                codes.iter().filter(|it| !it.1.order_id.is_empty()).cloned(),
+            ),
             changes: current_changes(codes),
         }
     }
@@ -160,7 +165,7 @@ pub fn holds_up(codes: u64) -> Option<Both> {
     (parts > 1).then(|| {
         Both::of(
             format!(
-                "这 {all} 个码在同一个区块中改变，期间账本的其他记录都要等待：一百万个码约需两分钟。\
+                "这 {all} 个码一次全部改变，期间账本的其他记录都要等待：一百万个码约需两分钟。\
                  如果不必同时改变，请把名单分成 {parts} 份，每份不超过 {most} 个码，分别作出决定。"
             ),
             format!(

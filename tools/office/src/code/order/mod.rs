@@ -11,6 +11,8 @@ mod chunks;
 pub mod dry_run;
 #[doc(hidden)]
 pub mod effect;
+#[doc(hidden)]
+pub mod holding;
 mod outcome;
 #[doc(hidden)]
 pub mod overlap;
@@ -386,6 +388,13 @@ impl Job<'_> {
 #[doc(hidden)]
 pub fn signed_id(resume_file: &Path) -> Result<Option<Hash>, Failure> {
     Ok(SignedOrder::read(&file::lock(resume_file)?)?.map(|it| it.id()))
+}
+
+/// The codes of the order in a resume file, each with the sequence number that it expects. Empty if there is no file.
+#[doc(hidden)]
+pub fn signed_changes(resume_file: &Path) -> Result<Vec<([u8; 32], u64)>, Failure> {
+    let signed = SignedOrder::read(&file::lock(resume_file)?)?;
+    Ok(signed.map(|it| it.changes).unwrap_or_default())
 }
 
 /// The codes of the order in a resume file that something else has changed since it was signed. While there is one,

@@ -18,6 +18,19 @@ pub struct Term {
 }
 
 impl Term {
+    /// A status that becomes green at this time. 0: never.
+    pub fn new(status: CodeStatus, lapses_at_ms: u64) -> Term {
+        let on_lapse = match lapses_at_ms {
+            0 => CodeStatus::Unspecified,
+            _ => CodeStatus::Green,
+        };
+        Term {
+            status: status.into(),
+            lapses_at_ms,
+            on_lapse: on_lapse.into(),
+        }
+    }
+
     /// What an order sets.
     pub fn of_order(order: &v1::StatusOrder) -> Term {
         Term {
@@ -39,6 +52,31 @@ impl Term {
     /// The status until it lapses.
     pub fn status(self) -> CodeStatus {
         CodeStatus::try_from(self.status).unwrap_or_default()
+    }
+
+    /// When the status ends, which may be never.
+    pub fn end_ms(self) -> u64 {
+        match self.lapses_at_ms {
+            0 => u64::MAX,
+            at_ms => at_ms,
+        }
+    }
+
+    /// From when on it restricts nobody. None: never.
+    pub fn free_from_ms(self) -> Option<u64> {
+        let last = self.left_at(u64::MAX);
+        (last.status() <= CodeStatus::Green).then_some(self.lapses_at_ms)
+    }
+
+    /// Whether it restricts nobody from this time on.
+    pub fn is_over(self, at_ms: u64) -> bool {
+        self.free_from_ms().is_some_and(|free_ms| free_ms <= at_ms)
+    }
+
+    /// Whether the only reason to order it for a code that has `present` is to ease that person.
+    pub(super) fn eases_deliberately(self, present: Term, now_ms: u64) -> bool {
+        self.status() == CodeStatus::Green
+            || self.status() <= present.status() && present.exceeds(self, now_ms).is_some()
     }
 
     /// What is left of it at this time.

@@ -1,8 +1,11 @@
 //! Files that tell people about a lottery. They are written on the office's machine, and nothing is sent.
 //!
 //! - [`lists`]: titled lists of applicants, winners, the waiting list and choices.
+//! - `links`: the office's list with the link of each receipt.
 //! - [`sms`]: the file for the office's own SMS service, with the numbers that `telephone` reads.
 
+#[doc(hidden)]
+pub mod links;
 pub mod lists;
 pub mod sms;
 mod telephone;

@@ -147,8 +147,12 @@ fn units_in(table: Table, problems: &mut Problems) -> Result<Vec<String>, TableE
 /// The problem with a unit that line `first` has, too.
 fn same_unit(first: u64) -> Both {
     Both::of(
-        format!("与第 {first} 行是同一个房号；请更正其中一行"),
-        format!("the same unit as in line {first}; correct one of the lines"),
+        format!(
+            "与第 {first} 行是同一个房号；请更正其中一行。如果楼栋和房号分在两列，请合并成一列，例如“3栋1201”"
+        ),
+        format!(
+            "the same unit as in line {first}; correct one of the lines, or, if buildings have a column of their own, join both columns, as in \"B3 1201\""
+        ),
     )
 }
 

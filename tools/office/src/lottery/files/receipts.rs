@@ -32,6 +32,8 @@ const HEADER: [&str; 5] = [
     "holder_key",
     "holder_secret",
 ];
+/// The first column of a list with the links of receipts.
+pub(crate) const LINKS: &str = "secret_receipt_link";
 /// Number of columns without the secrets.
 const OPEN_COLUMNS: usize = 4;
 /// Column with the check letters of a line.
@@ -396,15 +398,16 @@ impl Lines<File> {
     }
 }
 
-/// Fails if a text begins like a file of receipts, also like the copy for auditors.
+/// Fails if a text begins like a file of receipts, also like the copy for auditors or the list of links.
 #[doc(hidden)]
 pub fn refuse(text: &[u8]) -> Result<(), &'static str> {
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     let text = text.strip_prefix(b"\"").unwrap_or(text);
     let id = text.strip_prefix(HEADER[0].as_bytes());
-    match id.and_then(|id| digits(id.get(..64)?, "").ok()) {
-        Some(_) => Err("these are the receipts of a lottery's applicants, which are secret"),
-        None => Ok(()),
+    let id = id.and_then(|id| digits(id.get(..64)?, "").ok());
+    match id.is_some() || text.starts_with(LINKS.as_bytes()) {
+        true => Err("these are the receipts of a lottery's applicants, which are secret"),
+        false => Ok(()),
     }
 }
 

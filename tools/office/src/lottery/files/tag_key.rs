@@ -31,5 +31,5 @@ pub fn key_for(lottery: &Proven, office: Office, key: &Secret) -> Result<TagKey,
          with the right key",
         lottery.id
     ))
-    .in_chinese("这不是规则中写的标签密钥。请换用正确的密钥文件。"))
+    .in_chinese("这不是规则中写的查重密钥。请换用正确的密钥文件。"))
 }

@@ -135,7 +135,7 @@ fn check_not_withheld(leaf: u64, signed: &v1::SignedEntry) -> Result<(), Failure
         form::kind_word(kind)
     ));
     Err(failure.because(Cause::Withheld).in_chinese(format!(
-        "无法核对这次摇号：第 {leaf} 条记录（{}）的内容被提交单位设为不公开，节点不提供。请审计人员通过节点的审计端口导出。",
+        "无法核对这次摇号：第 {leaf} 条记录（{}）的内容被提交单位设为不公开，服务器不提供。请审计人员通过服务器的审计端口导出。",
         terms::kind(kind).zh
     )))
 }

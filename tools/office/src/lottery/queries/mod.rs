@@ -6,11 +6,13 @@
 //! - What winners and waiting rows have now: `standings`.
 //! - One applicant: [`applicant`] (the proof), [`check`] (the result), [`listed`] (tier and tickets),
 //!   [`counter`] (a redemption code).
-//! - The roster: [`ledger_rows`], [`compare_roster`], [`audit_roster`].
+//! - The roster: [`ledger_rows`], [`compare_roster`], [`audit_roster`], and each tier's `chances`.
 //! - The public record: [`fetch`], [`history`] (its replay), [`export`].
 
 pub mod applicant;
 pub mod audit_roster;
+#[doc(hidden)]
+pub mod chances;
 pub mod check;
 pub mod choices;
 pub mod compare_roster;

@@ -69,7 +69,7 @@ pub(super) fn expect_beacon(lottery: &Proven) -> Result<(), Failure> {
         missing.join(", ")
     ))
     .in_chinese(format!(
-        "这是封闭式摇号，各参与单位都提交随机数后就会摇出。还缺：{}。",
+        "这是封闭式摇号，各参与单位都确认开摇后就会摇出。还缺：{}。",
         missing.join("、")
     )))
 }
@@ -163,8 +163,8 @@ fn too_late(lottery: &Proven, latest: u64) -> Failure {
          A new lottery may need a longer beacon_margin_ms"
     ))
     .in_chinese(
-        "账本不能证明提交随机数在公共随机数公布之前已经截止，这一次不能再摇。请成员机构在该期公共随机数\
-         公布后作废这一次；下一次截止时，须有足够的节点在运行。",
+        "账本不能证明确认开摇在公共随机数公布之前已经截止，这一次不能再摇。请成员机构在该期公共随机数\
+         公布后作废这一次；下一次截止时，须有足够的服务器在运行。",
     )
 }
 

@@ -129,8 +129,8 @@ fn too_few_contributors(
     let (zh, en) = (contributors.join("、"), contributors.join(", "));
     Both::of(
         format!(
-            "封闭式摇号须有至少两家单位提交随机数，其中一家既不是主办方，也不是登记单位，否则结果可以被挑选。\
-             现在提交随机数的是：{zh}；登记单位是：{registrar}。请增加一家单位，或改用公共随机数。"
+            "封闭式摇号须有至少两家单位确认开摇，其中一家既不是主办方，也不是登记单位，否则结果可以被挑选。\
+             现在确认开摇的是：{zh}；登记单位是：{registrar}。请增加一家单位，或改用公共随机数。"
         ),
         format!(
             "these rules would let too few institutions choose the result ({error}). The contributors \

@@ -174,6 +174,15 @@ pub fn content(
     content_for("", node, file, about, lottery, listed)
 }
 
+/// The link that opens a receipt on the page for browsers with this URL.
+pub(crate) fn link(page: &str, file: &ReceiptFile) -> serde_json::Result<String> {
+    let receipt = URL_SAFE_NO_PAD.encode(file.without_proof()?);
+    Ok(format!(
+        "{}/#/receipt/{receipt}",
+        page.trim_end_matches('/')
+    ))
+}
+
 fn content_for(
     name: &str,
     node: &str,
@@ -182,8 +191,7 @@ fn content_for(
     lottery: Option<&v1::LotteryState>,
     listed: Option<Listed>,
 ) -> Option<String> {
-    let receipt = URL_SAFE_NO_PAD.encode(file.without_proof().ok()?);
-    let link = format!("{}/#/receipt/{receipt}", node.trim_end_matches('/'));
+    let link = link(node, file).ok()?;
     let serial = file.receipt.serial;
     let number = count(lottery.map_or(serial, |lottery| number_of(lottery, serial)));
     let is_test = lottery.is_some_and(is_test_draw);

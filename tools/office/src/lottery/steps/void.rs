@@ -78,7 +78,7 @@ pub async fn warning(
         ),
     };
     Ok(Some(Both::of(
-        format!("除去缺席的单位后，提交随机数的单位太少：{zh}"),
+        format!("除去缺席的单位后，确认开摇的单位太少：{zh}"),
         format!("too few institutions contribute without the absentees, so {en}"),
     )))
 }

@@ -2,7 +2,6 @@
 
 use cairn_client::session;
 use cairn_client::submit::rejection_label;
-use cairn_office::code::codes_file::List;
 use cairn_office::code::order::Signers;
 use cairn_office::code::order::dry_run::dry_run;
 use cairn_office::problems::Problems;
@@ -10,6 +9,7 @@ use cairn_proto::v1::RejectReason;
 use serde::Serialize;
 
 use super::{Order, warn_before_signing};
+use crate::commands::code::people::Found;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
@@ -17,10 +17,10 @@ use crate::output::{self, count, line, timestamp};
 /// Prints what would be rejected.
 pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(), Failure> {
     let mut problems = Problems::default();
-    let listed = List::noting(
-        &args.workbook.warning(&args.from, List::headed),
-        &mut problems,
-    )?;
+    let Found {
+        list: listed,
+        not_found,
+    } = args.codes(global, &mut problems).await?;
     if listed.codes.is_empty() {
         return Err(problems.into_failure(&args.from));
     }
@@ -46,6 +46,7 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
         eased: effect.eased.len(),
         statuses: effect.statuses().en,
         objections,
+        not_found,
         bad_lines: problems.count() as u64,
         problems: problems.shown().iter().map(Problem::of).collect(),
         height: expected.checkpoint.header().height,
@@ -76,6 +77,9 @@ struct DryRunReport {
     #[serde(skip)]
     statuses: String,
     objections: Vec<String>,
+    /// With `--issued`: the lines of the people for whom no code was found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    not_found: Option<Vec<u64>>,
     bad_lines: u64,
     /// The first problems.
     problems: Vec<Problem>,

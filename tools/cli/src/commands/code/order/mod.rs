@@ -14,9 +14,11 @@ use cairn_office::code::codes_file::List;
 use cairn_office::code::order::{self, Approval, Signers, effect};
 use cairn_office::evidence::document_hash;
 use cairn_office::key_file;
+use cairn_office::problems::Problems;
 use cairn_proto::v1::{self, CodeStatus, OrderMode};
 use clap::Args;
 
+use super::people::{Found, Issued};
 use super::values::{BodyVisibility, Colour, parse_text, visibility};
 use crate::disclosure;
 use crate::exit::Failure;
@@ -55,9 +57,11 @@ pub struct Order {
     /// The new status
     #[arg(long, value_enum)]
     status: Colour,
-    /// Workbook or CSV file with the health codes in a column "code"
+    /// Workbook or CSV file with the health codes in a column "code", or with --issued, the people
     #[arg(long, value_name = "FILE")]
     from: PathBuf,
+    #[command(flatten)]
+    issued: Issued,
     #[command(flatten)]
     workbook: Workbook,
     /// Use at most this many codes of the file
@@ -115,14 +119,20 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::run(global, &args, &signers).await;
     }
-    let what = args.to_order(List::of(&args.workbook.warning(&args.from, List::headed))?)?;
+    let mut problems = Problems::default();
+    let Found { list, not_found } = args.codes(global, &mut problems).await?;
+    if !problems.is_empty() {
+        return Err(problems.into_failure(&args.from));
+    }
+    let what = args.to_order(list)?;
     let session = session::connect(&global.settings()?).await?;
     disclosure::note(global, v1::EntryKind::StatusOrder, what.visibility);
     warn_before_signing(&session, &what).await?;
     let bar = progress::bar(global, 0, "changes");
     let ordered = order::order(&session, &signers, &what, &bar).await;
     bar.finish();
-    let ordered = OrderedView::of(ordered?, args.status, args.receipt, started.elapsed());
+    let mut ordered = OrderedView::of(ordered?, args.status, args.receipt, started.elapsed());
+    ordered.not_found = not_found;
     output::print(global, &ordered, OrderedView::table);
     Ok(())
 }
@@ -137,6 +147,13 @@ async fn warn_before_signing(session: &Session, what: &order::Order) -> Result<(
 }
 
 impl Order {
+    async fn codes(&self, global: &Global, problems: &mut Problems) -> Result<Found, Failure> {
+        let list = (&*self.from, &self.workbook);
+        self.issued
+            .codes(global, list, &self.region, problems)
+            .await
+    }
+
     fn signers(&self) -> Result<Signers, Failure> {
         let approval = match (&self.approver_key, &self.draft) {
             (Some(path), _) => Approval::Key(key_file::author(path)?),

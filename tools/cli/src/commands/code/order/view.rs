@@ -25,6 +25,9 @@ pub struct OrderedView {
     changed: u32,
     rejected: u32,
     rejections: Option<Vec<Rejection>>,
+    /// With `--issued`: the lines of the people for whom no code was found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_found: Option<Vec<u64>>,
     entries: u64,
     receipt: Option<String>,
     /// Seconds from the submission until everything was certified. None if an earlier run submitted
@@ -52,6 +55,7 @@ impl OrderedView {
             changed: ordered.outcome.changed,
             rejected: ordered.outcome.rejected,
             rejections: ordered.outcome.rejections,
+            not_found: None,
             entries: ordered.entries,
             receipt: receipt.map(|path| path.display().to_string()),
             certified_after: certified_after.map(|after| after.as_secs_f64()),

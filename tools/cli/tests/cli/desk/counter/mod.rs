@@ -2,6 +2,8 @@
 
 mod queue;
 
+use std::fs;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::system::now_ms;
@@ -16,11 +18,13 @@ use super::faults::{FAULTS, Fault, Faults};
 use super::html::{forms, lines, text};
 use super::lotteries::ledger_since;
 use super::{Desk, facts, folder_in};
+use crate::announce::mobile;
 use crate::fake::genesis::{REGISTRAR, SHOP, key, public};
 use crate::inbox::key_file;
 use crate::scene::Scene;
 use crate::scene::live::Live;
-use crate::scene::lottery::{Lottery, holder, identity, salt};
+use crate::scene::lottery::office::receipts;
+use crate::scene::lottery::{Lottery, ROWS, holder, identity, salt};
 
 /// A certified lottery with five winners, whose scene has the shop's desk.
 struct Shop {
@@ -192,6 +196,58 @@ fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_or_the_pap
         assert!(shown.contains(words), "{}", text(&shown));
     }
     assert_eq!(shop.redemptions(), 2);
+}
+
+#[test]
+fn the_list_of_links_redeems_and_is_deleted_with_the_keys() {
+    let shop = Shop::open();
+    let folder = folder_in("zh", &shop.live, &[&shop.live.key("registrar")]);
+    let (id, people) = (shop.id.to_string(), Vec::from_iter(0..ROWS));
+    let (files, page) = (folder.join("lotteries").join(&id), format!("/lottery/{id}"));
+    let list = people.iter().rev();
+    let list = list.map(|row| format!("{},{}\n", identity(*row), mobile(*row)));
+    let about = r#"{"identity": "id", "registered": 0, "offer": {"columns": ["id", "手机"], "example": []}}"#;
+    fs::create_dir_all(&files).unwrap();
+    for (name, content) in [
+        ("list", format!("id,手机\n{}", String::from_iter(list))),
+        ("list.json", about.to_owned()),
+        ("receipts.csv", receipts(&id, &people, &[])),
+    ] {
+        fs::write(files.join(name), content).unwrap();
+    }
+    let desk = Desk::start(&shop.live, &shop.live.node.url);
+    let make = |what: &str, file: &str| {
+        let fields = [
+            ("page", "https://notary.example"),
+            ("to", "winners"),
+            ("column", "手机"),
+        ];
+        let address = format!("{page}/output/{what}");
+        desk.post(&address, &fields, &[]).unwrap();
+        let shown = desk.settled(&page);
+        fs::read_to_string(files.join(file)).unwrap_or_else(|_| panic!("{}", text(&shown)))
+    };
+    let (links, sms) = (make("links", "links.csv"), make("sms", "sms.csv"));
+    assert_eq!(links.lines().count(), people.len() + 1);
+    let winner = shop.receipt(0).receipt.identity;
+    let line = links.lines().find(|it| it.contains(&winner)).unwrap();
+    let link = line.split(',').next().unwrap();
+    assert_eq!(answer(&shop.scan(&desk, link)), "care");
+    assert_eq!(answer(&shop.scan(&desk, &winner)), "yes");
+
+    assert!(!sms.contains("#/receipt/"), "{sms}");
+    let by_number = sms[sms.find("https://").unwrap()..].split([' ', '"', ',', '\r', '\n']);
+    let by_number = by_number.into_iter().next().unwrap();
+    assert_eq!(answer(&shop.scan(&desk, by_number)), "no");
+    assert_eq!(shop.redemptions(), 1);
+
+    let deletion = format!("{page}/delete-keys");
+    desk.post(&deletion, &[("handed-out", "on")], &[]).unwrap();
+    let secrets = [link.to_owned(), hex::encode([holder(0); 32])];
+    for file in fs::read_dir(&files).unwrap() {
+        let left = fs::read_to_string(file.unwrap().path()).unwrap_or_default();
+        assert!(!secrets.iter().any(|it| left.contains(it)), "{left}");
+    }
 }
 
 mod slow {

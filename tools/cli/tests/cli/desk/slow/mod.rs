@@ -2,4 +2,5 @@
 
 mod model;
 mod nodes;
+mod outbreak;
 mod uploads;

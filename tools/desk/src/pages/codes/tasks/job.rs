@@ -12,7 +12,7 @@ use cairn_client::session::parse_hash;
 use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::default_visibility;
-use cairn_office::code::codes_file::{self, List};
+use cairn_office::code::codes_file;
 use cairn_office::code::issue::{Issue, People, issue_to};
 use cairn_office::code::order::{Approval, Order, Signers, changed_since, order_as_reviewed};
 use cairn_office::code::renew::Renew;
@@ -64,6 +64,9 @@ async fn run(
             true => {
                 let list = task.list(&desk.folder);
                 let (lines, numbers) = codes_file::holders(&list, &new.column)?;
+                let left_out = task.lines_without_code(&desk.folder)?;
+                let people = lines.into_iter().zip(numbers);
+                let (lines, numbers) = people.filter(|(line, _)| !left_out.contains(line)).unzip();
                 (lines, People::Holders(numbers))
             }
             false => (Vec::new(), People::Unnamed(new.count)),
@@ -83,7 +86,7 @@ async fn run(
     } else if let Some(until_ms) = task.renew_until_ms {
         let what = Renew {
             region: task.region.clone(),
-            codes: List::of(&task.list(&desk.folder))?,
+            codes: task.listed(&desk.folder)?,
             valid_until_ms: until_ms,
             visibility: default_visibility(EntryKind::CodeIssue),
         };
@@ -158,11 +161,11 @@ async fn run(
 
 impl Task {
     /// The order, as the office gives it.
-    fn to_order(&self, folder: &Folder) -> Result<Option<Order>, Failure> {
+    pub fn to_order(&self, folder: &Folder) -> Result<Option<Order>, Failure> {
         let Some(new) = &self.order else {
             return Ok(None);
         };
-        let mut list = List::of(&self.list(folder))?;
+        let mut list = self.listed(folder)?;
         list.codes
             .retain(|it| !self.reviewed.left_out.contains(&hex::encode(it.code)));
         Ok(Some(Order {

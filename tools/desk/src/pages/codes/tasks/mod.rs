@@ -4,44 +4,43 @@
 mod job;
 mod order;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::io::ErrorKind;
+use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::text::count;
 use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
-use cairn_ledger::canonical;
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::Hash;
-use cairn_office::code::codes_file::{self, List};
+use cairn_office::code::codes_file::{List, Listed};
 use cairn_office::code::states;
 use cairn_office::language::Both;
-use cairn_office::table::{ListSource, Reading, Table};
+use cairn_office::table::{ListSource, Reading};
 use cairn_office::terms;
 use cairn_platform::own_file;
-use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
-use maud::html;
+use cairn_proto::v1::{CodeStatus, Role};
 use serde::{Deserialize, Serialize};
 
-use super::people;
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::review::{Proposal, confirmed};
 use crate::store::draft_store::{Answers, StoredDraft};
 use crate::store::folder::{self, Folder, Upload, file_error};
 use crate::store::keys::{self, Author};
-use crate::ui::form::{Form, ListField};
+use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets;
 pub use job::start;
-pub use order::{FollowUp, NewStatus, Origin, Reviewed};
+pub use order::{FollowUp, InEffect, NewStatus, Origin, Reviewed};
 
+/// The file with the codes that were found for the people of the list, and their lines. For an issue, they are those of
+/// the people who are left out.
+const MATCHED: &str = "matched.json";
 /// The file with the people, or the codes.
-pub const LIST: &str = "list";
+const LIST: &str = "list";
 
 /// Codes that are issued or renewed, or an order.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -58,12 +57,16 @@ pub struct Task {
     /// What was decided about that file.
     reading: Reading,
     /// For codes that are issued.
-    issue: Option<NewCodes>,
+    pub issue: Option<NewCodes>,
     /// For a renewal: the new end of the codes.
     pub renew_until_ms: Option<u64>,
     /// For an order.
     pub order: Option<NewStatus>,
-    /// What the review of an order has settled.
+    /// What the order has set, once it is in effect.
+    pub effect: Option<InEffect>,
+    /// The number of the list's people for whom no code was found, and the first of their lines with the names.
+    pub not_found: (usize, BTreeMap<u64, String>),
+    /// What the review has settled.
     pub reviewed: Reviewed,
     /// The lines of the codes that others have changed since the order was signed. With one, it cannot take effect.
     pub changed_lines: Vec<u64>,
@@ -72,18 +75,25 @@ pub struct Task {
     /// The draft that waits for an approval.
     pub draft: String,
     /// The id of the order in hex, once it is in effect.
-    order_id: String,
+    pub order_id: String,
     /// What was achieved, in Chinese and in English. Empty: it is not finished.
     pub done: (String, String),
     /// The form of an order, so that its draft can be edited.
     answers: Option<Answers>,
 }
 
+/// What the form of an issue says.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-struct NewCodes {
-    count: u64,
-    days: u64,
-    column: String,
+#[serde(default)]
+pub struct NewCodes {
+    /// The number of new codes.
+    pub count: u64,
+    /// How long they are valid.
+    pub days: u64,
+    /// The list's column of identities.
+    pub column: String,
+    /// The number of people who have a code, and get no other.
+    pub left_out: usize,
 }
 
 /// How far the approval of an order is. No code changes before the authority goes on.
@@ -97,25 +107,6 @@ pub enum ApprovalStage {
     Given,
     /// The draft expired before it was recorded.
     Expired,
-}
-
-/// The column that was typed, if the list has it; otherwise the one that the list suggests.
-fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
-    if typed.is_empty() {
-        return Ok(codes_file::column_of_identities(&people.as_decided())?);
-    }
-    let table = Table::open(&people.as_decided(), None);
-    let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
-    let table = table.headed(&[typed]);
-    if table.has(typed) {
-        return Ok(typed.to_owned());
-    }
-    let all = table.headings();
-    let all = all.map_err(|error| error.failure(Path::new(&people.name)))?;
-    Err(DeskError::message(
-        format!("名单里没有“{typed}”这一列。请填写其中一列的名称：{all}"),
-        format!("The list has no column \"{typed}\". Enter one of these: {all}"),
-    ))
 }
 
 impl Task {
@@ -134,23 +125,6 @@ impl Task {
         if let Some(file) = list {
             file.move_to(&task.dir(folder).join(LIST))?;
         }
-        Ok(task)
-    }
-
-    /// A task with the region and a copy of the list of this one.
-    pub fn with_same_list(&self, folder: &Folder) -> Result<Task, DeskError> {
-        let task = Task {
-            id: hex::encode(system::random::<8>()),
-            region: self.region.clone(),
-            at_ms: system::now_ms(),
-            has_list: true,
-            reading: self.reading.clone(),
-            ..Task::default()
-        };
-        folder::create(&task.dir(folder))?;
-        let list = self.dir(folder).join(LIST);
-        let content = own_file::read(&list).map_err(|error| file_error(&list, &error))?;
-        folder::write(&task.dir(folder).join(LIST), &content)?;
         Ok(task)
     }
 
@@ -196,6 +170,71 @@ impl Task {
         ListSource::new(self.dir(folder).join(LIST), self.reading.clone()).unchecked()
     }
 
+    /// The codes of an order or a renewal, with the lines of their people.
+    pub fn listed(&self, folder: &Folder) -> Result<List, Failure> {
+        let list = self.list(folder);
+        match self.matched(folder)? {
+            Some(codes) => Ok(List {
+                file: list.path,
+                codes,
+            }),
+            None => List::of(&list),
+        }
+    }
+
+    /// Keeps the codes that were found for the people of its list. A later issue must not change them.
+    pub fn keep_matched(&self, folder: &Folder, codes: &[Listed]) -> Result<(), Failure> {
+        let (path, codes) = (self.dir(folder).join(MATCHED), codes.iter());
+        let codes = Vec::from_iter(codes.map(|it| (it.line, hex::encode(it.code))));
+        let text = serde_json::to_vec(&codes).map_err(|error| file_error(&path, &error))?;
+        folder::write(&path, &text)
+    }
+
+    /// Those codes, if any were kept.
+    pub fn matched(&self, folder: &Folder) -> Result<Option<Vec<Listed>>, Failure> {
+        let path = self.dir(folder).join(MATCHED);
+        let text = match own_file::read(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+            text => text.map_err(|error| file_error(&path, &error))?,
+        };
+        let codes: Vec<(u64, String)> =
+            serde_json::from_slice(&text).map_err(|error| file_error(&path, &error))?;
+        let listed = |(line, code): (u64, String)| {
+            let code = parse_hash(&code)
+                .map_err(|error| file_error(&path, &error))?
+                .0;
+            Ok(Listed { code, line })
+        };
+        codes
+            .into_iter()
+            .map(listed)
+            .collect::<Result<_, _>>()
+            .map(Some)
+    }
+
+    /// The lines of an issue's list that get no code.
+    pub fn lines_without_code(&self, folder: &Folder) -> Result<BTreeSet<u64>, Failure> {
+        Ok(self
+            .matched(folder)?
+            .iter()
+            .flatten()
+            .map(|it| it.line)
+            .collect())
+    }
+
+    /// How many people it has left out.
+    pub fn left_out(&self) -> usize {
+        let of_issue = self.issue.as_ref().map(|it| it.left_out);
+        of_issue.unwrap_or(self.reviewed.left_out.len())
+    }
+
+    /// Until when the codes of an issue or a renewal were meant to be valid.
+    pub fn meant_until_ms(&self) -> Option<u64> {
+        let days = self.issue.as_ref().map(|it| it.days.saturating_mul(DAY_MS));
+        self.renew_until_ms
+            .or(days.map(|ms| self.at_ms.saturating_add(ms)))
+    }
+
     /// The list of the codes that were not renewed. It exists only if there are some.
     pub fn held_back_file(&self, folder: &Folder) -> PathBuf {
         self.dir(folder).join("not-renewed.csv")
@@ -226,12 +265,17 @@ impl Task {
     pub fn codes_of_order(&self, folder: &Folder, id: &[u8]) -> Option<List> {
         let id = hex::encode(id);
         let is_it = self.order_id == id || self.draft == id;
-        is_it.then(|| List::of(&self.list(folder)).ok())?
+        is_it.then(|| self.listed(folder).ok())?
     }
 
-    /// What it continues, if it is the order of a follow-up.
-    pub fn origin(&self) -> Option<&Origin> {
-        self.order.as_ref()?.origin.as_ref()
+    /// The id of its order, once that is in effect.
+    pub fn order_id(&self) -> Option<Hash> {
+        parse_hash(&self.order_id).ok()
+    }
+
+    /// Whether it is the order of a follow-up.
+    pub fn is_restoring(&self) -> bool {
+        self.order.as_ref().is_some_and(NewStatus::is_restoring)
     }
 
     /// Whether it corrects a code after this appeal.
@@ -316,104 +360,6 @@ impl Task {
             None => msg.issue_codes(),
         }
     }
-}
-
-/// Issues the codes that a form describes.
-pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
-    let (msg, people) = (desk.messages(), form.list(ListField::Holders));
-    let mut new = NewCodes {
-        count: form.number("count").unwrap_or(0),
-        days: form.number("days").unwrap_or(0),
-        column: String::new(),
-    };
-    let mut with_code = 0;
-    if let Some(people) = people {
-        new.column = identity_column(people, form.text("column"))?;
-        let (_, holders) = codes_file::holders(&people.as_decided(), &new.column)?;
-        new.count = holders.len() as u64;
-        with_code = having_a_code(&desk.folder, form, holders);
-    } else if new.count == 0 {
-        return Err(DeskError::message(
-            "请选择人员名单，或填写数量。",
-            "Choose a list of people, or enter a number.",
-        ));
-    }
-    if new.days == 0 {
-        return Err(DeskError::message(
-            "请填写有效天数。",
-            "Enter how many days they are valid.",
-        ));
-    }
-    let body = v1::CodeIssue {
-        region: form.text("region").to_owned(),
-        valid_until_ms: after_days(form, new.days),
-        ..Default::default()
-    };
-    let session = desk.session().await?;
-    let authority = authority(desk, &session).await?;
-    let mut proposal = Proposal::new(EntryKind::CodeIssue, canonical::encode(&body), &authority);
-    proposal
-        .facts
-        .push((msg.how_many(), html! { strong { (count(new.count)) } }));
-    proposal
-        .facts
-        .extend(people.map(|list| people::named(msg, list)));
-    let headed = |table: Table| table.headed(&[&new.column]);
-    let confirmed_lines =
-        people.and_then(|list| people::confirmed(msg, &list.as_decided(), headed));
-    proposal.facts.extend(confirmed_lines);
-    if with_code > 0 {
-        let warning = html! { strong.red { (msg.have_a_code(count(with_code))) } };
-        proposal.facts.push((msg.remarks(), warning));
-    }
-    let passphrases = confirmed(desk, &session, form, proposal).await?;
-    let task = Task {
-        issue: Some(new),
-        ..Task::new(&desk.folder, form, people)?
-    };
-    start(desk, task, passphrases).await
-}
-
-/// The codes that these tasks have renewed beyond `at_ms`.
-fn renewed_beyond(folder: &Folder, tasks: &[Task], at_ms: u64) -> BTreeSet<[u8; 32]> {
-    let codes = |list: Option<List>| -> BTreeSet<[u8; 32]> {
-        let listed = list.into_iter().flat_map(|list| list.codes);
-        listed.map(|listed| listed.code).collect()
-    };
-    let mut valid = BTreeSet::new();
-    for task in tasks {
-        if task.is_done() && task.renew_until_ms.is_some_and(|until_ms| at_ms < until_ms) {
-            let listed = codes(List::of(&task.list(folder)).ok());
-            let left_out = codes(List::read(&task.held_back_file(folder)).ok());
-            valid.extend(listed.difference(&left_out));
-        }
-    }
-    valid
-}
-
-/// How many of these people have a code of the form's region that this desk has issued, and that has not expired.
-fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
-    let mut without = BTreeSet::from_iter(holders);
-    let all = without.len();
-    let tasks = Task::all(folder);
-    let renewed = renewed_beyond(folder, &tasks, form.at_ms);
-    for task in &tasks {
-        let days = task.issue.as_ref().map_or(0, |issue| issue.days);
-        let is_valid = form.at_ms < task.at_ms.saturating_add(days.saturating_mul(DAY_MS));
-        let is_ours = task.is_done() && task.region == form.text("region");
-        let counts = is_ours && (is_valid || !renewed.is_empty());
-        let Some((list, column)) = task.people(folder).filter(|_| counts) else {
-            continue;
-        };
-        let codes = codes_file::read_new(&task.codes(folder)).unwrap_or_default();
-        let holders = codes_file::holders(&list, column).unwrap_or_default().1;
-        for (at, holder) in holders.iter().enumerate() {
-            if is_valid || codes.get(at).is_some_and(|it| renewed.contains(&it.code)) {
-                without.remove(holder);
-            }
-        }
-    }
-    (all - without.len()) as u64
 }
 
 /// The time so many days after a form was filled in.

@@ -27,43 +27,57 @@ pub struct Reviewed {
     pub root: String,
     /// The first lines that it leaves out, with the names in them.
     pub left_out_names: BTreeMap<u64, String>,
-    /// What is left to order.
+    /// Those for whom an order holds that their codes do not show.
     pub follow_ups: Vec<FollowUp>,
 }
 
-/// A further order for some people of a task's list, because two restrictions overlap.
+/// Some people of a task's list, and an order that holds for them without being on their codes.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct FollowUp {
-    /// What the order would continue.
+    /// Which order that is.
     pub origin: Origin,
-    /// What to order.
+    /// Its status and end.
     pub term: Term,
-    /// The people's lines and their codes in hex, in the order in which they are expected to be due.
+    /// The people's lines, and their codes in hex.
     pub people: Vec<(u64, String)>,
-    /// The names in the first of these lines.
-    pub names: BTreeMap<u64, String>,
+    /// The ledger's time of the newest of their states in the review. None in a task of an earlier release.
+    pub since_ms: Option<u64>,
 }
 
-/// What a follow-up continues.
+/// The order of a [`FollowUp`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Origin {
     /// The id of the follow-up.
     pub id: String,
     /// Whose days it has.
     pub of: RestOf,
-    /// The id of the earlier order in hex, if the days are that one's.
-    pub earlier: String,
+    /// In a task of an earlier release: the id of the displaced order in hex, if the days are that one's.
+    earlier: String,
 }
 
 impl Origin {
     /// That of a new follow-up.
-    pub fn new(of: RestOf, earlier: &[u8]) -> Origin {
+    pub fn new(of: RestOf) -> Origin {
         Origin {
             id: hex::encode(system::random::<8>()),
             of,
-            earlier: hex::encode(earlier),
+            earlier: String::new(),
         }
     }
+
+    /// The order's id. One that has left all of its people out is not on the ledger, and gets another.
+    pub fn order(&self) -> Hash {
+        parse_hash(&self.earlier).unwrap_or_else(|_| hash::plain(self.id.as_bytes()))
+    }
+}
+
+/// What an order has set.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct InEffect {
+    /// The ledger's time at which it took effect.
+    pub at_ms: u64,
+    /// Its status and end.
+    pub term: Term,
 }
 
 /// What the form of an order says.
@@ -84,11 +98,9 @@ pub struct NewStatus {
     pub corrects: String,
     /// The id of the granted appeal that it follows, in hex, or empty.
     pub appeal: String,
-    /// For a follow-up: the status with its end, which is fixed.
+    /// For the days of an order that holds: the status with its end, which is fixed.
     term: Option<Term>,
-    /// For a follow-up: what it continues.
-    pub origin: Option<Origin>,
-    /// For a follow-up: the lines of the list that it is for.
+    /// For a follow-up of an earlier release: the lines of the list that it is for.
     lines: Option<BTreeSet<u64>>,
 }
 
@@ -113,17 +125,14 @@ impl NewStatus {
         })
     }
 
-    /// Reads the form of a follow-up at its time. Without a new document, it has the evidence of `before`.
-    pub fn following(
+    /// Reads a form that has no status and no duration. Without a new document, it has the evidence of `before`.
+    pub fn restoring(
         folder: &Folder,
         form: &Form,
-        follow_up: &FollowUp,
+        term: Term,
         before: &v1::StatusOrder,
     ) -> Result<NewStatus, DeskError> {
-        let (mut new, term) = (
-            NewStatus::of(folder, form)?,
-            follow_up.term.left_at(form.at_ms),
-        );
+        let mut new = NewStatus::of(folder, form)?;
         if form.files("document").is_empty() {
             new.evidence = Hash::from_slice(&before.evidence_commitment)
                 .unwrap_or_default()
@@ -133,10 +142,13 @@ impl NewStatus {
             status: term.status().into(),
             lapses_days: None,
             term: Some(term),
-            origin: Some(follow_up.origin.clone()),
-            lines: Some(follow_up.people.iter().map(|(line, _)| *line).collect()),
             ..new
         })
+    }
+
+    /// Whether it is the order of a follow-up.
+    pub fn is_restoring(&self) -> bool {
+        self.term.is_some() && self.corrects.is_empty()
     }
 
     /// The order, without what follows from its codes and its time.

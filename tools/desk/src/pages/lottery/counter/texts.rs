@@ -57,6 +57,8 @@ messages! {
 
     // Paper receipts.
     how_to_redeem() "领取方式" "How winners redeem";
+    no_counter() "不在柜台领取。" "Not at a counter.";
+    lacks_counter() "规则没有领取期限，所以中签者不能在药店等柜台凭码领取。需要柜台的，请在第 2 步填写领取期限；开设之后不能再改。" "The rules have no time to redeem prizes, so no counter, such as a pharmacy's, can serve the winners. If they need one, enter that time in step 2. It cannot be added later.";
     phone_or_paper() "凭手机上的领取码；或凭纸质凭证和本人证件，不用手机。申请人自备密钥的，以及删除领取密钥之后补发的凭证，不能凭纸领取。" "With a code on their phone or, without a phone, with the paper receipt and their ID. The paper redeems nothing if the applicant brought an own key, or if it was printed after the holder keys were deleted.";
     paper_of(number) "{number} 号的纸质凭证：请核对证件" "Paper receipt of number {number}: check the ID";
     enter_identity(rule) "先看证件上的照片是不是本人，再照证件输入：{rule}" "See that the photograph on the ID is of this person, and enter what it says: {rule}";

@@ -37,19 +37,18 @@ pub fn routes() -> Router<Arc<Desk>> {
 
 /// Whether the files with which applicants get their holder keys have been made for the present list.
 pub fn are_receipts_made(files: &Files, state: &v1::LotteryState) -> bool {
-    Output::Receipts.is_current(files, state)
+    Output::Receipts.is_current(files, state) || Output::Links.is_current(files, state)
 }
 
 /// Whether this desk has registered the list, and has yet to make the list for the public or the receipts.
 pub fn are_due_in_notice(files: &Files, state: &v1::LotteryState) -> bool {
-    let is_made = |output: &Output| output.is_current(files, state);
     writer::registered_list(files).is_some()
-        && ![Output::PublicList, Output::Receipts].iter().all(is_made)
+        && !(Output::PublicList.is_current(files, state) && are_receipts_made(files, state))
 }
 
 /// Deletes the files that can contain holder keys.
 pub fn remove_secrets(files: &Files) -> Result<(), Failure> {
-    for output in [Output::Receipts, Output::Sms] {
+    for output in [Output::Receipts, Output::Links, Output::Sms] {
         let removed = output.remove(files);
         removed.map_err(|error| file_error(&files.path(output.name()), &error))?;
     }

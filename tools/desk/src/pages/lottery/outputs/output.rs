@@ -14,6 +14,8 @@ pub const SMS_SUMMARY: &str = "sms.json";
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Output {
     Receipts,
+    /// The office's list with the link of each receipt.
+    Links,
     PublicList,
     Winners,
     WaitingList,
@@ -45,7 +47,8 @@ impl Output {
     ];
 
     /// All that are one file.
-    pub const FILES: [Output; 10] = [
+    pub const FILES: [Output; 11] = [
+        Output::Links,
         Output::PublicList,
         Output::Winners,
         Output::WaitingList,
@@ -62,6 +65,7 @@ impl Output {
     pub fn name(self) -> &'static str {
         match self {
             Output::Receipts => "receipts",
+            Output::Links => "links.csv",
             Output::PublicList => "public-list.xlsx",
             Output::Winners => "winners.xlsx",
             Output::WaitingList => "waiting-list.xlsx",
@@ -86,6 +90,7 @@ impl Output {
         let of_kind = |kind: Kind| kind.name().in_language(msg.0).to_owned();
         match self {
             Output::Receipts => msg.applicants_receipts(),
+            Output::Links => msg.receipt_links(),
             Output::PublicList => msg.list_for_public(),
             Output::Winners => of_kind(Kind::Winners),
             Output::WaitingList => of_kind(Kind::WaitingList),
@@ -102,7 +107,7 @@ impl Output {
     /// The part of the ledger's state that it is made from.
     pub fn basis(self) -> Basis {
         match self {
-            Output::Receipts | Output::PublicList => Basis::Roster,
+            Output::Receipts | Output::Links | Output::PublicList => Basis::Roster,
             _ => Basis::State,
         }
     }
@@ -114,6 +119,8 @@ impl Output {
 
     /// Removes it, with what belongs to it.
     pub fn remove(self, files: &Files) -> std::io::Result<()> {
+        // First, or a half-written successor would pass for current.
+        files.unstamp(self.name());
         let printed = self.printed();
         let summary = (self == Output::Sms).then_some(SMS_SUMMARY);
         for name in [self.name()]

@@ -37,6 +37,7 @@ pub async fn make(
         let order = match what.as_str() {
             "receipt" => return one_receipt(&desk, &id, &form).await,
             "receipts" => Order::Receipts(column),
+            "links" => Order::Links,
             "preview" => Order::Preview(Choice::of(&form)),
             "public-list" => Order::PublicList(Choice::previewed(&Files::of(&desk, &id)?, &form)?),
             "results" => Order::Results,

@@ -27,10 +27,14 @@ const MAX_SHOWN_STACKS: usize = 12;
 /// The section. The desk that registered the list has more to offer than the others.
 pub fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError> {
     let state = &lottery.state;
+    let job = desk
+        .jobs
+        .current(&export_job_key(&lottery.id), &Basis::State.of(state));
     let section = Section {
         msg: desk.messages(),
         files: Files::of(desk, &lottery.id)?,
         has_page: !desk.settings().page.is_empty(),
+        is_writing: job.as_ref().is_some_and(|job| job.is_running()),
         lottery,
         state,
     };
@@ -38,9 +42,6 @@ pub fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError> {
     let locked = list
         .as_ref()
         .filter(|_| state.stage() != LotteryStage::Open);
-    let job = desk
-        .jobs
-        .current(&export_job_key(&lottery.id), &Basis::State.of(state));
     let has_result = lottery.expect_result().is_ok();
     let sms = locked.map(|list| section.sms(list));
     // What is needed at this stage comes first.
@@ -52,7 +53,7 @@ pub fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError> {
             @if has_result { (section.results()) }
             @if let Some(sms) = sms_first { (sms) }
             @if let Some(list) = locked { (section.public_list(list)) }
-            @if let Some(list) = &list { (section.receipts(list)) }
+            @if let Some(list) = &list { (section.receipts(list)) (section.receipt_links()) }
             @if let Some(sms) = sms_last { (sms) }
             (section.report())
         }
@@ -64,6 +65,8 @@ struct Section<'a> {
     files: Files,
     /// Whether the settings have the address of the page for browsers.
     has_page: bool,
+    /// Whether a job runs, whose files are not stamped yet.
+    is_writing: bool,
     lottery: &'a Proven,
     state: &'a v1::LotteryState,
 }
@@ -99,6 +102,13 @@ impl Section<'_> {
             details { summary { (msg.write_receipts()) } (make) }
         };
         group(&msg.applicants_receipts(), &body)
+    }
+
+    fn receipt_links(&self) -> Markup {
+        let msg = self.msg;
+        let fields = html! { (self.page_field()) button.second { (msg.write_links()) } };
+        let body = html! { p.hint { (msg.links_hint()) } (self.links(&[Output::Links])) (form(&self.address("links"), &fields)) };
+        group(&msg.for_online_applicants(), &body)
     }
 
     /// Links to the files with sheets. Those of the last correction are always in view.
@@ -234,7 +244,7 @@ impl Section<'_> {
         let outdated = made.filter(|output| !self.is_current(**output));
         let names: Vec<String> = outdated.map(|output| output.label(self.msg)).collect();
         html! {
-            @if !names.is_empty() {
+            @if !names.is_empty() && !self.is_writing {
                 @let names = names.join(&self.msg.comma());
                 (notice("care", &html! { p { (self.msg.files_are_outdated(names)) } }))
             }

@@ -20,6 +20,10 @@ messages! {
     receipt_number() "编号" "Number";
     print_one_receipt() "打印" "Print it";
     save_one_receipt() "保存为文件" "Save it as a file";
+    for_online_applicants() "网上申请人的凭证" "Receipts for online applicants";
+    receipt_links() "凭证链接名单（保密）" "List with the links of the receipts (secret)";
+    write_links() "生成链接名单" "Make the list of links";
+    links_hint() "名单的每一行加上本人凭证的链接，不必打印。有链接就能领取，所以只能交给本人，例如登录报名系统后查看。不要用短信发送；短信里的链接只能查结果，不能领取。" "Your list, with the link of each receipt, so that nothing is printed. Whoever has a link can redeem that prize. Give each only to its applicant, for example after a login where they applied, and not by text message. The link in a text message shows the result, but redeems nothing.";
 
     list_for_public() "公示名单" "List for the public";
     preview_usual() "预览公示名单" "Preview the list for the public";

@@ -9,6 +9,7 @@ use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_office::language::{Both, Language};
+use cairn_office::lottery::announce::links;
 use cairn_office::lottery::announce::lists::{Kind, Lists, TitledList, write_workbook};
 use cairn_office::lottery::announce::sms::{self, Mailing, Recipients};
 use cairn_office::lottery::applicants::Applicants;
@@ -44,6 +45,7 @@ const MAX_PRINTED: usize = 20_000;
 pub enum Order {
     /// Everybody's receipt, with the names in this column unless it is empty.
     Receipts(String),
+    Links,
     /// The beginning of the list for the public.
     Preview(Choice),
     PublicList(Choice),
@@ -57,6 +59,7 @@ impl Order {
     fn title(&self) -> Both {
         let (zh, en) = match self {
             Order::Receipts(_) => ("正在生成凭证", "Writing the receipts"),
+            Order::Links => ("正在生成链接名单", "Writing the links"),
             Order::Preview(_) => ("正在生成预览", "Making the preview"),
             Order::PublicList(_) => ("正在生成公示名单", "Writing the list for the public"),
             Order::Results => ("正在生成结果名单", "Writing the lists of results"),
@@ -105,6 +108,7 @@ pub fn start(desk: &Arc<Desk>, id: Hash, order: Order) -> Result<Arc<Job>, DeskE
             };
             match order {
                 Order::Receipts(names) => writer.receipts(&names).await?,
+                Order::Links => writer.links()?,
                 Order::Preview(choice) => writer.preview(choice).await?,
                 Order::PublicList(choice) => writer.public_list(&choice).await?,
                 Order::Results => writer.results().await?,
@@ -159,6 +163,17 @@ impl Writer {
         let last = sheets.stack.as_ref().map_or(Ok(()), Stack::finish);
         last.map_err(|error| file_error(&folder, &error))?;
         Ok(self.stamp(Output::Receipts, state)?)
+    }
+
+    fn links(&self) -> Result<(), DeskError> {
+        let (list, receipts) = (self.list()?, self.files.path(RECEIPTS));
+        let (lottery, out) = (
+            (&self.session.chain.id, &self.lottery),
+            self.files.path(Output::Links.name()),
+        );
+        self.remove(Output::Links)?;
+        links::write(lottery, (&list, &receipts), &self.page, &out, &*self.job)?;
+        Ok(self.stamp(Output::Links, &self.lottery.state)?)
     }
 
     async fn preview(&self, choice: Choice) -> Result<(), DeskError> {
