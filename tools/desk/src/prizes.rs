@@ -20,6 +20,8 @@ use cairn_office::lottery::units;
 /// How long rows are kept that can change without the lottery's state: by a redemption or, before edition 5, by
 /// a late choice.
 const UNVERSIONED_LIFETIME: Duration = Duration::from_secs(3);
+/// Many rows are kept for so many times as long as reading them took, or an open page would do nothing else.
+const PAUSE: u32 = 20;
 
 /// The rows that were read last for each lottery.
 #[derive(Debug, Default)]
@@ -35,7 +37,7 @@ pub struct Prizes {
     /// The flats in the rules, once winners are known.
     pub units: Vec<String>,
     basis: String,
-    read_at: Instant,
+    fresh_until: Instant,
 }
 
 impl PrizeCache {
@@ -51,12 +53,12 @@ impl PrizeCache {
             edition::COUNTED_ENTRIES.applies_to(&lottery.state) && rules.redemption_window_ms == 0;
         let last = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let known = last().get(&lottery.id).cloned().filter(|known| {
-            known.basis == basis && (is_versioned || known.read_at.elapsed() < UNVERSIONED_LIFETIME)
+            known.basis == basis && (is_versioned || Instant::now() < known.fresh_until)
         });
         if let Some(known) = known {
             return Ok(known);
         }
-        let count = pending::row_count(lottery);
+        let (began, count) = (Instant::now(), pending::row_count(lottery));
         let rows = match count <= MAX_ROWS_UNASKED {
             true => Some(pending::rows(session, lottery, &()).await?),
             false => None,
@@ -71,7 +73,7 @@ impl PrizeCache {
             choosers,
             units: listed,
             basis,
-            read_at: Instant::now(),
+            fresh_until: Instant::now() + UNVERSIONED_LIFETIME.max(began.elapsed() * PAUSE),
         });
         last().insert(lottery.id, prizes.clone());
         Ok(prizes)

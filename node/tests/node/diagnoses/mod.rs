@@ -382,8 +382,7 @@ pub fn damage_largest_table(database: &Path) -> (PathBuf, Vec<u8>) {
         .unwrap();
     let intact = fs::read(&largest).unwrap();
     let mut bytes = intact.clone();
-    // In a state, old entries are here. The middle can have the newest ones, which a start needs.
-    bytes[intact.len() / 3] ^= 0xff;
+    bytes[intact.len() / 2] ^= 0xff;
     drop(overwrite(&largest, bytes));
     (largest, intact)
 }

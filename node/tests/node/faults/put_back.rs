@@ -1,24 +1,45 @@
 //! A node with a damaged table keeps signing, and gets that table back from its own backup.
 
 use std::fs;
+use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
+use cairn_proto::v1;
 use cairn_storage::rocks::{Version, is_same_file};
 
 use crate::diagnoses::damage_largest_table;
 use crate::fixture::{Cluster, eventually, now_ms};
 
 /// Every receipt needs the cosignature of node 2, which has a table of some size.
-async fn with_table(settings: &str) -> (Cluster, Version) {
+async fn with_table(settings: &str) -> (Cluster, Version, Vec<v1::SignedEntry>) {
     let mut cluster = Cluster::with_threshold(4);
     cluster.set(2, settings);
     cluster.form().await;
-    let entries = (1_000..2_200).map(|n| cluster.evidence(n)).collect();
-    cluster.stream(1, entries).await;
+    let entries = Vec::from_iter((1_000..1_400).map(|n| cluster.evidence(n)));
+    cluster.stream(1, entries.clone()).await;
     cluster.certified(2, cluster.evidence(1)).await;
     cluster.run_ok("compact", 2, &[]).await;
     let version = Version::current(&cluster.data(2).join("ledger")).unwrap();
-    (cluster, version)
+    (cluster, version, entries)
+}
+
+/// Flips a bit of one entry's signature, which neither a start nor a block needs. Returns the table, and its intact
+/// content.
+fn damage_an_entry(database: &Path, entries: &[v1::SignedEntry]) -> (PathBuf, Vec<u8>) {
+    let mut tables = files_below(database);
+    tables.retain(|path| path.extension().is_some_and(|it| it == "sst"));
+    for signature in entries.iter().map(|it| &it.signatures[0].signature[..]) {
+        for table in &tables {
+            let intact = fs::read(table).unwrap();
+            // Compression leaves random bytes as they are.
+            if let Some(at) = intact.windows(64).position(|it| it == signature) {
+                let file = fs::File::options().write(true).open(table).unwrap();
+                file.write_all_at(&[intact[at] ^ 1], at as u64).unwrap();
+                return (table.clone(), intact);
+            }
+        }
+    }
+    panic!("no table has one of the entries");
 }
 
 async fn doctor_says(cluster: &Cluster, expected: &str) -> String {
@@ -40,7 +61,7 @@ fn files_below(folder: &Path) -> Vec<PathBuf> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_backup_job_puts_a_table_back_and_a_forged_one_is_refused_whatever_the_manifest_says() {
-    let (mut cluster, version) = with_table("").await;
+    let (mut cluster, version, _) = with_table("").await;
     let (data, backups) = (cluster.data(2), tempfile::tempdir().unwrap());
     let place = backups.path().to_str().unwrap();
     // The full repair of so small a state would be over first.
@@ -101,7 +122,7 @@ async fn the_backup_job_puts_a_table_back_and_a_forged_one_is_refused_whatever_t
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_node_keeps_signing_after_a_compaction_has_found_damage_until_the_table_is_put_back() {
-    let (mut cluster, version) =
+    let (mut cluster, version, entries) =
         with_table("auto_repair = false\nsnapshots = { every_blocks = 1 }").await;
     let backups = tempfile::tempdir().unwrap();
     let place = backups.path().to_str().unwrap();
@@ -113,7 +134,7 @@ async fn a_node_keeps_signing_after_a_compaction_has_found_damage_until_the_tabl
         }
     };
     cluster.stop(2).await;
-    let (table, intact) = damage_largest_table(&version.path());
+    let (table, intact) = damage_an_entry(&version.path(), &entries[150..250]);
     cluster.start(2).await;
     // Each block adds a table, and eight begin a compaction. The scrubber is first only on a slow machine.
     record(&cluster, 24).await;

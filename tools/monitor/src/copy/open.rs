@@ -120,9 +120,9 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     ] {
         db.execute_batch(added)?;
     }
-    acts::create_appeals(&db)?;
     acts::CODE_ENDS.create(&db)?;
     migrate::from(&db, version)?;
+    acts::create_appeals(&db)?;
     db.set_prepared_statement_cache_capacity(64);
     Ok((chain, db, lock))
 }

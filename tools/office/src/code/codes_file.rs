@@ -2,8 +2,8 @@
 //! identity documents, a column `salt`.
 //!
 //! All invalid lines and duplicates are reported. A file of new codes is complete and synced before
-//! it gets its final name. Each code stands beside its holder's line, masked document number and two check
-//! letters; whole numbers are never written.
+//! it gets its final name. Each code stands beside its holder's line, masked document number and, on request,
+//! two check letters; whole numbers are never written.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -172,6 +172,8 @@ pub(super) struct Holders<'a> {
     pub numbers: &'a [String],
     /// Their lines in their list, if there is one.
     pub lines: &'a [u64],
+    /// Whether a new file gets the column [`IDENTITY_CHECK`].
+    pub has_check_letters: bool,
 }
 
 impl Holders<'_> {
@@ -303,7 +305,7 @@ pub(super) fn create_locked(
         let mut lines = CsvWriter::for_programs(file);
         let added = beside::COLUMNS
             .into_iter()
-            .chain([IDENTITY_CHECK])
+            .chain(holders.has_check_letters.then_some(IDENTITY_CHECK))
             .filter(|_| !holders.numbers.is_empty());
         lines.row(
             [CODE]
@@ -315,7 +317,11 @@ pub(super) fn create_locked(
             for bytes in [code].into_iter().chain(salt) {
                 lines.push(&hex::encode(bytes));
             }
-            let check = holders.numbers.get(at).map(|it| identity_check(it));
+            let number = holders
+                .numbers
+                .get(at)
+                .filter(|_| holders.has_check_letters);
+            let check = number.map(|it| identity_check(it));
             lines.row(holders.beside(at).into_iter().flatten().chain(check))?;
         }
         lines.finish().map(drop)
@@ -467,12 +473,13 @@ mod tests {
         let holders = |numbers| Holders {
             numbers,
             lines: &lines,
+            has_check_letters: false,
         };
         create_locked(&file::lock(&path).unwrap(), &codes, &holders(&numbers)).unwrap();
         let text = std::fs::read_to_string(&path).unwrap();
         let ends: Vec<_> = text
             .lines()
-            .filter_map(|line| Some(line.splitn(3, ',').last()?.rsplit_once(',')?.0))
+            .filter_map(|line| line.splitn(3, ',').last())
             .collect();
         assert_eq!(
             ends,

@@ -85,9 +85,21 @@ pub async fn issue_to(
     lines: &[u64],
     progress: &dyn Progress,
 ) -> Result<Issued, Failure> {
+    issue_listed(session, authority, what, (lines, false), progress).await
+}
+
+/// Like [`issue_to`]. The check letters make a search quick, but are a further column, which scripts may not expect.
+#[doc(hidden)]
+pub async fn issue_listed(
+    session: &Session,
+    authority: &dyn Signer,
+    what: Issue,
+    (lines, has_check_letters): (&[u64], bool),
+    progress: &dyn Progress,
+) -> Result<Issued, Failure> {
     // The file is handed out, so it is not written if nothing can be issued.
     clock::check_now(session).await?;
-    let (codes, is_continued) = codes(&what, lines)?;
+    let (codes, is_continued) = codes(&what, lines, has_check_letters)?;
     let holders = codes.iter().filter(|(_, holder)| holder.is_some()).count();
     let mut entries = Entries {
         session,
@@ -116,7 +128,11 @@ pub async fn issue_to(
 type Bound = ([u8; 32], Option<Hash>);
 
 /// The codes to issue, and whether they are from the file of an earlier run.
-fn codes(what: &Issue, lines: &[u64]) -> Result<(Vec<Bound>, bool), Failure> {
+fn codes(
+    what: &Issue,
+    lines: &[u64],
+    has_check_letters: bool,
+) -> Result<(Vec<Bound>, bool), Failure> {
     let out = &what.out;
     // Another run with the same file waits, and then continues with these codes.
     let locked = file::lock(out)?;
@@ -127,6 +143,7 @@ fn codes(what: &Issue, lines: &[u64]) -> Result<(Vec<Bound>, bool), Failure> {
     let holders = Holders {
         numbers: numbers.map_or(&[], Vec::as_slice),
         lines,
+        has_check_letters,
     };
     let is_continued = out.exists();
     let codes = if is_continued {

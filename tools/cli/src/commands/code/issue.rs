@@ -53,7 +53,7 @@ pub struct Issue {
     #[arg(long, value_name = "NAME", requires = "holders")]
     identity_column: Option<String>,
     /// The --out of an earlier run; can be repeated. Whoever has a code of the region in these files gets no other,
-    /// even if it has expired
+    /// even if it has expired. It also makes --out quick to search, so name --out itself in the first run
     #[arg(long, value_name = "FILE", requires = "holders")]
     issued: Vec<PathBuf>,
     #[command(flatten)]
@@ -130,7 +130,8 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
     };
     disclosure::note(global, EntryKind::CodeIssue, what.visibility);
     let bar = progress::bar(global, 0, "codes");
-    let issued = issue::issue_to(&session, &authority, what, &lines, &bar).await?;
+    let listed = (&lines[..], left_out.is_some());
+    let issued = issue::issue_listed(&session, &authority, what, listed, &bar).await?;
     bar.finish();
     let seconds = started.elapsed().as_secs_f64();
     let sheets = hand_out(global, &session, &args).await.map_err(|failure| {

@@ -159,7 +159,8 @@ fn several_tiers_need_a_choice_about_rounds_and_flats_need_one_column() {
     let flats = [("units", "flats.csv", "楼栋,房号\n1,101\n2,101\n")];
     let refused = send(&[("rounds", "yes")], &flats).unwrap_err();
     assert!(refused.contains("join both columns"), "{refused}");
-    send(&[("rounds", "no")], &[]).unwrap();
+    let draft = send(&[("rounds", "no")], &[]).unwrap();
+    assert!(desk.get(&draft).contains("There are no rounds"));
 }
 
 #[test]
@@ -172,7 +173,7 @@ fn before_the_lock_both_offices_see_that_an_earlier_tier_is_worse_off() {
     }
     let rounds = |rules: &mut v1::LotteryOpen| {
         tiers(rules);
-        rules.tiers[0].then = 1;
+        rules.tiers[0].then = 2;
     };
     let cases: [(fn(&mut _), _, _); 2] =
         [(tiers, ["25.0", "75.0"], 1), (rounds, ["57.1", "42.9"], 0)];

@@ -186,6 +186,12 @@ fn a_red_resident_gets_no_second_code_unless_ticked_and_an_order_covers_both() {
         [[CodeStatus::Red], [CodeStatus::Green], [CodeStatus::Green]]
     );
 
+    // The order that did not find Zhao holds now.
+    assert!(clerk.inbox("tasks").contains("Red for 1 Zhao"));
+    let dropping = offered(&clerk.desk.get("/codes"), "drop-follow-up");
+    clerk.send(&dropping.unwrap()).unwrap();
+    assert_eq!(clerk.inbox("tasks"), "");
+
     clerk.confirm(issue(&[1, 2]), &["3"]);
     clerk.confirm(clerk.order(CodeStatus::Yellow, 7, &[1]), &[]);
     assert_eq!(
@@ -247,7 +253,7 @@ fn commands_find_people_in_the_files_of_this_release_and_of_earlier_ones() {
             (result, stderr_of(&printed))
         };
         run(format!(
-            "issue --valid-days 9 --holders {} --out {first}",
+            "issue --valid-days 9 --holders {} --out {first} --issued {first}",
             list("a.csv", &[0, 1])
         ));
         let written = std::fs::read_to_string(&first).unwrap();

@@ -4,7 +4,6 @@
 //! The task lasts until the ledger proves that the contested order no longer restricts the code. The correction gives
 //! the code the status of the other orders that hold.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use cairn_client::session::Session;
@@ -17,40 +16,15 @@ use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
 use super::tasks::{self, NewStatus};
-use super::watch::{self, Work, contested};
-use super::{appeals, appellants, follow_ups, forms, orders, people, selection};
-use crate::cases::{Case, Code};
+use super::watch::{Work, contested, has_lapsed, uncorrected};
+use super::{appeals, appellants, follow_ups, forms, orders, people};
+use crate::cases::Case;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::folder::Folder;
 use crate::store::keys::Author;
 use crate::ui::form::Form;
 use crate::ui::widgets::{self, fact, notice};
-
-/// The granted appeals for which this desk has drafted no correction.
-fn uncorrected(work: &Work) -> impl Iterator<Item = &Filed> {
-    watch::granted(&work.filed).filter(|it| !work.tasks.iter().any(|task| task.follows(&it.id)))
-}
-
-/// The codes of those appeals, as far as they are known.
-pub fn appellants(folder: &Folder, work: &Work) -> BTreeSet<Code> {
-    let codes = uncorrected(work).filter_map(|it| appellants::known(folder, &it.id));
-    codes.map(|it| it.0).collect()
-}
-
-/// Searches this desk's orders for the others.
-pub async fn seek_appellants(desk: &Desk, work: &Work) -> Result<(), DeskError> {
-    let mut unknown = BTreeMap::<&[u8], Vec<&Filed>>::new();
-    for appeal in uncorrected(work) {
-        if appellants::known(&desk.folder, &appeal.id).is_none() && !has_lapsed(appeal) {
-            unknown.entry(&appeal.order_id).or_default().push(appeal);
-        }
-    }
-    for (order_id, appeals) in unknown {
-        appellants::search(desk, order_id, &appeals).await?;
-    }
-    Ok(())
-}
 
 /// The corrections that this authority has to order, each with its person if that is known.
 pub fn due<'a>(
@@ -108,7 +82,7 @@ pub async fn section(
                         None => (correct(forms::order_fields(msg, mandate, &preset(follow_ups::grounds(session, work, contested(appeal)).await?)))),
                         Some(other) => {
                             (notice("care", &html! {
-                                p { (fact("still_holds", other.term.status().as_str_name(), &html! { (msg.other_order_holds()) })) " " (selection::term(msg, other.term)) }
+                                p { (fact("still_holds", other.term.status().as_str_name(), &html! { (msg.other_order_holds()) })) " " (people::term(msg, other.term)) }
                                 @if !other.is_certain { p { (msg.may_have_been_released()) } }
                             }))
                             (correct(forms::grounds(msg, mandate, &preset(follow_ups::grounds(session, work, other.order).await?), &html! {})))
@@ -186,12 +160,6 @@ fn needless() -> DeskError {
 fn needs_order(appeal: &Filed) -> bool {
     let decision = appeal.state.decision.as_ref();
     decision.is_some_and(|it| it.correcting_order_id.is_empty())
-}
-
-/// Whether the contested order has turned all of its codes green by itself.
-fn has_lapsed(appeal: &Filed) -> bool {
-    let order = appeal.order.order.clone().unwrap_or_default();
-    Term::of_order(&order).is_over(system::now_ms())
 }
 
 /// Whether the contested order, or one that continues it, restricts the code now or later. It may have expired.

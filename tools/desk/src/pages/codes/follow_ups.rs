@@ -15,7 +15,7 @@ use maud::{Markup, html};
 
 use super::tasks::NewStatus;
 use super::watch::Work;
-use super::{Urgency, forms, orders, people, selection, tasks};
+use super::{Urgency, forms, orders, people, tasks};
 use crate::cases::Case;
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -191,13 +191,13 @@ fn part(msg: Messages, follow_up: &FollowUp<'_>, offer: Option<(&v1::Mandate, Of
         section.next id={ "follow-up-" (follow_up.id) } {
             h2 { (fact("follow_up", if due_ms.is_some() { "coming" } else { "due" }, &html! { (follow_up.title(msg)) })) }
             (people::all_named(msg, &follow_up.people))
-            p { (untrusted(region)) " · " (selection::term(msg, follow_up.term)) }
+            p { (untrusted(region)) " · " (people::term(msg, follow_up.term)) }
             @if !follow_up.is_certain { (fact("uncertain", "", &care(msg.may_have_been_released()))) }
             @match (due_ms, &offer) {
                 (None, None) => (care(msg.follow_up_needs_mandate())),
                 (None, Some((mandate, offer))) => {
                     p { (msg.why_remaining_days()) }
-                    @if offer.term != follow_up.term { p { (msg.why_longer_order()) " " (selection::term(msg, offer.term)) } }
+                    @if offer.term != follow_up.term { p { (msg.why_longer_order()) " " (people::term(msg, offer.term)) } }
                     (form("follow-up", mandate, offer))
                 }
                 (Some(due_ms), offer) => {

@@ -86,7 +86,7 @@ impl<'a> Chosen<'a> {
         let unknown = &self.matched.unknown;
         let names = people::first_names(&self.file.as_decided(), unknown);
         let mut task = Task::new(folder, form, Some(self.file))?;
-        task.not_found = (unknown.len(), names);
+        (task.not_found, task.column) = ((unknown.len(), names), self.column.to_owned());
         if self.matched.found > 0 {
             task.keep_matched(folder, &self.matched.list.codes)?;
         }

@@ -12,7 +12,7 @@ use cairn_office::mask;
 use maud::{Markup, html};
 
 use super::watch::Work;
-use super::{lists, people, selection};
+use super::{lists, people, seen};
 use crate::cases::LookedUp;
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
@@ -35,7 +35,7 @@ pub async fn find(desk: &Desk, form: &Form) -> Result<Reply, DeskError> {
     let held = holders::find(&session, &files, &[(0, number.clone())]).await?;
     let codes = Vec::from_iter(held.iter().map(|it| it.listed.code));
     let work = Work::without_cases(desk, &session).await?;
-    let names = people::names_of(work.past(desk), &codes).into_values();
+    let names = seen::names_of(work.past(desk), &codes).into_values();
     let id = hex::encode(system::random::<8>());
     desk.cases.lock().looked_up = Some(LookedUp {
         id: id.clone(),
@@ -73,7 +73,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
                         ]))
                         @let shortfall = work.case(code).and_then(|it| it.holding.shortfall(Term::of_code(state), system::now_ms()));
                         @if let Some((_, holds)) = shortfall {
-                            (notice("care", &html! { p { a href="/codes" { (msg.further_order_holds()) } " " (selection::term(msg, holds.term)) } }))
+                            (notice("care", &html! { p { a href="/codes" { (msg.further_order_holds()) } " " (people::term(msg, holds.term)) } }))
                         }
                     }
                 } }

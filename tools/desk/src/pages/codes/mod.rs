@@ -8,6 +8,7 @@
 //! - `issuing`: the review of new codes. `handouts`: their file, links and sheets.
 //! - `orders`: the review of an order. `selection` says whom it includes.
 //! - `watch`: compares codes with the orders that hold, whose past `seen` has. `follow_ups`: what is left to order.
+//!   `latecomers`: those who get their code after an order.
 //! - `renewals`: the tasks that give codes a later end. `renewal_job` does their work.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
 //!   `appellants` finds the code for it.
@@ -20,6 +21,7 @@ mod follow_ups;
 mod forms;
 mod handouts;
 mod issuing;
+mod latecomers;
 mod lists;
 mod look_up;
 mod orders;
@@ -260,6 +262,7 @@ pub async fn waiting(
     }
     for task in &work.tasks {
         let is_interrupted = !task.is_done() && desk.jobs.ensure_idle(&task.job_key()).is_ok();
+        let restores = task.is_restoring() || task.is_correction();
         let title = match task.approval(&desk.folder, session).await? {
             _ if is_interrupted && !task.changed_lines.is_empty() => {
                 msg.order_is_stuck(task.title(msg))
@@ -267,9 +270,14 @@ pub async fn waiting(
             None if is_interrupted => msg.task_is_unfinished(task.title(msg)),
             Some(ApprovalStage::Given) => msg.approved_go_on(task.title(msg)),
             Some(ApprovalStage::Expired) => msg.order_expired_redraft(task.title(msg)),
+            Some(ApprovalStage::Refused) if restores => msg.task_is_unfinished(task.title(msg)),
             Some(ApprovalStage::Awaited | ApprovalStage::Refused) | None => continue,
         };
-        add(title, &[], format!("/codes#order-{}", task.id), None);
+        // It stands for the task that has named these people.
+        let listed = restores.then(|| task.listed(&desk.folder).ok()).flatten();
+        let listed = listed.into_iter().flat_map(|it| it.codes);
+        let people = Vec::from_iter(listed.filter_map(|it| work.case(&it.code)));
+        add(title, &people, format!("/codes#order-{}", task.id), None);
     }
     for (appeal, _) in appeals::to_decide(session, own, &work.filed).await? {
         let title = msg.decide_appeal(appeal.state.leaf_index);

@@ -109,6 +109,10 @@ pub async fn for_cases(
 pub async fn draft_again(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let mut task = Task::read(&desk.folder, form.text("task"))?;
     let new = task.order.clone().filter(|_| !task.is_done());
+    if task.is_correction() {
+        // It is then due again, with the status that holds by now.
+        return ending::give_up(desk, task).await;
+    }
     let subject = Subject {
         region: &task.region,
         new: &new.ok_or_else(DeskError::unknown_step)?,

@@ -5,18 +5,17 @@ use std::io;
 
 use cairn_client::system;
 use cairn_office::CsvWriter;
-use cairn_office::code::codes_file::{self, Listed};
+use cairn_office::code::codes_file::Listed;
 use cairn_office::code::order::overlap::Term;
-use cairn_office::code::people::{described, names};
+use cairn_office::code::people::names;
 use cairn_office::table::{ListSource, Reading, Table};
+use cairn_office::terms;
 use cairn_proto::v1;
 use maud::{Markup, html};
 
-use super::seen::Past;
-use super::selection;
 use crate::cases::{Case, Code};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{fact, untrusted, untrusted_str};
+use crate::ui::widgets::{fact, time, untrusted, untrusted_str};
 
 /// So many people are named in a sentence.
 pub const MAX_NAMED: usize = 20;
@@ -112,48 +111,6 @@ pub fn file(
     out.finish()
 }
 
-/// The holders of these codes, as the newest list that has each one describes them.
-pub fn names_of(past: Past<'_>, codes: &[Code]) -> BTreeMap<Code, String> {
-    let (folder, mut missing) = (past.folder, BTreeSet::from_iter(codes.iter().copied()));
-    missing.retain(|code| !past.cases.lock().names.contains_key(code));
-    let mut found = BTreeMap::from_iter(missing.iter().map(|code| (*code, String::new())));
-    for task in past.tasks.iter().filter(|it| it.has_list) {
-        if missing.is_empty() {
-            break;
-        }
-        let listed = match task.is_issue() {
-            true => codes_file::lines_of(&task.codes(folder), |code| missing.contains(code)),
-            false => task.listed(folder).map(|it| it.codes),
-        };
-        let mut listed = listed.unwrap_or_default();
-        listed.retain(|it| missing.contains(&it.code));
-        let names = described(
-            &task.list(folder),
-            &Vec::from_iter(listed.iter().map(|it| it.line)),
-        );
-        for Listed { code, line } in listed {
-            if let Some(name) = names.get(&line).filter(|it| !it.is_empty()) {
-                missing.remove(&code);
-                found.insert(code, name.clone());
-            }
-        }
-    }
-    let known = &mut past.cases.lock().names;
-    known.extend(found);
-    let names = codes
-        .iter()
-        .filter_map(|code| Some((*code, known.get(code)?.clone())));
-    names.filter(|(_, name)| !name.is_empty()).collect()
-}
-
-/// Gives cases their names.
-pub fn name_cases(past: Past<'_>, cases: &mut [Case]) {
-    let mut names = names_of(past, &Vec::from_iter(cases.iter().map(|it| it.code)));
-    for case in cases {
-        case.name = names.remove(&case.code).unwrap_or_default();
-    }
-}
-
 /// The digits that the holder's sheet and phone show.
 pub fn digits(code: &Code) -> String {
     hex::encode_upper(&code[..3])
@@ -187,13 +144,21 @@ pub fn is_restricted(state: &v1::CodeState) -> bool {
 /// What a code shows now, and the restriction of an expired one.
 pub fn status(msg: Messages, state: &v1::CodeState) -> Markup {
     let now_ms = system::now_ms();
-    let (term, has_expired) = (
+    let (shown, has_expired) = (
         Term::of_code(state).left_at(now_ms),
         state.valid_until_ms <= now_ms,
     );
     html! {
         @if has_expired { strong { (msg.status_expired()) } }
         @if has_expired && is_restricted(state) { " · " }
-        @if !has_expired || is_restricted(state) { (selection::term(msg, term)) }
+        @if !has_expired || is_restricted(state) { (term(msg, shown)) }
+    }
+}
+
+/// A status with its end.
+pub fn term(msg: Messages, term: Term) -> Markup {
+    html! {
+        strong { (terms::code_status(term.status()).in_language(msg.0)) }
+        @if term.lapses_at_ms > 0 { " " (msg.status_until()) " " (time(term.lapses_at_ms)) }
     }
 }

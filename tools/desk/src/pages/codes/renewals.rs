@@ -20,7 +20,7 @@ use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
 use super::tasks::{self, Task};
-use super::watch::Work;
+use super::watch::{LATER, Work, waiting_codes};
 use super::{Urgency, follow_ups, lists, people};
 use crate::cases::{Case, Code};
 use crate::desk::{Desk, Reply};
@@ -31,9 +31,6 @@ use crate::store::keys::Passphrases;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab, fact, time, untrusted};
-
-/// The id under which a task notes that its later renewal is dropped.
-const LATER: &str = "renewal";
 
 /// People whose codes a task has not renewed, and who can be renewed at the same time.
 pub struct Later<'a> {
@@ -151,29 +148,6 @@ async fn review(
         ..Proposal::new(EntryKind::CodeIssue, canonical::encode(&body), &authority)
     };
     confirmed(desk, &session, form, proposal).await
-}
-
-/// The codes that tasks have held back, each with the latest end that was meant for it, and that task.
-pub fn waiting_codes<'a>(
-    folder: &Folder,
-    tasks: &'a [Task],
-) -> Result<BTreeMap<Code, (u64, &'a Task)>, Failure> {
-    let ends = tasks
-        .iter()
-        .rev()
-        .filter_map(|it| Some((it.meant_until_ms()?, it)));
-    let mut ends = Vec::from_iter(ends.filter(|(until_ms, _)| *until_ms > system::now_ms()));
-    ends.sort_by_key(|(until_ms, _)| *until_ms);
-    let mut codes = BTreeMap::new();
-    for (until_ms, task) in ends {
-        let file = task.held_back_file(folder);
-        if file.exists() {
-            let listed = List::read(&file)?.codes.into_iter();
-            codes.extend(listed.map(|it| (it.code, (until_ms, task))));
-        }
-    }
-    codes.retain(|_, (_, task)| !task.dropped.contains(LATER));
-    Ok(codes)
 }
 
 /// The renewals that are left, the earliest first.

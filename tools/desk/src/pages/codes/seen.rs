@@ -11,16 +11,18 @@ use cairn_client::failure::Failure;
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
+use cairn_office::code::codes_file::{self, Listed};
 use cairn_office::code::order::holding::{Event, What};
 use cairn_office::code::order::overlap::{RestOf, Term};
 use cairn_office::code::order::signed_changes;
+use cairn_office::code::people::described;
 use cairn_office::code::states;
 use cairn_platform::own_file;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use super::tasks::Task;
-use crate::cases::{Cases, Code};
+use super::tasks::{InEffect, Task};
+use crate::cases::{Case, Cases, Code};
 use crate::store::folder::{self, Folder, file_error};
 
 /// One line of the file. Codes and orders are in hex.
@@ -44,13 +46,16 @@ enum Seen {
         sequence: u64,
         term: Term,
     },
+    LeftOut(Term),
     Dropped,
 }
 
 impl Line {
     fn is_running(&self, now_ms: u64) -> bool {
         match self.what {
-            Seen::Ordered { term, .. } | Seen::Released { term, .. } => !term.is_over(now_ms),
+            Seen::Ordered { term, .. } | Seen::Released { term, .. } | Seen::LeftOut(term) => {
+                !term.is_over(now_ms)
+            }
             Seen::Dropped => false,
         }
     }
@@ -67,6 +72,7 @@ impl Line {
                 corrects: parse_hash(&corrects).ok(),
             },
             Seen::Released { sequence, term } => What::Released { sequence, term },
+            Seen::LeftOut(term) => What::LeftOut(term),
             Seen::Dropped => What::Dropped,
         };
         let (at_ms, order) = (self.at_ms, parse_hash(&self.order).ok()?);
@@ -172,6 +178,22 @@ impl Past<'_> {
         Ok(events)
     }
 
+    /// Lets an order hold for codes that it has not changed.
+    pub fn add_left_out(
+        self,
+        order: Hash,
+        effect: &InEffect,
+        codes: impl Iterator<Item = Code>,
+    ) -> Result<(), Failure> {
+        let line = |code| Line {
+            code: hex::encode(code),
+            at_ms: effect.at_ms,
+            order: order.to_string(),
+            what: Seen::LeftOut(effect.term),
+        };
+        self.add(codes.map(line).collect())
+    }
+
     /// Ends an order for these codes.
     pub fn drop_order(self, order: Hash, codes: &[Code]) -> Result<(), Failure> {
         let events = self.events()?;
@@ -249,4 +271,46 @@ fn left_out(task: &Task) -> impl Iterator<Item = (Code, Event)> {
         let codes = follow_up.people.iter();
         codes.filter_map(move |(_, code)| Some((parse_hash(code).ok()?.0, event)))
     })
+}
+
+/// The holders of these codes, as the newest list that has each one describes them.
+pub fn names_of(past: Past<'_>, codes: &[Code]) -> BTreeMap<Code, String> {
+    let (folder, mut missing) = (past.folder, BTreeSet::from_iter(codes.iter().copied()));
+    missing.retain(|code| !past.cases.lock().names.contains_key(code));
+    let mut found = BTreeMap::from_iter(missing.iter().map(|code| (*code, String::new())));
+    for task in past.tasks.iter().filter(|it| it.has_list) {
+        if missing.is_empty() {
+            break;
+        }
+        let listed = match task.is_issue() {
+            true => codes_file::lines_of(&task.codes(folder), |code| missing.contains(code)),
+            false => task.listed(folder).map(|it| it.codes),
+        };
+        let mut listed = listed.unwrap_or_default();
+        listed.retain(|it| missing.contains(&it.code));
+        let names = described(
+            &task.list(folder),
+            &Vec::from_iter(listed.iter().map(|it| it.line)),
+        );
+        for Listed { code, line } in listed {
+            if let Some(name) = names.get(&line).filter(|it| !it.is_empty()) {
+                missing.remove(&code);
+                found.insert(code, name.clone());
+            }
+        }
+    }
+    let known = &mut past.cases.lock().names;
+    known.extend(found);
+    let names = codes
+        .iter()
+        .filter_map(|code| Some((*code, known.get(code)?.clone())));
+    names.filter(|(_, name)| !name.is_empty()).collect()
+}
+
+/// Gives cases their names.
+pub fn name_cases(past: Past<'_>, cases: &mut [Case]) {
+    let mut names = names_of(past, &Vec::from_iter(cases.iter().map(|it| it.code)));
+    for case in cases {
+        case.name = names.remove(&case.code).unwrap_or_default();
+    }
 }

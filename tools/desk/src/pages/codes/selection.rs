@@ -16,7 +16,7 @@ use cairn_office::terms;
 use cairn_proto::v1;
 use maud::{Markup, html};
 
-use super::people::{self, MAX_SHOWN};
+use super::people::{self, MAX_SHOWN, term};
 use super::tasks::{FollowUp, Origin, Reviewed};
 use crate::cases::Code;
 use crate::ui::checks::CHOSEN;
@@ -195,14 +195,6 @@ impl Selection {
                 }))
             }
         }
-    }
-}
-
-/// A status with its end.
-pub fn term(msg: Messages, term: Term) -> Markup {
-    html! {
-        strong { (terms::code_status(term.status()).in_language(msg.0)) }
-        @if term.lapses_at_ms > 0 { " " (msg.status_until()) " " (time(term.lapses_at_ms)) }
     }
 }
 

@@ -39,13 +39,13 @@ messages! {
     renewal_is_final() "不能撤销：到期时间不能提前。" "It cannot be undone: an end cannot be moved back.";
     codes_renewed(codes) "已续期 {codes} 个健康码。" "Renewed: {codes}.";
     codes_already_valid(codes) "{codes} 个的有效期本来就够长。" "Valid that long already: {codes}.";
-    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。可以续期时，收件箱会提示。" "Not renewed: {codes}, because they would be yellow or red in the added time. Your inbox says when they can be renewed.";
+    codes_not_renewed(codes) "{codes} 个没有续期，因为在延长的时间里会是黄码或红码。限制在这段时间内结束的，收件箱届时会提示；其余的请列入下一次续期。" "Not renewed: {codes}, because they would be yellow or red in the added time. Your inbox tells you if a restriction ends in that time. Include the others in your next renewal.";
     save_not_renewed() "保存未续期的名单" "Save the codes that are not renewed";
     renew_held_back(people) "健康码续期：{people} 人" "Renew the codes of {people}";
     renewed_until() "续期到" "to be renewed until";
     why_renew_now() "他们的码已经过期，或者会提前到期，现在可以续期了。" "Their codes have expired, or end too early, and can be renewed now.";
     renewal_is_due_at() "限制结束后才能续期，收件箱届时会提示。在此之前码可能过期。预计：" "They can be renewed when their restriction ends, and your inbox says so then. Their codes may expire before that. Expected:";
-    renewal_awaits_release() "解除限制后才能续期，收件箱届时会提示。" "They can be renewed once their restriction is lifted, and your inbox says so then.";
+    renewal_awaits_release() "他们的限制比这次续期的期限更长。提前解除的，收件箱会提示；否则请把他们列入下一次续期。" "Their restriction outlasts this renewal. Your inbox tells you if it is lifted earlier. Otherwise, include them in your next renewal.";
     dropping_renewal() "这一批没有续期的码都不再提醒。" "You are not reminded again of any code that this step has not renewed.";
 
     // Acts.

@@ -13,20 +13,24 @@ use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::appeal::{self, Filed};
+use cairn_office::code::codes_file::List;
 use cairn_office::code::order::holding::{Event, Holding};
 use cairn_office::code::order::overlap::Term;
 use cairn_office::code::states;
 use cairn_office::language::Both;
 
-use super::seen::Past;
+use super::seen::{self, Past};
 use super::tasks::Task;
-use super::{appellants, corrections, ending, people, renewals};
+use super::{appellants, ending, latecomers};
 use crate::cases::{Case, Code, Found};
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::store::folder::Folder;
 
 /// The key of the job.
 pub const JOB: &str = "codes/watch";
+/// The id under which a task notes that its later renewal is dropped.
+pub const LATER: &str = "renewal";
 /// A page reads the codes itself if there are up to about 10,000. For more, a job does.
 const MAX_BYTES: u64 = 1 << 20;
 /// The job pauses for so many times as long as it has taken.
@@ -50,10 +54,11 @@ impl Work {
     /// Reads the tasks, the appeals and the codes.
     pub async fn read(desk: &Desk, session: &Session) -> Result<Work, DeskError> {
         let mut work = Work::without_cases(desk, session).await?;
-        corrections::seek_appellants(desk, &work).await?;
-        let mut wanted = corrections::appellants(&desk.folder, &work);
-        wanted.extend(renewals::waiting_codes(&desk.folder, &work.tasks)?.into_keys());
+        seek_appellants(desk, &work).await?;
+        let mut wanted = codes_of_appellants(&desk.folder, &work);
+        wanted.extend(waiting_codes(&desk.folder, &work.tasks)?.into_keys());
         let past = work.past(desk);
+        latecomers::note(past, session).await?;
         if past.bytes() + 100 * wanted.len() as u64 <= MAX_BYTES {
             work.cases = all(past, session, &work.filed, &wanted, &|_, _| ())
                 .await?
@@ -192,7 +197,7 @@ async fn all(
         }));
     }
     end_contested(past, session, filed, &mut cases).await?;
-    people::name_cases(past, &mut cases);
+    seen::name_cases(past, &mut cases);
     Ok(cases)
 }
 
@@ -250,4 +255,60 @@ async fn end_contested(
         }
     }
     Ok(())
+}
+
+/// The granted appeals for which this desk has drafted no correction.
+pub fn uncorrected(work: &Work) -> impl Iterator<Item = &Filed> {
+    granted(&work.filed).filter(|it| !work.tasks.iter().any(|task| task.follows(&it.id)))
+}
+
+/// The known codes of the granted appeals whose correction is not in effect.
+fn codes_of_appellants(folder: &Folder, work: &Work) -> BTreeSet<Code> {
+    let is_corrected = |id| work.tasks.iter().any(|it| it.follows(id) && it.is_done());
+    let open = granted(&work.filed).filter(|it| !is_corrected(&it.id));
+    let codes = open.filter_map(|it| appellants::known(folder, &it.id));
+    codes.map(|it| it.0).collect()
+}
+
+/// Searches this desk's orders for the others.
+async fn seek_appellants(desk: &Desk, work: &Work) -> Result<(), DeskError> {
+    let mut unknown = BTreeMap::<&[u8], Vec<&Filed>>::new();
+    for appeal in uncorrected(work) {
+        if appellants::known(&desk.folder, &appeal.id).is_none() && !has_lapsed(appeal) {
+            unknown.entry(&appeal.order_id).or_default().push(appeal);
+        }
+    }
+    for (order_id, appeals) in unknown {
+        appellants::search(desk, order_id, &appeals).await?;
+    }
+    Ok(())
+}
+
+/// Whether the contested order has turned all of its codes green by itself.
+pub fn has_lapsed(appeal: &Filed) -> bool {
+    let order = appeal.order.order.clone().unwrap_or_default();
+    Term::of_order(&order).is_over(system::now_ms())
+}
+
+/// The codes that tasks have held back, each with the latest end that was meant for it, and that task.
+pub fn waiting_codes<'a>(
+    folder: &Folder,
+    tasks: &'a [Task],
+) -> Result<BTreeMap<Code, (u64, &'a Task)>, Failure> {
+    let ends = tasks
+        .iter()
+        .rev()
+        .filter_map(|it| Some((it.meant_until_ms()?, it)));
+    let mut ends = Vec::from_iter(ends.filter(|(until_ms, _)| *until_ms > system::now_ms()));
+    ends.sort_by_key(|(until_ms, _)| *until_ms);
+    let mut codes = BTreeMap::new();
+    for (until_ms, task) in ends {
+        let file = task.held_back_file(folder);
+        if file.exists() {
+            let listed = List::read(&file)?.codes.into_iter();
+            codes.extend(listed.map(|it| (it.code, (until_ms, task))));
+        }
+    }
+    codes.retain(|_, (_, task)| !task.dropped.contains(LATER));
+    Ok(codes)
 }

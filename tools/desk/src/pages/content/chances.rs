@@ -24,6 +24,7 @@ messages! {
     applicants_heading() "申请数" "Applicants";
     prizes_heading() "名额" "Prizes";
     chance_heading() "中签率" "Chance";
+    has_no_rounds() "不分轮：未中签的不参加其他组别" "There are no rounds: those who are not drawn take part in no other tier";
     chance_has_rounds() "中签率包括以后各轮。" "A chance includes the later rounds.";
     chance_ignores_tickets() "这里按每人一个号计算；号多的人中签率更高。" "These chances are for one ticket each. More tickets give a better one.";
     tier_is_worse_off(earlier, later) "“{earlier}”的中签率低于排在后面的“{later}”。" "\"{earlier}\" has a worse chance than the later tier \"{later}\".";

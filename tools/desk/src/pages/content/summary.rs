@@ -32,6 +32,12 @@ pub async fn of(
             },
         ));
     }
+    if rules.tiers.len() > 1 && rules.tiers.iter().all(|it| it.then == 0) {
+        facts.push((
+            msg.tier_heading(),
+            html! { strong { (msg.has_no_rounds()) } },
+        ));
+    }
     if !rules.units.is_empty() {
         facts.push((
             msg.unit_list(),

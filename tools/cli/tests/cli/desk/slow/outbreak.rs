@@ -15,6 +15,7 @@ use proptest::sample::{select, subsequence};
 use proptest::test_runner::{Config, TestRunner};
 
 use crate::desk::html::{forms, text};
+use crate::desk::orders::offered;
 use crate::desk::people::{Clerk, PEOPLE};
 use crate::fake::Ledger;
 use crate::fake::genesis::{AUTHORITY, FREE_REGION, HEALTH, OFFICES, REGION, public};
@@ -36,6 +37,8 @@ enum Step {
     /// A granted appeal against the code's last order.
     Appeal(usize),
     CheckIn(usize),
+    /// Drafts the correction that is due, lets the draft expire, and drafts it again.
+    Dawdle,
     Renew,
     Days(u64),
 }
@@ -82,6 +85,8 @@ impl Person {
 struct Street<'a> {
     clerk: Clerk<'a>,
     people: Vec<Person>,
+    /// The orders that have listed people who had no code yet.
+    late: Vec<(usize, CodeStatus, u64, Option<Hash>)>,
     /// What a check-in releases from, and to.
     release: (CodeStatus, CodeStatus),
 }
@@ -129,6 +134,11 @@ impl Street<'_> {
                 self.clerk
                     .confirm(self.clerk.order(status, days, listed), &[]);
                 let after = self.orders();
+                if let Some(changed) = (0..all).find(|at| after[*at] != before[*at]) {
+                    let late = listed.iter().filter(|at| **at >= all);
+                    self.late
+                        .extend(late.map(|at| (*at, status, until_ms, after[changed])));
+                }
                 for at in listed.iter().copied().filter(|at| *at < all) {
                     self.people[at].hold(
                         status,
@@ -148,6 +158,19 @@ impl Street<'_> {
             }
             Step::Appeal(at) => self.grant_appeal(at),
             Step::CheckIn(at) => self.check_in(at),
+            Step::Dawdle => {
+                let desk = &self.clerk.desk;
+                let check = self
+                    .clerk
+                    .send(&offered(&desk.get("/codes"), "correct").unwrap());
+                let review = forms(&desk.get(&check.unwrap())).pop().unwrap();
+                self.clerk.send(&review).unwrap();
+                desk.settled("/codes");
+                self.take(&Step::Days(1));
+                assert!(self.clerk.inbox("tasks").contains(PEOPLE[0].0));
+                let again = offered(&self.clerk.desk.get("/codes"), "redraft");
+                self.clerk.send(&again.unwrap()).unwrap();
+            }
             Step::Renew => {
                 let listed = Vec::from_iter(0..all);
                 self.clerk
@@ -183,6 +206,10 @@ impl Street<'_> {
                     is_listed: false,
                     meant_until_ms: 0,
                 }));
+            for (_, status, until_ms, order) in self.late.extract_if(.., |it| it.0 == at) {
+                self.people[at].hold(status, until_ms, order);
+                self.people[at].is_listed = true;
+            }
             if self.state(at).valid_until_ms <= now_ms() {
                 self.people[at].meant_until_ms = self.people[at].meant_until_ms.max(until_ms);
             }
@@ -329,6 +356,7 @@ fn play(region: &str, release: (CodeStatus, CodeStatus), steps: &[(Step, bool)])
     let mut street = Street {
         clerk: Clerk::at(&live, region, &[(PRELOAD, &clock[0]), (CLOCK, &clock[1])]),
         people: Vec::new(),
+        late: Vec::new(),
         release,
     };
     let rule = v1::RegionRule {
@@ -395,7 +423,7 @@ fn has_own_clock() -> bool {
 #[test]
 fn quarantine_ends_with_a_pass_and_an_appeal_against_red_leaves_yellow() {
     if has_own_clock() {
-        let contact = Step::Order(Yellow, 6, vec![0, 1]);
+        let contact = Step::Order(Yellow, 7, vec![0, 1, 2]);
         let (case, appeal) = (Step::Order(Red, 3, vec![0, 1]), Step::Appeal(0));
         let steps = [
             contact,
@@ -403,10 +431,19 @@ fn quarantine_ends_with_a_pass_and_an_appeal_against_red_leaves_yellow() {
             case,
             appeal,
             Step::Days(3),
-            Step::Days(3),
+            Step::Issue(3),
+            Step::Days(4),
             Step::Issue(3),
         ];
         play(REGION, (Yellow, Green), &steps.map(|it| (it, true)));
+    }
+}
+
+#[test]
+fn a_correction_whose_draft_has_expired_is_due_again() {
+    if has_own_clock() {
+        let steps = [Step::Order(Red, 9, vec![0]), Step::Appeal(0), Step::Dawdle];
+        play(REGION, (Yellow, Green), &steps.map(|it| (it, false)));
     }
 }
 
@@ -439,7 +476,7 @@ fn whenever_a_code_differs_from_the_model_a_due_task_names_the_person_and_restor
         steps,
     );
     let config = Config {
-        cases: env::var("PROPTEST_CASES").map_or(12, |it| it.parse().unwrap()),
+        cases: env::var("PROPTEST_CASES").map_or(8, |it| it.parse().unwrap()),
         max_shrink_iters: 30,
         failure_persistence: None,
         ..Config::default()

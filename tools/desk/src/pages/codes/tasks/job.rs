@@ -13,7 +13,7 @@ use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::codes_file;
-use cairn_office::code::issue::{Issue, People, issue_to};
+use cairn_office::code::issue::{Issue, People, issue_listed};
 use cairn_office::code::order::{Approval, Order, Signers, changed_since, order_as_reviewed};
 use cairn_office::code::renew::Renew;
 use cairn_office::language::Both;
@@ -78,7 +78,8 @@ async fn run(
             out: task.codes(&desk.folder),
             visibility: default_visibility(EntryKind::CodeIssue),
         };
-        let codes = count(issue_to(&session, &signer, what, &lines, job).await?.codes);
+        let issued = issue_listed(&session, &signer, what, (&lines, true), job).await?;
+        let codes = count(issued.codes);
         Both::of(
             format!("已发放 {codes} 个健康码。新码从绿色开始。"),
             format!("{codes} codes are issued. New codes begin as green."),

@@ -66,6 +66,10 @@ pub struct Task {
     pub effect: Option<InEffect>,
     /// The number of the list's people for whom no code was found, and the first of their lines with the names.
     pub not_found: (usize, BTreeMap<u64, String>),
+    /// The list's column of identities, if the clerk has named it.
+    pub column: String,
+    /// The later issues in which those people were sought.
+    pub sought_in: BTreeSet<String>,
     /// What the review has settled.
     pub reviewed: Reviewed,
     /// The lines of the codes that others have changed since the order was signed. With one, it cannot take effect.
@@ -278,9 +282,14 @@ impl Task {
         self.order.as_ref().is_some_and(NewStatus::is_restoring)
     }
 
-    /// Whether it corrects a code after this appeal.
+    /// Whether it corrects a code after an appeal.
+    pub fn is_correction(&self) -> bool {
+        self.order.as_ref().is_some_and(|it| !it.appeal.is_empty())
+    }
+
+    /// Whether it corrects a code after this appeal. One that has left its person out does not.
     pub fn follows(&self, appeal: &Hash) -> bool {
-        let order = self.order.as_ref();
+        let order = self.order.as_ref().filter(|_| self.left_out() == 0);
         order.is_some_and(|order| order.appeal == appeal.to_string())
     }
 
