@@ -17,7 +17,10 @@ async fn with_table(settings: &str) -> (Cluster, Version, Vec<v1::SignedEntry>) 
     cluster.form().await;
     let entries = Vec::from_iter((1_000..1_400).map(|n| cluster.evidence(n)));
     cluster.stream(1, entries.clone()).await;
-    cluster.certified(2, cluster.evidence(1)).await;
+    // A start searches up to 64 blocks for erasures, and would find damage in their entries.
+    for number in (2_000..2_070).chain([1]) {
+        cluster.certified(2, cluster.evidence(number)).await;
+    }
     cluster.run_ok("compact", 2, &[]).await;
     let version = Version::current(&cluster.data(2).join("ledger")).unwrap();
     (cluster, version, entries)

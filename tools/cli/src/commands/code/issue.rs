@@ -162,7 +162,7 @@ async fn leave_out(
 ) -> Result<Vec<u64>, Failure> {
     // A pattern of the shell also matches the file of the run that this one continues.
     let mut files = args.issued.clone();
-    files.retain(|file| !is_same_file(file, &args.out));
+    files.retain(|file| *file != args.out && !is_same_file(file, &args.out));
     let mut all = Vec::from_iter(lines.drain(..).zip(numbers.drain(..)));
     let mut held = find(session, &files, &all).await?;
     held.retain(|it| it.state.region == args.region);
