@@ -42,9 +42,10 @@ fn no_command_leaves_files_that_their_user_cannot_use_or_calls_them_damaged() {
             "{line}: {text}"
         );
     };
+    // The runner's temporary folder is private, too.
     run(
         0,
-        "chmod 755 . ..; mkdir -m 1777 place; mkdir -m 700 gate monitor",
+        "chmod 755 . ..; chmod a+x ../..; mkdir -m 1777 place; mkdir -m 700 gate monitor",
     );
     rig.ok("trust export --out gate/trust");
     rig.ok("audit follow --once --copy monitor/copy");

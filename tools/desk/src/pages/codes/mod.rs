@@ -270,7 +270,9 @@ pub async fn waiting(
             None if is_interrupted => msg.task_is_unfinished(task.title(msg)),
             Some(ApprovalStage::Given) => msg.approved_go_on(task.title(msg)),
             Some(ApprovalStage::Expired) => msg.order_expired_redraft(task.title(msg)),
-            Some(ApprovalStage::Refused) if restores => msg.task_is_unfinished(task.title(msg)),
+            Some(ApprovalStage::Void) => msg.order_is_void_redraft(task.title(msg)),
+            // Until it is in effect, its people have the wrong status, whatever has become of its draft.
+            Some(_) if restores => msg.task_is_unfinished(task.title(msg)),
             Some(ApprovalStage::Awaited | ApprovalStage::Refused) | None => continue,
         };
         // It stands for the task that has named these people.

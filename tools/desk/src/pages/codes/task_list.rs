@@ -126,6 +126,7 @@ fn unfinished(
         notice("care", &html! { p { strong { (text) } } })
     };
     let is_stuck = !task.changed_lines.is_empty();
+    let can_go_on = !is_stuck && approval != Some(ApprovalStage::Void);
     let lacks_approval = matches!(
         approval,
         Some(ApprovalStage::Awaited | ApprovalStage::Refused)
@@ -149,13 +150,14 @@ fn unfinished(
                         (care("refused", msg.order_was_refused()))
                         p { a href={ "/draft/" (task.draft) } { (msg.open_draft()) } }
                     },
+                    Some(ApprovalStage::Void) => (care("void", msg.order_draft_is_void())),
                     Some(ApprovalStage::Given) => (care("given", msg.order_is_approved())),
                     Some(ApprovalStage::Expired) => (care("expired", msg.order_draft_expired())),
                 }
             }
         }
         @if !is_running {
-            @if !is_stuck {
+            @if can_go_on {
                 (button("continue", html! {
                     (review::on_page(msg, EntryKind::StatusChunk))
                     (passphrase(msg, &[&authority.key]))
@@ -163,7 +165,7 @@ fn unfinished(
                 }))
             }
             @if task.order.is_some() {
-                (button("redraft", html! { button.second[!is_stuck] { (msg.draft_order_again()) } }))
+                (button("redraft", html! { button.second[can_go_on] { (msg.draft_order_again()) } }))
             }
             details {
                 summary { (msg.remove_task()) }

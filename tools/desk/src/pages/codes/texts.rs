@@ -13,8 +13,8 @@ messages! {
     identity_number() "证件号码" "ID number";
     has_no_code_here() "这个人没有本单位发放的健康码。" "This person has no code from this desk.";
     knows_only_own_codes() "这里只查得到这个办事台按名单发放的码。是否有其他单位发放的码，这里不知道。" "This desk knows only the codes that it has issued from lists. It does not know whether other offices have issued any.";
-    were_not_found(people) "{people} 人在这个地区没有找到健康码，对他们不起作用：" "No code was found in this region, so nothing is done for these people: {people}.";
-    nobody_was_found() "名单上的人在这个地区都没有找到健康码，所以没有签名：" "No code was found in this region for anybody on the list, so nothing was signed:";
+    were_not_found(people) "{people} 人在这个地区没有找到健康码，所以现在对他们不起作用：" "No code was found in this region, so nothing is done now for these people: {people}.";
+    nobody_was_found() "名单上的人在这个地区都没有找到健康码，所以没有签名，也不会保留这份名单。请先给他们发码，再重新办理：" "No code was found in this region for anybody on the list, so nothing was signed or kept. Issue codes to them, and then repeat this:";
     status_expired() "已过期" "Expired";
     code_is_valid_until() "健康码有效至" "Code is valid until";
     digits_on_sheet() "领取单上的六位编号" "Six digits on the sheet";
@@ -118,6 +118,8 @@ messages! {
     order_was_refused() "有单位拒绝批准，健康码没有改变。原因请看草稿。" "An office has refused to approve it, and no code has changed. The draft says why.";
     order_draft_expired() "草稿已过期，健康码没有改变。点“继续”重新起草，再请对方批准。" "The draft has expired, and no code has changed. \"Go on\" drafts it again for a new approval.";
     approved_go_on(order) "已批准，请点继续：{order}" "Approved, go on with it: {order}";
+    order_draft_is_void() "草稿已撤回或已过期，健康码没有改变。请重新起草。" "The draft was withdrawn or has expired, and no code has changed. Draft it again.";
+    order_is_void_redraft(order) "草稿已撤回或已过期，请重新起草：{order}" "Withdrawn or expired, draft it again: {order}";
     order_expired_redraft(order) "草稿已过期，请重新起草：{order}" "Expired, draft it again: {order}";
     order_not_in_effect() "健康码还没有改变：发码部门点“继续”之后，赋码决定才生效。" "No code has changed yet. The order takes effect when the issuing authority goes on with it.";
     order_is_in_effect(codes) "赋码决定已生效，改变了 {codes} 个健康码。" "The order is in effect. Codes changed: {codes}.";

@@ -166,8 +166,15 @@ impl Street<'_> {
                 let review = forms(&desk.get(&check.unwrap())).pop().unwrap();
                 self.clerk.send(&review).unwrap();
                 desk.settled("/codes");
-                self.take(&Step::Days(1));
                 assert!(self.clerk.inbox("tasks").contains(PEOPLE[0].0));
+                // No block tells the ledger that the day has passed.
+                advance(DAY);
+                let due = self.clerk.inbox("tasks");
+                assert!(
+                    due.contains(PEOPLE[0].0) && due.contains("draft it again"),
+                    "{due}"
+                );
+                self.take(&Step::Days(0));
                 let again = offered(&self.clerk.desk.get("/codes"), "redraft");
                 self.clerk.send(&again.unwrap()).unwrap();
             }

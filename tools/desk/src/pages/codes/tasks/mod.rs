@@ -109,6 +109,8 @@ pub enum ApprovalStage {
     Refused,
     /// It has signed.
     Given,
+    /// This office has withdrawn the draft, or it has expired since the last block. Only a new review helps.
+    Void,
     /// The draft expired before it was recorded.
     Expired,
 }
@@ -307,6 +309,7 @@ impl Task {
             return Ok(Some(ApprovalStage::Given));
         }
         let (entry, is_refused) = match StoredDraft::read(folder, &id) {
+            Ok(item) if item.meta.is_withdrawn => return Ok(Some(ApprovalStage::Void)),
             Ok(item) => {
                 let is_refused = !item.meta.refusals.is_empty() || !item.meta.refused.is_empty();
                 (item.entry, is_refused)
@@ -317,9 +320,12 @@ impl Task {
                 Err(_) => return Ok(None),
             },
         };
-        // By the ledger's time, as the order's step decides it.
-        if drafts::envelope(&entry)?.not_after_ms < checkpoint.header().timestamp_ms {
+        let not_after_ms = drafts::envelope(&entry)?.not_after_ms;
+        // Only by the ledger's time does the order's step draft it again. That stands still without entries.
+        if not_after_ms < checkpoint.header().timestamp_ms {
             return Ok(Some(ApprovalStage::Expired));
+        } else if not_after_ms < system::now_ms() {
+            return Ok(Some(ApprovalStage::Void));
         }
         let is_signed = entry.signatures.len() > 1;
         let is_complete = is_signed && session.check(&entry).await.is_ok_and(|it| it.is_empty());
