@@ -17,10 +17,10 @@ use tokio::time::sleep;
 use super::net::{Losses, Net};
 use super::{TIMEOUT, fill, under_load};
 use crate::harness::cluster::Cluster;
-use crate::harness::layout::bytes_below;
+use crate::harness::layout::{Layout, bytes_below};
 use crate::harness::plan::append_config;
 use crate::steps::thousands;
-use crate::workload::client::Client;
+use crate::workload::client::{Client, read_key};
 use crate::workload::oracle::Oracle;
 use crate::workload::rng::Rng;
 
@@ -29,6 +29,8 @@ const SCRUBBED_BYTES_PER_SECOND: u64 = 8 << 20;
 const PAUSE: Duration = Duration::from_millis(100);
 const VALUE_BYTES: usize = 64 << 10;
 const VALUES_PER_STREAM: u64 = 64;
+/// Each may record 1 GiB in an hour.
+const AUTHORS: [&str; 3] = ["organiser", "registrar", "authority"];
 const BREAK: Duration = Duration::from_secs(5);
 const BETWEEN_BREAKS: Duration = Duration::from_secs(25);
 
@@ -100,7 +102,7 @@ impl Run<'_> {
     /// Records so many `entries` first.
     pub(super) async fn run(&self, cluster: &mut Cluster, entries: u64) -> anyhow::Result<()> {
         let all = cluster.ids();
-        let sample = self.record_values(all[0]).await?;
+        let sample = self.record_values(cluster.layout(), all[0]).await?;
         fill(self.client, self.rng, &all, entries).await?;
         let repaired = all.get(..2).context("this needs two nodes")?;
         for (&id, is_leader) in repaired.iter().zip([false, true]) {
@@ -140,16 +142,18 @@ impl Run<'_> {
     }
 
     /// Returns one of the first values, if there are any.
-    async fn record_values(&self, at: u64) -> anyhow::Result<Option<Sample>> {
+    async fn record_values(&self, layout: &Layout, at: u64) -> anyhow::Result<Option<Sample>> {
         let bytes = self.options.values.unwrap_or(0) << 20;
         let mut sample = None;
-        for _ in 0..bytes.div_ceil(VALUE_BYTES as u64 * VALUES_PER_STREAM) {
+        let streams = 0..bytes.div_ceil(VALUE_BYTES as u64 * VALUES_PER_STREAM);
+        for (_, author) in streams.zip(AUTHORS.iter().cycle()) {
+            let client = self.client.with_author(read_key(&layout.key(author))?);
             let mut entries = Vec::new();
             for number in 0..VALUES_PER_STREAM {
                 let value = Vec::from_iter(
                     (0..VALUE_BYTES / 8).flat_map(|_| self.rng.next().to_be_bytes()),
                 );
-                let (signed, ack) = self.client.value(self.rng, value.clone())?;
+                let (signed, ack) = client.value(self.rng, value.clone())?;
                 // A node reads the first body when it starts, and then has it in its cache.
                 if number == VALUES_PER_STREAM / 2 {
                     sample.get_or_insert(Sample { id: ack.id, value });

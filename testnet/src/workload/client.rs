@@ -305,7 +305,7 @@ fn after(time: Duration) -> u64 {
     u64::try_from(then.as_millis()).unwrap_or(u64::MAX)
 }
 
-fn read_key(path: &Path) -> anyhow::Result<SigningKey> {
+pub fn read_key(path: &Path) -> anyhow::Result<SigningKey> {
     match cairn_keys::parse(&std::fs::read(path)?) {
         Some((Purpose::Author, secret)) => Ok(SigningKey::from_bytes(&secret)),
         _ => bail!("{} is no author key", path.display()),

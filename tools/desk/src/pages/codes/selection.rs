@@ -12,7 +12,6 @@ use cairn_office::code::codes_file::{List, Listed};
 use cairn_office::code::order::effect::Effect;
 use cairn_office::code::order::overlap::{Easing, Overlap, Rest, RestOf, Term};
 use cairn_office::table::ListSource;
-use cairn_office::terms;
 use cairn_proto::v1;
 use maud::{Markup, html};
 
@@ -21,7 +20,7 @@ use super::tasks::{FollowUp, Origin, Reviewed};
 use crate::cases::Code;
 use crate::ui::checks::CHOSEN;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{fact, notice, time};
+use crate::ui::widgets::{fact, notice};
 
 /// The value of the box that chooses all. Other boxes have a line of the list.
 const ALL: &str = "all";
