@@ -112,7 +112,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   assert.deepEqual(await barriers(health.page), []);
   await health.sign("继续", health.page.locator("section.next"));
   await health.page.getByText("处理结果已记入账本。").waitFor();
-  await health.page.getByText("没有待处理的申诉。").waitFor();
+  assert.equal(await health.page.locator("[name=granted]").count(), 0);
 
   await authority.go("/codes");
   const acts = await page.locator("table").last().locator("tbody tr").allTextContents();

@@ -174,7 +174,7 @@ test("a family reads of voided attempts, other draws, its absence, its replaced 
       voided: [{ attempt: 1, reason: "A row was missing", wasDrawn: true }],
       seedSource: "closed",
       couldChoose: [{ key: "institution", name: "Institute" }, { key: "registrar" }],
-      others: { count: 1, draws: [{ id: "b".repeat(64), title: "Lakeside Homes, first try" }] },
+      others: { count: 1, draws: [{ id: "b".repeat(64), title: "Lakeside Homes, first try", isUncertified: true }] },
       notShown: ["roster", "closed-seed", "other-draws"],
     },
     history: {
