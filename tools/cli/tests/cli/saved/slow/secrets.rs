@@ -100,13 +100,16 @@ trust export --with       | --out NEW
 trust show <FILE>         |
 trust update <FILE>       | --trust gate.trust
 code issue --holders      | ISSUE --out NEW
+code issue --issued       | ISSUE --out NEW --holders holders.csv
 code issue --links        | ISSUE --out NEW --count 1 --page https://a.example
 code issue --sheets       | ISSUE --out NEW --count 1 --page https://a.example
 code order --from         | ORDER --dry-run
+code order --issued       | ORDER --from holders.csv --dry-run
 code order --receipt      | ORDER --from codes.csv --approver-key health.key
 code check-in --from      | --key health.key --region REGION
 code renew --from         | ISSUE
 code renew --not-renewed  | ISSUE --from codes.csv
+code renew --issued       | ISSUE --from holders.csv
 code appeal --statement   | --key authority.key --code CODE
 code decide --reasons     | --key authority.key --appeal CODE --reject
 code recognise --draft    | --key authority.key --region REGION --ledger CODE --regions a --statuses green --until 2099-01-01
