@@ -1,9 +1,9 @@
 //! The core of Cairn as pure functions: formats, log and map, rules, `apply`, certificates and
 //! verification.
 //!
-//! There is no clock, randomness, disk, thread, hash-map order or floating-point number here, so
-//! the same inputs give the same bytes on every machine, also as WebAssembly. Storage, transport
-//! and tokio belong to `storage`, `consensus` and `node`.
+//! There is no clock, randomness, disk, thread or hash-map order here, and floating-point numbers
+//! appear only in two messages. So the same inputs give the same bytes on every machine, also as
+//! WebAssembly. Storage, transport and tokio belong to `storage`, `consensus` and `node`.
 //!
 //! # Source layout
 //!

@@ -78,7 +78,7 @@ class EpochTest(unittest.TestCase):
             ([self.change(sets[0], sets[1], 2)], "no member's key"),
             ([self.change(sets[0], sets[2], 1)], "members of epoch 1 are missing"),
             ([swapped], "not those that were certified"),
-            ([proven], "belong to a restart"),
+            ([proven], "belong to a disaster recovery"),
         ):
             with self.subTest(reason=reason), self.assertRaisesRegex(InvalidProof, reason):
                 self.follow(*changes)

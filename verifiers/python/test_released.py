@@ -148,7 +148,7 @@ class FirstReleaseTest(unittest.TestCase):
         cairn_verify.check_restart(restart, [self.members], CHAIN_ID)
         weak = changed(restart.next_members, policy=Message(threshold=1, min_roles=1, detect_only=False))
         for change, reason in (
-            (self.change("epoch_change"), "no restart"),
+            (self.change("epoch_change"), "no disaster recovery"),
             (changed(restart, offices=[]), "whose key signed"),
             (changed(restart, next_members=weak), "one institution alone"),
         ):

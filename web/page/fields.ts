@@ -212,7 +212,7 @@ export const messages: { [name: string]: Field[] } = {
   MembershipRestart: [
     [1, "base_hash", "bytes", "最后认证区块的指纹", "Fingerprint of the last certified block"],
     [2, "next_members", "MemberSet", "新一届成员机构", "Next members"],
-    [3, "restarted_at_ms", "number", "重启时间", "Time of the restart"],
+    [3, "restarted_at_ms", "number", "灾难恢复的时间", "Time of the disaster recovery"],
     [4, "base_height", "number", "最后认证区块的编号", "Number of the last certified block"],
     [5, "base_timestamp_ms", "number", "最后认证区块的时间", "Time of the last certified block"],
   ],
@@ -423,7 +423,7 @@ export const enums: { [name: string]: { [value: number]: [zh: string, en: string
     41: ["登记新单位", "Registration of an author"],
     42: ["更换单位密钥", "New key of an author"],
     43: ["撤销单位密钥", "Revocation of an author's key"],
-    44: ["重启账本", "Restart of the ledger"],
+    44: ["灾难恢复", "Disaster recovery"],
     45: ["升级规则", "Change of the rules"],
     46: ["成员变更准备", "Preparation of a change of members"],
     50: ["承认其他账本", "Recognition of another ledger"],

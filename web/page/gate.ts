@@ -246,7 +246,7 @@ function request(from: number, reason: string): HTMLElement {
 
 const REFUSED: { [name: string]: [string, string] } = {
   CONFLICT: ["它与账本矛盾，请报告。", "It contradicts the ledger: report it."],
-  RESTART: ["账本已重启。本设备需要联网或换用新的信任文件。", "The ledger was restarted. This device needs a network or a new trust file."],
+  RESTART: ["账本经过了灾难恢复。本设备需要联网或换用新的信任文件。", "The ledger has had a disaster recovery. This device needs a network or a new trust file."],
   INVALID: ["它没有得到成员的认证，或者本页版本太旧。", "The members did not certify it, or this page is too old."],
   TOO_MANY: ["变更太多。本设备需要联网或换用新的信任文件。", "There are too many. This device needs a network or a new trust file."],
   OTHER_LEDGER: ["它属于另一个账本。", "It is of another ledger."],

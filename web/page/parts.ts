@@ -243,7 +243,7 @@ function restart(from: number): HTMLElement | null {
   const block = count(from);
   return notice(
     "care",
-    h("p", null, h("strong", null, t("这个账本是重新开始的。", "This ledger was restarted. "))),
+    h("p", null, h("strong", null, t("这个账本经过了灾难恢复。", "This ledger has had a disaster recovery. "))),
     h(
       "p",
       null,

@@ -55,7 +55,7 @@ impl Session {
         if let Some((_, from)) = ours.epochs().abandons(theirs.epochs()) {
             // The node is honest, but left over. Another one may answer.
             let message = format!(
-                "it has a history that was abandoned: the ledger was restarted from block {from}"
+                "it has a history that was abandoned: a disaster recovery went back to block {from}"
             );
             return Err(Status::unavailable(message).into());
         }

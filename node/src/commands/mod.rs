@@ -184,7 +184,7 @@ enum Command {
         /// Read the whole backup and verify it; needs twice its size in free disk space
         #[arg(long)]
         verify: bool,
-        /// Say whether this restart has its backup here, and which certified blocks it drops; exit code 1 if it lacks it or drops any
+        /// Say whether this disaster recovery has its backup here, and which certified blocks it drops; exit code 1 if it lacks it or drops any
         #[arg(long, value_name = "DRAFT", conflicts_with = "at")]
         restart: Option<PathBuf>,
     },
@@ -249,7 +249,7 @@ enum Command {
     },
     /// Save entries that this node recorded but no certificate covers, to submit them again
     #[command(
-        after_help = "For a stopped node, if the ledger continues from an earlier block after a restart. The \
+        after_help = "For a stopped node, if the ledger continues from an earlier block after a disaster recovery. The \
                       command cairn can show and submit each file.\n\n  cairn-node uncertified --config \
                       node.toml --out lost"
     )]

@@ -175,7 +175,7 @@ impl Mirror {
             return match (theirs.abandons(&epochs), epochs.abandons(&theirs)) {
                 (Some((_, from)), _) => self.abandon(theirs, from),
                 (_, Some((_, from))) => Err(StepError::Abandoned(from)),
-                _ => Err(invalid("it has other members, and no restart")),
+                _ => Err(invalid("it has other members, and no disaster recovery")),
             };
         }
         if !epochs.extend_all(changes).map_err(invalid)? {
@@ -197,7 +197,7 @@ impl Mirror {
 
     /// Begins again with only these `epochs`, after a restart from the block `from`.
     fn abandon(&mut self, epochs: Epochs, from: u64) -> Result<(), StepError> {
-        let reason = format!("the ledger was restarted from block {from}");
+        let reason = format!("a disaster recovery went back to block {from}");
         tracing::warn!(
             "{reason}, which dropped blocks that this replica had; it answers nothing until it has a new copy"
         );

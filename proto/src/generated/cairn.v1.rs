@@ -537,7 +537,7 @@ pub enum RejectReason {
     MembershipPolicy = 86,
     /// A cosigning or governance key was used by another member or author before.
     MembershipKeyTaken = 87,
-    /// A restart cannot be submitted as an entry. New members apply it when they start from a backup.
+    /// A disaster recovery cannot be submitted as an entry. New members apply it when they start from a backup.
     MembershipNoRestart = 88,
     /// rules_version is not the current one + 1, or from_height is not ahead.
     RulesOutOfOrder = 89,
@@ -1764,13 +1764,13 @@ pub struct EpochChange {
     /// The last block of the epoch, certified by the set of that epoch.
     #[prost(message, optional, tag = "1")]
     pub checkpoint: ::core::option::Option<Checkpoint>,
-    /// The next set. The header's next_members_hash is its hash, or the restart contains it.
+    /// The next set. The header's next_members_hash is its hash, or the disaster recovery contains it.
     #[prost(message, optional, tag = "2")]
     pub next_members: ::core::option::Option<MemberSet>,
     /// A signed MembershipRestart, if the epoch ended by one. Otherwise absent.
     #[prost(message, optional, tag = "3")]
     pub restart: ::core::option::Option<SignedEntry>,
-    /// With a restart only: for each of its signatures, in the same order, the proof of the key's AuthorKey in
+    /// With a disaster recovery only: for each of its signatures, in the same order, the proof of the key's AuthorKey in
     /// the map under the checkpoint.
     #[prost(message, repeated, tag = "4")]
     pub offices: ::prost::alloc::vec::Vec<MapProof>,
@@ -1926,7 +1926,7 @@ pub struct Proposal {
     /// The previous proposal in the leader's log. Absent if there is none. Not kept in blocks.
     #[prost(message, optional, tag = "5")]
     pub built_on: ::core::option::Option<BuiltOn>,
-    /// A signed MembershipRestart. Only in the block that a restart makes; ignored in a leader's proposal.
+    /// A signed MembershipRestart. Only in the block that a disaster recovery makes; ignored in a leader's proposal.
     #[prost(message, optional, tag = "6")]
     pub restart: ::core::option::Option<SignedEntry>,
 }

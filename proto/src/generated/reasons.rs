@@ -58,7 +58,7 @@ pub fn reject_reason(reason: RejectReason) -> &'static str {
         RejectReason::MandateWrongGranter => "该单位不能发出授权。",
         RejectReason::MembershipAddress => "有节点地址无法连接，或两家成员机构用了同一地址。",
         RejectReason::MembershipKeyTaken => "有密钥已被其他成员机构或单位用过。",
-        RejectReason::MembershipNoRestart => "重启账本不能作为记录提交。新成员从备份启动时才会执行。",
+        RejectReason::MembershipNoRestart => "灾难恢复不能作为记录提交。新成员从备份启动时才会执行。",
         RejectReason::MembershipNotPrepared => "这项成员变更不是已准备的那一项：它已被撤回、替换，或已经生效。",
         RejectReason::MembershipPending => "上一次成员变更还没有得到认证。请稍后再试。",
         RejectReason::MembershipPolicy => "新的签名规则无法满足，或一家机构就能破坏它。",

@@ -32,7 +32,7 @@ pub static ENTRY_KIND: Enum = Enum { values: &[
     Value { number: 41, name: "AUTHOR_REGISTER", doc: doc!("Body: Author."), label: label!("Registration of an author", "登记新单位", ""), since: 1 },
     Value { number: 42, name: "AUTHOR_REKEY", doc: doc!("Body: AuthorRekey."), label: label!("New key of an author", "更换单位密钥", ""), since: 1 },
     Value { number: 43, name: "AUTHOR_REVOKE", doc: doc!("Body: AuthorRevoke."), label: label!("Revocation of an author's key", "撤销单位密钥", ""), since: 1 },
-    Value { number: 44, name: "MEMBERSHIP_RESTART", doc: doc!("Body: MembershipRestart."), label: label!("Restart of the ledger", "重启账本", ""), since: 1 },
+    Value { number: 44, name: "MEMBERSHIP_RESTART", doc: doc!("Body: MembershipRestart."), label: label!("Disaster recovery", "灾难恢复", ""), since: 1 },
     Value { number: 45, name: "RULES_CHANGE", doc: doc!("Body: RulesChange."), label: label!("Change of the rules", "升级规则", ""), since: 1 },
     Value { number: 46, name: "MEMBERSHIP_PREPARATION", doc: doc!("Body: MembershipPreparation. Since edition 5."), label: label!("Preparation of a change of members", "成员变更准备", ""), since: 5 },
     Value { number: 50, name: "RECOGNITION", doc: doc!("Body: Recognition."), label: label!("Recognition of another ledger", "承认其他账本", ""), since: 1 },
@@ -145,7 +145,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 85, name: "MEMBERSHIP_UNSOUND", doc: doc!("A member has an invalid field, two members share a key, or an author with the same key has another name."), label: NO_LABEL, since: 1 },
     Value { number: 86, name: "MEMBERSHIP_POLICY", doc: doc!("The next set's policy can never be satisfied, or one institution alone could break it."), label: NO_LABEL, since: 1 },
     Value { number: 87, name: "MEMBERSHIP_KEY_TAKEN", doc: doc!("A cosigning or governance key was used by another member or author before."), label: NO_LABEL, since: 1 },
-    Value { number: 88, name: "MEMBERSHIP_NO_RESTART", doc: doc!("A restart cannot be submitted as an entry. New members apply it when they start from a backup."), label: NO_LABEL, since: 1 },
+    Value { number: 88, name: "MEMBERSHIP_NO_RESTART", doc: doc!("A disaster recovery cannot be submitted as an entry. New members apply it when they start from a backup."), label: NO_LABEL, since: 1 },
     Value { number: 89, name: "RULES_OUT_OF_ORDER", doc: doc!("rules_version is not the current one + 1, or from_height is not ahead."), label: NO_LABEL, since: 1 },
     Value { number: 78, name: "MEMBERSHIP_NOT_PREPARED", doc: doc!("This change of members is not the prepared one: it was withdrawn, replaced or made already. Since edition 5."), label: NO_LABEL, since: 5 },
     Value { number: 79, name: "MEMBERSHIP_ADDRESS", doc: doc!("A new address cannot be dialled, or two members have the same one. Since edition 5."), label: NO_LABEL, since: 5 },
@@ -531,10 +531,10 @@ pub(crate) static PREPARED_MEMBERS: Schema = Schema { name: "PreparedMembers", d
     Field { tag: 2, name: "signed_by", doc: doc!("The raft_ids of the members that signed the preparation, or its withdrawal, ascending."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: true, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::PreparedMembers { fn schema() -> &'static Schema { &PREPARED_MEMBERS } }
-pub(crate) static MEMBERSHIP_RESTART: Schema = Schema { name: "MembershipRestart", doc: doc!("Continues a ledger whose members can no longer certify: new members go on from the newest certified block that is left, the base. Signed like a change of members."), label: label!("Restart of the ledger", "重启账本", "现任成员机构已无法认证账本时，由新成员从最后一个得到认证的区块继续，须由现任成员机构按签名规则签名。它不能作为记录提交，新成员从备份启动时才会执行。"), fields: &[
+pub(crate) static MEMBERSHIP_RESTART: Schema = Schema { name: "MembershipRestart", doc: doc!("Continues a ledger whose members can no longer certify: new members go on from the newest certified block that is left, the base. Signed like a change of members."), label: label!("Disaster recovery", "灾难恢复", "现任成员机构已无法认证账本时，由新成员从最后一个得到认证的区块继续，须由现任成员机构按签名规则签名。它不能作为记录提交，新成员从备份启动时才会执行。"), fields: &[
     Field { tag: 1, name: "base_hash", doc: doc!("32 bytes: header hash of the base."), label: label!("Fingerprint of the last certified block", "最后认证区块的指纹", "账本从这个区块继续，之后的内容作废。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "next_members", doc: doc!("The complete next set, with the current epoch + 1. Every member has a new raft_id and a new cosign_key."), label: label!("Next members", "新一届成员机构", "请填写全部成员机构，每家都要有新的成员编号和新的认证密钥。"), kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "restarted_at_ms", doc: doc!("Milliseconds since 1970: timestamp of the block after the base."), label: label!("Time of the restart", "重启时间", "重启后第一个区块的时间。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "restarted_at_ms", doc: doc!("Milliseconds since 1970: timestamp of the block after the base."), label: label!("Time of the disaster recovery", "灾难恢复的时间", "灾难恢复后第一个区块的时间。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "base_height", doc: doc!("Height of the base."), label: label!("Number of the last certified block", "最后认证区块的编号", "必须与上面指纹所指的区块一致。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "base_timestamp_ms", doc: doc!("Timestamp of the base."), label: label!("Time of the last certified block", "最后认证区块的时间", "必须与上面指纹所指的区块一致。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -557,7 +557,7 @@ pub(crate) static MAP_PROOF: Schema = Schema { name: "MapProof", doc: doc!("Prov
 impl Described for crate::v1::MapProof { fn schema() -> &'static Schema { &MAP_PROOF } }
 pub(crate) static EPOCH_CHANGE: Schema = Schema { name: "EpochChange", doc: doc!("Proves the member set of the next epoch to a verifier who knows the current one."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "checkpoint", doc: doc!("The last block of the epoch, certified by the set of that epoch."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "next_members", doc: doc!("The next set. The header's next_members_hash is its hash, or the restart contains it."), label: NO_LABEL, kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "next_members", doc: doc!("The next set. The header's next_members_hash is its hash, or the disaster recovery contains it."), label: NO_LABEL, kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "restart", doc: doc!("A signed MembershipRestart, if the epoch ended by one. Otherwise absent."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "offices", doc: doc!("With a restart only: for each of its signatures, in the same order, the proof of the key's AuthorKey in the map under the checkpoint."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -625,7 +625,7 @@ pub(crate) static PROPOSAL: Schema = Schema { name: "Proposal", doc: doc!("What 
     Field { tag: 3, name: "certificate", doc: doc!("The newest certificate that the leader has, if the chain does not carry it yet."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "entries", doc: doc!("The entries to record, in order."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "built_on", doc: doc!("The previous proposal in the leader's log. Absent if there is none. Not kept in blocks."), label: NO_LABEL, kind: Kind::Message(&BUILT_ON), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 6, name: "restart", doc: doc!("A signed MembershipRestart. Only in the block that a restart makes; ignored in a leader's proposal."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "restart", doc: doc!("A signed MembershipRestart. Only in the block that a disaster recovery makes; ignored in a leader's proposal."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Proposal { fn schema() -> &'static Schema { &PROPOSAL } }
 pub(crate) static BUILT_ON: Schema = Schema { name: "BuiltOn", doc: doc!("Identifies a proposal in Raft's log. Followers compare it with their own log, to detect a leader that sends them different ones."), label: NO_LABEL, fields: &[

@@ -145,7 +145,7 @@ impl Held {
         ];
         lines.extend(self.restarts_after.iter().map(|height| {
             let text = format!(
-                "after block {}, other members continued from a backup; later blocks of the former \
+                "after block {}, a disaster recovery continued from a backup; later blocks of the former \
                  members, if there were any, are lost",
                 count(*height)
             );

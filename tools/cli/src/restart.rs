@@ -19,7 +19,7 @@ use crate::review::Granters;
 /// The flag that names a monitor's copy.
 #[derive(Debug, Default, clap::Args)]
 pub struct MonitorCopy {
-    /// For a restart: a monitor's copy, from which to list the dropped erasures, revocations and orders
+    /// For a disaster recovery: a monitor's copy, from which to list the dropped erasures, revocations and orders
     #[arg(long, value_name = "FILE")]
     copy: Option<PathBuf>,
 }
@@ -176,7 +176,7 @@ impl RestartView {
         ));
         lines.push(line("signed", &self.signed));
         lines.extend(self.invalid_signers.iter().map(|key| {
-            line("invalid", format!("{key} has signed, and was no office's key at that block: draft the restart again"))
+            line("invalid", format!("{key} has signed, and was no office's key at that block: draft the disaster recovery again"))
         }));
         lines
     }

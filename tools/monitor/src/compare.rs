@@ -128,7 +128,7 @@ async fn history_lost(
     consequence: &str,
 ) -> Result<(), Failure> {
     let message = format!(
-        "the ledger was restarted from block {from}, which dropped {} that members had certified, up \
+        "a disaster recovery went back to block {from}, which dropped {} that members had certified, up \
          to block {last}. {consequence}",
         many(last - from, "block")
     );

@@ -65,7 +65,7 @@ macro_rules! event_types {
 
 event_types! {
     Fork "fork" Critical "A node has a certified history that contradicts the copy."
-    HistoryLost "history-lost" Critical "A restart dropped certified blocks."
+    HistoryLost "history-lost" Critical "A disaster recovery dropped certified blocks."
     RulesViolated "rules-violated" Critical "Members certified what the rules do not compute."
     Equivocation "equivocation" Critical "A member cosigned two headers of one height."
     InvalidAnswer "invalid-answer" Critical "A node sent a block or a certificate that does not verify."
@@ -78,7 +78,7 @@ event_types! {
     ReplayStopped "replay-stopped" Warning "A body is missing, so later blocks are not replayed."
     ReplayResumed "replay-resumed" Warning "The replay continues from a certified state, after blocks that were not replayed."
     DrawUnchecked "draw-unchecked" Warning "A lottery cannot be drawn again, because a body or the proof of its state is missing."
-    Restart "restart" Warning "New members continued the ledger after it lost its quorum."
+    Restart "restart" Warning "A disaster recovery: new members continued the ledger after it lost its quorum."
     LotteryVoided "lottery-voided" Warning "Members voided an attempt of a lottery."
     UnitReplaced "unit-replaced" Warning "The flat or other unit that a winner chose was replaced."
     ApplicantsRemoved "applicants-removed" Warning "A correction removed applicants from a roster."

@@ -72,7 +72,7 @@ pub enum ApplyError {
         version: u32,
     },
     /// A restart that does not verify.
-    #[error("the restart is invalid: {0}")]
+    #[error("the disaster recovery is invalid: {0}")]
     Restart(String),
     /// Members certified another block than the one that this node computed.
     #[error(

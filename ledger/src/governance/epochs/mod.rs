@@ -50,7 +50,7 @@ pub enum EpochError {
         next: u64,
     },
     /// Only a restart shows whose offices approved it.
-    #[error("the change to epoch {next} has proofs of offices, which belong to a restart")]
+    #[error("the change to epoch {next} has proofs of offices, which belong to a disaster recovery")]
     Offices {
         /// The epoch after the change.
         next: u64,
@@ -64,7 +64,7 @@ pub enum EpochError {
         error: PolicyError,
     },
     /// The restart is invalid.
-    #[error("the restart of epoch {next}: {error}")]
+    #[error("the disaster recovery of epoch {next}: {error}")]
     Restart {
         /// The epoch after the restart.
         next: u64,

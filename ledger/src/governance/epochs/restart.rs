@@ -25,7 +25,7 @@ pub enum RestartError {
     #[error("the signed entry is invalid: {0}")]
     Entry(#[from] AdmissionError),
     /// The entry is of another kind, or its body is invalid.
-    #[error("the signed entry is no restart")]
+    #[error("the signed entry is no disaster recovery")]
     OtherKind,
     /// The block from which the ledger continues is not certified.
     #[error("the block that it continues from: {0}")]
@@ -39,7 +39,7 @@ pub enum RestartError {
     /// The key is not a governance key of the previous members.
     #[error("{0} is not a current governance key of the previous members")]
     NoOffice(String),
-    /// Too few institutions signed the restart.
+    /// Too few institutions signed the disaster recovery.
     #[error(
         "{signed} institutions signed it; the policy requires {threshold} from {min_roles} roles"
     )]

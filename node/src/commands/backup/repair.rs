@@ -39,7 +39,7 @@ pub struct RepairArgs {
     /// Replace the state with a backup from this folder, or from s3://bucket/prefix
     #[arg(long, value_name = "PLACE")]
     from: Option<String>,
-    /// The height of the backup; by default, the newest one that no restart has abandoned
+    /// The height of the backup; by default, the newest one that no disaster recovery has abandoned
     #[arg(long, value_name = "HEIGHT", requires = "from")]
     at: Option<u64>,
     /// The member whose node made the backup (default: any)

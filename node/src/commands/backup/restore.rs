@@ -30,10 +30,10 @@ use crate::{log, member_sets};
 /// The flags for a restart, which the offices sign after the quorum was lost for good.
 #[derive(Debug, clap::Args)]
 pub struct Restart {
-    /// After a lost quorum: the signed restart (cairn member recover)
+    /// After a lost quorum: the signed disaster recovery (cairn member recover)
     #[arg(long, value_name = "DRAFT", conflicts_with = "at")]
     restart: Option<PathBuf>,
-    /// Continue from the restart's block even if a backup contains later blocks
+    /// Continue from the draft's block even if a backup contains later blocks
     #[arg(long, requires = "restart")]
     leave_newer: bool,
 }
@@ -48,7 +48,7 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
         .collect();
     let own = own.with_context(|| {
         format!(
-            "the restart has no member {me}: set raft_id to this institution's, which is one of {}",
+            "the disaster recovery has no member {me}: set raft_id to this institution's, which is one of {}",
             numbers.join(", ")
         )
     })?;
@@ -56,7 +56,7 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
     let peer_id = PeerId::from(setup.network_key.public()).to_bytes();
     ensure!(
         cosigns && own.peer_id == peer_id,
-        "the restart lists other keys for member {me}, {}: point cosign_key and network_key at the new keys \
+        "the disaster recovery lists other keys for member {me}, {}: point cosign_key and network_key at the new keys \
          from which its card was made",
         own.institution
     );
@@ -80,7 +80,7 @@ pub async fn restore(
     for used in ["raft", "ledger"] {
         ensure!(
             restart.restart.is_none() || !mount::holds(&config.data, used),
-            "{data} is not empty: it contains {used}/. A restart needs an empty data folder: set data to \
+            "{data} is not empty: it contains {used}/. A disaster recovery needs an empty data folder: set data to \
              another one"
         );
         ensure!(
@@ -106,7 +106,7 @@ pub async fn restore(
         Some((_, restart)) => {
             if let (NO_NUMBER, Some(next)) = (me, &restart.next_members) {
                 me = setup.installed.number_in(next).context(
-                    "the restart lists no member with this node's cosigning key: install the new keys from which its \
+                    "the disaster recovery lists no member with this node's cosigning key: install the new keys from which its \
                      card was made",
                 )?;
             }
@@ -143,7 +143,7 @@ pub async fn restore(
             "next, once the members have added it: {start}"
         ));
         log::print(
-            "if the ledger is being restarted with new members: empty the folder, and add --restart DRAFT",
+            "for a disaster recovery with new members: empty the folder, and add --restart DRAFT",
         );
         return Ok(());
     };
@@ -155,11 +155,11 @@ pub async fn restore(
         );
     }
     log::print(format_args!(
-        "the first block after the restart must be the same on all members; compare its hash: {}",
+        "the first block after the disaster recovery must be the same on all members; compare its hash: {}",
         restarted.first_block
     ));
     log::print(format_args!(
-        "next, on every member of the restart: {start}"
+        "next, on every member of the disaster recovery: {start}"
     ));
     Ok(())
 }

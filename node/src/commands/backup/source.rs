@@ -21,7 +21,7 @@ pub struct Source {
     /// A folder, or s3://bucket/prefix
     #[arg(long, value_name = "PLACE")]
     pub(super) from: String,
-    /// The height of the backup; by default, the newest one that no restart has abandoned
+    /// The height of the backup; by default, the newest one that no disaster recovery has abandoned
     #[arg(long, value_name = "HEIGHT")]
     pub at: Option<u64>,
     /// The member whose node made the backup (default: this one, or any if this one made none)
@@ -68,13 +68,13 @@ impl Source {
         let base = history.backups.iter().rfind(is_base);
         if let Some(newer) = history.dropped_by(restart, base) {
             let dropped = format!(
-                "the restart continues from block {height}, and {from} has a certified backup of block {}, of {}",
+                "the disaster recovery continues from block {height}, and {from} has a certified backup of block {}, of {}",
                 newer.height,
                 date(newer.header().timestamp_ms)
             );
             ensure!(
                 leave_newer,
-                "{dropped}: what was recorded in between would be lost. Have the offices sign a restart from there \
+                "{dropped}: what was recorded in between would be lost. Have the offices sign a disaster recovery from there \
                  (cairn member recover, with a node that has it). Only if that backup is damaged: cairn-node restore \
                  with --leave-newer"
             );
@@ -82,7 +82,7 @@ impl Source {
         }
         base.map(|it| &it.manifest).with_context(|| {
             format!(
-                "no backup in {from}{} ends with block {height}, at which the restart draft continues the ledger; the \
+                "no backup in {from}{} ends with block {height}, at which the disaster recovery continues the ledger; the \
                  newest one ends with block {}. Get the backup from the institution that has that block \
                  (docs/restart.md, Distribute the backup)",
                 readable(history),
@@ -153,7 +153,7 @@ fn readable(history: &History) -> &'static str {
 pub(super) fn remark(standing: Standing) -> Option<&'static str> {
     match standing {
         Standing::Present => None,
-        Standing::Abandoned => Some("abandoned by a restart"),
+        Standing::Abandoned => Some("abandoned by a disaster recovery"),
         Standing::Invalid => Some("its certificate is damaged"),
     }
 }
@@ -161,7 +161,7 @@ pub(super) fn remark(standing: Standing) -> Option<&'static str> {
 /// What a restart loses.
 pub fn consequences(restart: &v1::MembershipRestart) -> String {
     format!(
-        "anything that was recorded after block {}, of {}, and before the restart is lost: erasures, revocations \
+        "anything that was recorded after block {}, of {}, and before the disaster recovery is lost: erasures, revocations \
          and orders of that time have to be repeated (docs/restart.md)",
         restart.base_height,
         date(restart.base_timestamp_ms)
@@ -177,11 +177,11 @@ pub(super) fn read_restart(
     let bytes = own_file::read(path).with_context(|| format!("cannot read {name}"))?;
     let entry = entry::read_draft(&bytes).with_context(|| format!("{name} is not a draft"))?;
     let restart =
-        epochs::restart_of(&entry).with_context(|| format!("{name} is not a restart draft"))?;
+        epochs::restart_of(&entry).with_context(|| format!("{name} is not the draft of a disaster recovery"))?;
     let envelope: v1::Envelope = canonical::decode(&entry.envelope)?;
     ensure!(
         envelope.not_after_ms > SystemClock.now_ms(),
-        "{name} expired at {}. If other members have already restarted with it, restore a backup that \
+        "{name} expired at {}. If other members have already begun with it, restore a backup that \
              they made since, without --restart; otherwise have the offices sign another one",
         date(envelope.not_after_ms)
     );

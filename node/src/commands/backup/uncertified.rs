@@ -66,7 +66,7 @@ pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()
         return Ok(());
     }
     log::print(format_args!(
-        "{} entries above block {above} are in {}. Once the ledger has been restarted: cairn entry submit FILE. \
+        "{} entries above block {above} are in {}. After the disaster recovery: cairn entry submit FILE. \
          Most entries expire within minutes; their authors then have to repeat them",
         left.len(),
         args.out.display()

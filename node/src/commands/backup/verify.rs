@@ -40,11 +40,11 @@ pub async fn show(
             let base = source.of_restart(&history, &source::read_restart(path)?.1, false)?;
             ensure!(
                 !history.has_damage,
-                "it is unknown what the restart drops, because a backup here is damaged: see cairn-node backups"
+                "it is unknown what the disaster recovery drops, because a backup here is damaged: see cairn-node backups"
             );
             let (height, member) = (base.height, base.member);
             log::print(format_args!(
-                "the restart continues from the backup of height {height} by member {member}, and drops no block of a backup that was read here"
+                "the disaster recovery continues from the backup of height {height} by member {member}, and drops no block of a backup that was read here"
             ));
             base
         }
@@ -200,7 +200,7 @@ pub(super) async fn fetch(
         None => {
             "the backup is not the ledger that its members certified: choose another one with --at"
         }
-        Some(_) => "the restart cannot be applied to this backup",
+        Some(_) => "the disaster recovery cannot be applied to this backup",
     };
     restored.map_err(|error| verdict(error.into(), "the backup", advice))
 }

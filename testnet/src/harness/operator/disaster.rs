@@ -79,7 +79,7 @@ impl Operator {
             }
             let said = self.node_ok(machine, &format!("restore {flags} {leave}"));
             assert!(
-                said.contains("next, on every member of the restart: cairn-node run"),
+                said.contains("next, on every member of the disaster recovery: cairn-node run"),
                 "{said}"
             );
             assert!(

@@ -111,7 +111,7 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
     rig.ok("trust export --out new.trust");
     says(
         &rig.refused("trust update new.trust --trust old.trust"),
-        "was restarted",
+        "a disaster recovery went back",
     );
     says(&rig.node(1, "status"), "have to be repeated");
     // Only its own data folder shows the disaster recovery so far.

@@ -114,7 +114,7 @@ messages! {
     may_close() "可以关闭页面，这一步会继续。" "You can close the page. This goes on.";
     node_is_unreachable() "连不上服务器" "Cannot reach the node";
     node_failed() "这个服务器的回答有误或没有证明，已改问其他服务器。请告知运维人员：" "The answer of this node was false or had no proof, so another node was asked. Tell your operator:";
-    restarted() "账本已从备份重新启动。下列两个时间之间的记录如果存在，已经丢失，请核对并重新办理：" "The ledger was restarted from a backup. Anything that was recorded between these times is lost, so check your work and repeat it:";
+    restarted() "账本已从备份完成灾难恢复。下列两个时间之间的记录如果存在，已经丢失，请核对并重新办理：" "After a disaster, the ledger was recovered from a backup. Anything that was recorded between these times is lost, so check your work and repeat it:";
     step_of(step, all) "第 {step} 步，共 {all} 步" "Step {step} of {all}";
     go_on() "继续" "Continue";
     previous_step() "上一步" "Previous step";

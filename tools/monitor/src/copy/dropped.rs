@@ -70,7 +70,7 @@ fn read_dropped(path: &Path, pin: &Hash, restart: &v1::MembershipRestart) -> Res
     let next = restart.next_members.as_ref();
     if next.is_some_and(|next| tip.epochs.set(next.epoch) == Some(next)) {
         return Err(CopyError::Refused(
-            "follows this restart, so it has none of the blocks that were dropped".to_owned(),
+            "follows this disaster recovery, so it has none of the blocks that were dropped".to_owned(),
         ));
     }
     if height < base {
@@ -82,7 +82,7 @@ fn read_dropped(path: &Path, pin: &Hash, restart: &v1::MembershipRestart) -> Res
     let (header, hash) = read::header(&db, base)?;
     if restart.base_hash != hash.0[..] {
         return Err(CopyError::Refused(format!(
-            "has another block {base} than the restart, so one of them is of an abandoned history"
+            "has another block {base} than the disaster recovery, so one of them is of an abandoned history"
         )));
     }
     let kinds = serde_json::json!(URGENT.map(kind_word)).to_string();

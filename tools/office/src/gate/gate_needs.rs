@@ -15,9 +15,9 @@ pub fn of_draft(entry: &v1::SignedEntry) -> Option<Both> {
             (!body.withdraw).then(of_members)
         }
         EntryKind::MembershipRestart => Some(Both::of(
-            "重启之后，查验点会拒绝所有新的通行码，直到得到新的信任文件。重启不能通过扫码得知。",
-            "after the restart, gates reject all new passes until they have a new trust file\n\
-             (cairn trust export); no gate learns a restart by scanning",
+            "灾难恢复之后，查验点会拒绝所有新的通行码，直到得到新的信任文件。灾难恢复不能通过扫码得知。",
+            "after the disaster recovery, gates reject all new passes until they have a new trust file\n\
+             (cairn trust export); no gate learns it by scanning",
         )),
         EntryKind::RulesChange => {
             let body: v1::RulesChange = drafts::body_of(entry, kind).ok()?;

@@ -26,7 +26,7 @@ pub enum NoRestart {
     /// The restart was signed for another block. Use the backup of that height, or have a restart
     /// signed that continues from this block.
     #[error(
-        "the restart continues from block {meant_height}, {meant}, but this state ends with block {height}, {found}"
+        "the disaster recovery continues from block {meant_height}, {meant}, but this state ends with block {height}, {found}"
     )]
     OtherBlock {
         /// The height named in the restart.

@@ -74,7 +74,7 @@ fn unknown_members(epoch: u64, known: u64) -> String {
             "the pass is of epoch {epoch}, and the trust file knows the members up to epoch {known}: get a newer trust file"
         );
     }
-    "the pass is of other members than the trust file, as after a restart of the ledger from a backup: ask the \
+    "the pass is of other members than the trust file, as after a disaster recovery: ask the \
      institutions, and replace the trust file"
         .to_owned()
 }
@@ -85,8 +85,8 @@ fn forged(error: &CertifyError) -> String {
             "the pass is of edition {edition} of the rules, which this program does not know: upgrade this program"
         ),
         None => format!(
-            "the pass is false, or was edited: {error}. If all new passes fail like this, ask whether the ledger was \
-             restarted"
+            "the pass is false, or was edited: {error}. If all new passes fail like this, ask whether there was a \
+             disaster recovery"
         ),
     }
 }

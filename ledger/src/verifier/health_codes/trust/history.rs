@@ -20,8 +20,8 @@ pub enum Refusal {
     Unusable(#[from] UpdateError),
     /// Keys that were replaced since can sign a restart, so a person has to decide.
     #[error(
-        "the ledger was restarted from block {from}, and the trust file here has block {height}, which was dropped. If \
-         the institutions confirm the restart, put the new file in its place by hand"
+        "a disaster recovery went back to block {from}, and the trust file here has block {height}, which was dropped. If \
+         the institutions confirm that recovery, put the new file in its place by hand"
     )]
     Restarted {
         /// The last block that is still valid.

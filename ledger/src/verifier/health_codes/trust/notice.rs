@@ -41,7 +41,7 @@ pub enum Notice {
     /// An export was given another history of another ledger.
     #[error(
         "the given file of the ledger {0} contradicts the earlier one, and replaces it. Ask its institutions whether \
-         they have restarted it"
+         there was a disaster recovery"
     )]
     LedgerReplaced(Hash),
     /// No index has answered.
@@ -77,7 +77,7 @@ pub enum Notice {
     },
     /// An export follows a restart.
     #[error(
-        "the ledger was restarted from block {from}, which has dropped block {height} of the earlier file"
+        "a disaster recovery went back to block {from}, which has dropped block {height} of the earlier file"
     )]
     Restarted {
         /// The last block that is still valid.

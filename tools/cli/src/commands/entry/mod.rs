@@ -245,7 +245,7 @@ async fn submit(
     let is_restart = |entry| epochs::restart_of(entry).is_ok();
     if entries.iter().any(is_restart) {
         return Err(Failure::Usage(
-            "a restart cannot be submitted: each new node loads it with cairn-node restore \
+            "a disaster recovery cannot be submitted: each new node loads it with cairn-node restore \
              --restart DRAFT"
                 .to_owned(),
         ));

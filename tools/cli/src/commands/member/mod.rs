@@ -96,7 +96,7 @@ pub enum Command {
         #[arg(long, value_name = "FILE")]
         key: PathBuf,
     },
-    /// Draft a recovery: new nodes continue the ledger after the loss of the quorum
+    /// Draft a disaster recovery: new nodes continue the ledger after the loss of the quorum
     #[command(after_help = recover::EXAMPLE)]
     Recover(Recover),
     /// Show what a draft changes, compared with the current members

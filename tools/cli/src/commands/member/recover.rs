@@ -68,7 +68,7 @@ pub async fn recover(global: &Global, recover: Recover) -> Result<(), Failure> {
     if before.members.iter().any(can_return) {
         output::note(
             "if one member has lost only its disk and still has its node's keys, try cairn-node \
-             recover first: it needs no restart",
+             recover first: it needs no disaster recovery",
         );
     }
     for member in restart

@@ -391,8 +391,8 @@ fn note_restarts(file: &v1::ProofFile) {
     let restarts = changes.into_iter().flatten().flatten();
     for restart in restarts.filter_map(|change| epochs::restart_of(change.restart.as_ref()?).ok()) {
         output::note(format_args!(
-            "after block {}, of {}, the ledger continued with other members, as decided by their \
-             institutions",
+            "after block {}, of {}, the ledger continued with other members, in a disaster recovery that \
+             their institutions signed",
             output::count(restart.base_height),
             output::ledger_time(restart.base_timestamp_ms)
         ));

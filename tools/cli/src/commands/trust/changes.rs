@@ -15,7 +15,7 @@ use crate::output;
 /// Arguments of `cairn trust changes`.
 #[derive(Debug, Args)]
 pub struct Changes {
-    /// The first change that the gate asks for, which begins this epoch (default: all since the last restart)
+    /// The first change that the gate asks for, which begins this epoch (default: all since the last disaster recovery)
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
     from_epoch: u64,
     /// Write the QR codes to PNG files instead; change.png becomes change-EPOCH-PART.png
@@ -69,7 +69,7 @@ pub async fn run(global: &Global, args: Changes) -> Result<(), Failure> {
     let restart = shown.first().map_or(epoch, |first| first.epoch - 1);
     if (1..=restart).contains(&args.from_epoch) {
         return Err(Failure::Failed(format!(
-            "epoch {restart} began with a restart, which no gate learns by scanning: give the gate a new trust \
+            "epoch {restart} began with a disaster recovery, which no gate learns by scanning: give the gate a new trust \
              file, with cairn trust export"
         )));
     }

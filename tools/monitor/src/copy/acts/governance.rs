@@ -20,7 +20,7 @@ pub(super) fn restart(reporter: &Reporter<'_>, header: &v1::Header, epochs: &Epo
     };
     let members = epochs.set(epoch).map(institutions).unwrap_or_default();
     let message = format!(
-        "the ledger was restarted from block {from} with new members: {}. Blocks that the former \
+        "a disaster recovery went back to block {from}, with new members: {}. Blocks that the former \
          members certified after it are no longer part of it",
         members.join(", ")
     );

@@ -52,7 +52,7 @@ pub fn check_unused(out: &Path) -> Result<(), Failure> {
     match out.exists() {
         false => Ok(()),
         true => Err(Failure::Failed(format!(
-            "{} exists already, and all institutions must sign the same restart. If no node has \
+            "{} exists already, and all institutions must sign the same disaster recovery. If no node has \
              started with it, remove it first",
             out.display()
         ))),

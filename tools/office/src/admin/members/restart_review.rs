@@ -128,8 +128,8 @@ pub fn check_key(
     base.office(key).map(drop).ok_or_else(|| {
         let reason = reject_reason(v1::RejectReason::SignerUnknown).to_owned();
         let message = format!(
-            "{} was not the key of a member's office at block {}, of {}, from which the restart continues ({reason}). \
-             If the key was replaced since, sign with the one of that time, and replace it again after the restart",
+            "{} was not the key of a member's office at block {}, of {}, from which the disaster recovery continues ({reason}). \
+             If the key was replaced since, sign with the one of that time, and replace it again after the disaster recovery",
             hex::encode(key),
             restart.base_height,
             ledger_time(restart.base_timestamp_ms)

@@ -172,7 +172,7 @@ public final class Verifier {
 
   /** 3: Returns the next members, if the current ones have certified them. */
   private MemberSet follow(MemberSet current, EpochChange change) throws NotVerified {
-    require(!change.hasRestart(), "it has a restart, which this program cannot verify; use `cairn proof verify`");
+    require(!change.hasRestart(), "it has a disaster recovery, which this program cannot verify; use `cairn proof verify`");
     certifiedBy(change.getCheckpoint(), current);
     Header header = decode(Header.parser(), change.getCheckpoint().getHeader());
     MemberSet next = change.getNextMembers();

@@ -61,7 +61,7 @@ pub enum Scan {
     Refuted(Conflict),
     /// Only a trust file brings a restart, because keys that were replaced can sign one.
     #[error(
-        "this is a restart of the ledger, which no gate learns by scanning: get a new trust file"
+        "this is a disaster recovery, which no gate learns by scanning: get a new trust file"
     )]
     Restart,
     /// The members before it did not certify it.

@@ -83,5 +83,5 @@ fn a_running_desk_follows_and_names_a_restart_that_dropped_a_change_of_members()
         page.contains("Institution 4") && !page.contains("Institution 5"),
         "{page}"
     );
-    assert!(page.contains("was restarted"), "{page}");
+    assert!(page.contains("was recovered"), "{page}");
 }

@@ -69,26 +69,26 @@ pub fn of(set: &v1::MemberSet) -> Vec<Both> {
     });
     if !can_govern(set, &without(set, |_| false)) {
         notes.push(Both::of(
-            "有机构签名密钥的成员太少，因此永远不能变更成员，也不能重启账本。请为每家成员机构指定 office_key。",
-            "too few members have an office key, so nobody can ever change the members or restart the ledger; give each an office_key",
+            "有机构签名密钥的成员太少，因此永远不能变更成员，也不能进行灾难恢复。请为每家成员机构指定 office_key。",
+            "too few members have an office key, so nobody can ever change the members or make a disaster recovery; give each an office_key",
         ));
         return notes;
     }
     note(&restarts, |zh, en| {
         Both::of(
-            format!("{zh}丢失磁盘后，所有成员机构都必须从备份重启账本。"),
+            format!("{zh}丢失磁盘后，所有成员机构都必须从备份进行灾难恢复。"),
             format!(
-                "after a lost disk at {en}, all members have to restart the ledger from a backup"
+                "after a lost disk at {en}, all members have to make a disaster recovery from a backup"
             ),
         )
     });
     note(&needed(set, can_govern), |zh, en| {
         Both::of(
             format!(
-                "{zh}的机构签名密钥一旦丢失，就无法补救：再也不能变更成员、提交单位或密钥，也不能重启账本。请保存备用副本。"
+                "{zh}的机构签名密钥一旦丢失，就无法补救：再也不能变更成员、提交单位或密钥，也不能进行灾难恢复。请保存备用副本。"
             ),
             format!(
-                "a lost office key of {en} is final: nobody can change members, authors or keys again, or restart the ledger; keep spare copies"
+                "a lost office key of {en} is final: nobody can change members, authors or keys again, or make a disaster recovery; keep spare copies"
             ),
         )
     });
