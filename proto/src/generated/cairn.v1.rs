@@ -1700,8 +1700,8 @@ pub struct PreparedMembers {
     #[prost(uint64, repeated, tag = "2")]
     pub signed_by: ::prost::alloc::vec::Vec<u64>,
 }
-/// Continues a ledger whose members can no longer certify: new members go on from the newest certified block
-/// that is left, the base. Signed like a change of members.
+/// A disaster recovery of a ledger whose members can no longer certify: new members go on from the newest certified
+/// block that is left, the base. Signed like a change of members.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct MembershipRestart {
     /// 32 bytes: header hash of the base.
