@@ -15,7 +15,7 @@ done
 at 2; run systemctl start cairn-backup
 section restart.md#2-find-the-base
 step backups
-section restart.md#3-draft-the-restart
+section restart.md#3-draft-the-disaster-recovery
 office 2; step recover
 section restart.md#4-check-what-is-dropped-and-sign
 at 2 restart.draft; step --verify
