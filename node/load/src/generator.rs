@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use tokio_rustls::TlsConnector;
 
 use crate::http2::{Attempt, Http2, Outcome, Scheme};
-use crate::tally::Tally;
+use crate::tally::{ONSET, Tally};
 
 /// The most further attempts of a client after a timeout or rejection.
 const MAX_RETRIES: u8 = 2;
@@ -356,6 +356,7 @@ impl Client {
             Outcome::Answered if now <= attempt.due + self.generator.timeout => {
                 let within = self.began <= now && now < self.until;
                 self.tally.answer(now - attempt.due, within);
+                self.tally.at_onset += u64::from(within && now < self.began + ONSET);
                 return;
             }
             Outcome::Answered => self.tally.timed_out += 1,

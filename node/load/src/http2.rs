@@ -29,6 +29,7 @@ const ACK: u8 = 1;
 const END_HEADERS: u8 = 4;
 
 const MAX_CONCURRENT_STREAMS: u16 = 3;
+const INITIAL_WINDOW_SIZE: u16 = 4;
 const CANCEL: u32 = 8;
 
 /// The initial flow-control window, until the peer's settings change it.
@@ -106,7 +107,12 @@ impl Http2 {
             received: 0,
             closing: false,
         };
-        http.frame(SETTINGS, 0, 0, &[]);
+        // Otherwise an answer would stop after 64 KiB.
+        let window = [
+            &INITIAL_WINDOW_SIZE.to_be_bytes()[..],
+            &WINDOW.to_be_bytes(),
+        ];
+        http.frame(SETTINGS, 0, 0, &window.concat());
         http.frame(WINDOW_UPDATE, 0, 0, &WINDOW.to_be_bytes());
         http
     }

@@ -19,7 +19,7 @@ mod tls;
 pub use echo::Echo;
 pub use generator::{LEAD, LoadGenerator, Message, Pace, connect, source};
 pub use http2::{Attempt, Http2, Scheme};
-pub use tally::Tally;
+pub use tally::{ONSET, Tally};
 pub use tls::{resuming_tls, tls};
 
 /// The method that the public uses most: the status of a health code.

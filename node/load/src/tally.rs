@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+/// The beginning of a measurement, in which a node has yet to adapt to the load.
+pub const ONSET: Duration = Duration::from_secs(10);
+
 /// The results of calls. Each call has exactly one: answered, rejected, timed out or disconnected.
 #[derive(Debug, Clone, Default)]
 pub struct Tally {
@@ -13,6 +16,8 @@ pub struct Tally {
     pub sent: u64,
     /// Answers during the measurement.
     pub within: u64,
+    /// Answers during its first [`ONSET`].
+    pub at_onset: u64,
     /// Answers without a message, which are rejections.
     pub rejected: u64,
     /// Calls that timed out.
@@ -61,6 +66,7 @@ impl Tally {
             retries,
             sent,
             within,
+            at_onset,
             rejected,
             timed_out,
             disconnected,
@@ -71,6 +77,7 @@ impl Tally {
         self.retries += retries;
         self.sent += sent;
         self.within += within;
+        self.at_onset += at_onset;
         self.rejected += rejected;
         self.timed_out += timed_out;
         self.disconnected += disconnected;

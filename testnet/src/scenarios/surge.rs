@@ -8,6 +8,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use cairn_load::ONSET;
 
 use crate::bench::load::{ConnectionMode, Load, Measured, SubmitCall};
 use crate::harness::cluster::Cluster;
@@ -16,8 +17,7 @@ use crate::steps::thousands;
 
 /// To find the peak, and for the minute before.
 const SHORT: Duration = Duration::from_secs(3);
-/// A node first rejects the calls that were sent before it lowered its limit, which takes a slow processor several
-/// seconds. The surge is much longer, so that it shows whether the node then holds.
+/// Its first seconds are checked by themselves, too, so that a slow start cannot hide in the mean.
 const SURGE: Duration = Duration::from_secs(30);
 /// How many times the peak comes.
 const TIMES: f64 = 10.0;
@@ -58,10 +58,20 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     let surge = everybody(&load, peak * TIMES, SURGE).await?;
     report(scene, "8:31", &surge);
     let recovered = load.recovery_time(surge.ended).await;
+    let mut broken = Vec::new();
+    let citizens = &surge.tallies[0];
+    for (answers, time) in [(citizens.at_onset, ONSET), (citizens.within, SURGE)] {
+        let share = answers as f64 / time.as_secs_f64() / peak;
+        let title = format!("citizens, in the first {} s", time.as_secs());
+        let detail = format!("timely answers at {:.0} % of the peak", 100.0 * share);
+        if share < MIN_SHARE_OF_PEAK {
+            broken.push(format!("{title}, got {detail}"));
+        }
+        scene.steps.done(&title, detail, time);
+    }
     let detail = "new connections are answered as before";
     scene.steps.done("and then", detail, recovered);
 
-    let mut broken = Vec::new();
     for (who, tally) in OTHERS.iter().zip(&surge.tallies[1..]) {
         if tally.served() < MIN_SERVED {
             let percent = 100.0 * tally.served();
@@ -69,10 +79,6 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
                 "{who} got an answer to {percent:.0} % of their calls"
             ));
         }
-    }
-    if surge.rate() < MIN_SHARE_OF_PEAK * peak {
-        let rate = thousands(surge.rate() as u64);
-        broken.push(format!("citizens got {rate} answers a second"));
     }
     if recovered > MAX_RECOVERY {
         broken.push(format!(

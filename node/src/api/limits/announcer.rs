@@ -35,6 +35,9 @@ pub struct Announcer<I> {
     /// `None`: the number never changes.
     calls: Option<Arc<ConnectionCalls>>,
     announced: u32,
+    /// Whether reading has paused for the next announcement. Once is enough: a client that does not read could
+    /// otherwise keep its connection polled for ever.
+    has_paused: bool,
     /// The rest of an announcement.
     unsent: Vec<u8>,
     incoming: Incoming,
@@ -47,6 +50,7 @@ impl<I: AsyncWrite + Unpin> Announcer<I> {
             io,
             calls,
             announced: MOST_CALLS,
+            has_paused: false,
             unsent: Vec::new(),
             incoming: Incoming::default(),
             recheck: None,
@@ -64,13 +68,18 @@ impl<I: AsyncWrite + Unpin> Announcer<I> {
         Poll::Ready(Ok(()))
     }
 
+    /// The number that the client should be told, if it can be told any.
+    fn allowed(&self) -> Option<u32> {
+        let calls = self.calls.as_ref().filter(|_| self.incoming.is_http2());
+        calls.map(|calls| calls.allowed())
+    }
+
     fn announce_change(&mut self, cx: &mut Context<'_>) {
-        let Some(calls) = self.calls.as_ref().filter(|_| self.incoming.is_http2()) else {
+        let Some(allowed) = self.allowed() else {
             return;
         };
-        let allowed = calls.allowed();
         if allowed != self.announced {
-            self.announced = allowed;
+            (self.announced, self.has_paused) = (allowed, false);
             self.unsent.extend(ANNOUNCEMENT);
             self.unsent.extend(allowed.to_be_bytes());
             self.incoming.to_hide += 1;
@@ -87,12 +96,19 @@ impl<I: AsyncWrite + Unpin> Announcer<I> {
     }
 }
 
-impl<I: AsyncRead + Unpin> AsyncRead for Announcer<I> {
+impl<I: AsyncRead + AsyncWrite + Unpin> AsyncRead for Announcer<I> {
+    /// A lower number is announced in a turn of its own. Such turns are short, so in a surge all clients learn it at
+    /// once. After a round of ordinary turns, each of them would have sent a hundred calls that have to be rejected.
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
+        if !self.has_paused && self.allowed().is_some_and(|calls| calls < self.announced) {
+            self.has_paused = true;
+            cx.waker().wake_by_ref();
+            return Poll::Pending;
+        }
         let before = buf.filled().len();
         ready!(Pin::new(&mut self.io).poll_read(cx, buf))?;
         self.incoming.read(&mut buf.filled_mut()[before..]);
@@ -181,8 +197,42 @@ impl Incoming {
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
+    use futures::FutureExt as _;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
     use super::*;
+    use crate::api::limits::calls::{ListenerCalls, Supply};
+
+    #[tokio::test]
+    async fn reading_pauses_once_for_a_lower_number() {
+        let (supply, delay) = (Supply::of_listener(), Default::default());
+        let listener = Arc::new(ListenerCalls { supply, delay });
+        let calls = Arc::new(ConnectionCalls::new(
+            Arc::new(Supply::of_address()),
+            listener,
+        ));
+        let (mut client, stream) = tokio::io::duplex(1 << 10);
+        let mut node = Announcer::new(stream, Some(calls.clone()));
+        client
+            .write_all(&[PREFACE, &[0; 3]].concat())
+            .await
+            .unwrap();
+        node.read_exact(&mut [0; PREFACE.len()]).await.unwrap();
+        assert!(node.read_u8().now_or_never().is_some());
+
+        let _held = Vec::from_iter(std::iter::from_fn(|| calls.admit().ok()));
+        assert!(node.read_u8().now_or_never().is_none());
+        assert!(node.read_u8().now_or_never().is_some());
+        node.flush().await.unwrap();
+        client
+            .read_exact(&mut [0; ANNOUNCEMENT.len()])
+            .await
+            .unwrap();
+        assert_eq!(client.read_u32().await.unwrap(), 4);
+        assert!(node.read_u8().now_or_never().is_some());
+    }
 
     #[test]
     fn only_an_unexpected_acknowledgement_is_changed_however_the_bytes_are_cut() {
