@@ -72,6 +72,12 @@ impl View {
         apply::prove_entries(&self.snapshot, &self.tiles, leaf_indexes, size)
     }
 
+    /// Proves that the first `old` leaves of the log are the beginning of the first `new` ones, which the checkpoint
+    /// covers.
+    pub fn prove_consistency(&self, old: u64, new: u64) -> Result<Vec<Hash>, LogError> {
+        self.tiles.consistency_proof(&self.snapshot, old, new)
+    }
+
     /// The height of the checkpoint.
     pub fn height(&self) -> u64 {
         self.checkpoint.header().height

@@ -17,16 +17,18 @@ pub const NEVER_HELD: &str = "this value never held: the rules rejected its entr
 /// The name with all versions of the proof. The keys of the latest version are repeated at the top.
 pub(crate) fn facts(name: &VerifiedName) -> Value {
     let versions: Vec<Value> = name.versions.iter().map(|it| version(Some(it))).collect();
+    let latest = versions.last().cloned().unwrap_or_else(|| version(None));
     let named = json!({
         "kind": "kv",
         "author": hex::encode(&name.author),
         "author_name": name.author_name,
         "author_revoked": name.author_revoked,
         "name": name.name,
-        "versions": versions,
         "has_all_versions": name.has_all_versions(),
     });
-    let mut facts = joined(named, version(name.latest()));
+    let mut facts = joined(latest, named);
+    // `json!` would copy them.
+    facts["versions"] = versions.into();
     if name.author_name.is_none() && name.latest().is_none() {
         // Under an id that is nobody's, every name would be absent.
         facts["state"] = "no-author".into();

@@ -39,14 +39,29 @@ pub fn prove_applicant(
     lottery_id: &Hash,
     serial: u64,
 ) -> Result<Option<v1::ApplicantProof>, ProveError> {
-    let Some(lottery) = lottery(state, lottery_id)? else {
+    let prove = |key: &Hash| map::prove(state, map_root, key);
+    prove_applicant_with(state, &prove, lottery_id, serial)
+}
+
+/// Like [`prove_applicant`], for a node, which can `prove` keys of the map from its cache.
+#[doc(hidden)]
+pub fn prove_applicant_with(
+    state: &dyn StateRead,
+    prove: &dyn Fn(&Hash) -> Result<v1::MapProof, StateError>,
+    lottery_id: &Hash,
+    serial: u64,
+) -> Result<Option<v1::ApplicantProof>, ProveError> {
+    let prove = |namespace, key: &[u8]| prove(&map::map_key(namespace, key));
+    let whole_lottery = prove(NAMESPACE, lottery_id.as_bytes())?;
+    if whole_lottery.value.is_empty() {
         return Ok(None);
-    };
+    }
+    let lottery: v1::LotteryState =
+        map::decode(whole_lottery.value.clone(), NAMESPACE, &lottery_id.0)?;
     if serial >= lottery.rows {
         return Ok(None);
     }
     let (row, path) = row(state, lottery_id, serial, lottery.rows)?;
-    let prove = |namespace, key: &[u8]| map::prove(state, map_root, &map::map_key(namespace, key));
     let ranks = match takes_part(&lottery, serial) && !lottery.seed.is_empty() {
         true => ranks(state, lottery_id, &lottery, serial, &row)?,
         false => Ranks::default(),
@@ -63,8 +78,6 @@ pub fn prove_applicant(
             .map_or(0, |inclusion| inclusion.leaf_index)
     };
     let brief_suffices = edition::TAINT_IN_BRIEF.applies_to(&lottery);
-    let whole_lottery =
-        (lottery.tainted && !brief_suffices).then(|| prove(NAMESPACE, lottery_id.as_bytes()));
     let uncertified = others::key(&lottery).map(|key| prove(UNCERTIFIED_NAMESPACE, key));
     Ok(Some(v1::ApplicantProof {
         lottery_id: lottery_id.to_bytes(),
@@ -80,7 +93,7 @@ pub fn prove_applicant(
         checkpoint: None,
         epoch_changes: Vec::new(),
         place: place.transpose()?,
-        whole_lottery: whole_lottery.transpose()?,
+        whole_lottery: (lottery.tainted && !brief_suffices).then_some(whole_lottery),
         removed: removed.transpose()?,
         choice_rank: rank(&ranks.choice),
         choice_inclusion: ranks.choice,

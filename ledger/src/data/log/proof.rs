@@ -9,6 +9,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
+use super::tile_cache::TileCache;
 use super::tree::{HashSource, roots_of_ranges};
 use super::{TreeHash, TreeId};
 use crate::crypto::hash::Hash;
@@ -146,11 +147,34 @@ pub fn consistency_proof(
     old: u64,
     new: u64,
 ) -> Result<Vec<Hash>, LogError> {
+    consistency(state, tree, old, new, HashSource::Nothing)
+}
+
+impl TileCache {
+    /// Like [`consistency_proof`] for the ledger's log, but uses and fills the cache.
+    #[doc(hidden)]
+    pub fn consistency_proof(
+        &self,
+        state: &dyn StateRead,
+        old: u64,
+        new: u64,
+    ) -> Result<Vec<Hash>, LogError> {
+        consistency(state, &TreeId::LEDGER, old, new, HashSource::Tiles(self))
+    }
+}
+
+fn consistency(
+    state: &dyn StateRead,
+    tree: &TreeId,
+    old: u64,
+    new: u64,
+    known: HashSource<'_>,
+) -> Result<Vec<Hash>, LogError> {
     if old > new {
         return Err(LogError::Shrinks { old, new });
     }
     let ranges = consistency_ranges(old, new);
-    Ok(roots_of_ranges(state, tree, &ranges, HashSource::Nothing)?)
+    Ok(roots_of_ranges(state, tree, &ranges, known)?)
 }
 
 /// The subtrees beside the path from leaf `index` to the root: PATH of RFC 9162 2.1.3.1 in reverse

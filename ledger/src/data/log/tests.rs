@@ -206,6 +206,11 @@ fn what_proofs_have_read_serves_those_of_every_later_size() {
             let path = path(index as usize, &all);
             let path: Vec<_> = path.into_iter().map(Hash::to_bytes).collect();
             assert_eq!(shown, path, "{index} of {size}");
+            let uncached = consistency_proof(&state, &TREE, index, size as u64).unwrap();
+            assert_eq!(
+                kept.consistency_proof(&state, index, size as u64),
+                Ok(uncached)
+            );
         }
     }
     // Nothing is read again before the tree grows.

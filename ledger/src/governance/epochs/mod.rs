@@ -50,7 +50,9 @@ pub enum EpochError {
         next: u64,
     },
     /// Only a restart shows whose offices approved it.
-    #[error("the change to epoch {next} has proofs of offices, which belong to a disaster recovery")]
+    #[error(
+        "the change to epoch {next} has proofs of offices, which belong to a disaster recovery"
+    )]
     Offices {
         /// The epoch after the change.
         next: u64,

@@ -115,9 +115,20 @@ impl Content {
 
 /// Verifies the proof of the values under a name.
 pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyError> {
-    let certify =
-        |page: &v1::KvPage| certified(chain, &page.epoch_changes, page.checkpoint.as_ref());
-    let checkpoint = certify(proof.pages.first().ok_or(VerifyError::Missing("page"))?)?;
+    let first = proof.pages.first().ok_or(VerifyError::Missing("page"))?;
+    let name = own_kv(chain, certify(chain, first)?, proof)?;
+    let mut versions = proof.pages.iter().flat_map(|page| &page.versions);
+    versions.try_for_each(|given| verify_signature(chain, given))?;
+    Ok(name)
+}
+
+/// Like [`kv`], for the node that has made the proof. It has verified the `checkpoint` of the first page, and the
+/// authors' signatures when it recorded their entries. Those are most of the work.
+pub fn own_kv(
+    chain: &Chain,
+    checkpoint: CertifiedCheckpoint,
+    proof: &v1::KvProof,
+) -> Result<VerifiedName, VerifyError> {
     // With an id of another length, a part of it could pass for a part of the name.
     require(proof.author.len() == 32, "author's id of 32 bytes")?;
     // The absence of a name with a hidden character could pass for that of the name without it.
@@ -142,7 +153,7 @@ pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyErro
             lacks_body || page.erased_kinds.is_none(),
             "use for an erasure",
         )?;
-        let own = (at > 0).then(|| certify(page)).transpose()?;
+        let own = (at > 0).then(|| certify(chain, page)).transpose()?;
         let under = own.as_ref().unwrap_or(&checkpoint);
         for given in &page.versions {
             let state = given.state.clone().unwrap_or_default();
@@ -187,11 +198,23 @@ pub fn latest_values(
             return Ok(None);
         };
         let given = versions.next().ok_or(VerifyError::Missing("version"))?;
-        version(chain, checkpoint, subject, page, given, state).map(Some)
+        let version = version(chain, checkpoint, subject, page, given, state)?;
+        verify_signature(chain, given).map(|()| Some(version))
     };
     name_hashes.iter().zip(&answer.proofs).map(latest).collect()
 }
 
+fn certify(chain: &Chain, page: &v1::KvPage) -> Result<CertifiedCheckpoint, VerifyError> {
+    certified(chain, &page.epoch_changes, page.checkpoint.as_ref())
+}
+
+fn verify_signature(chain: &Chain, given: &v1::KvVersion) -> Result<(), VerifyError> {
+    let entry = given.entry.as_ref().ok_or(VerifyError::Missing("entry"))?;
+    admission::verify_signatures(&chain.id, &entry.envelope, &entry.signatures)?;
+    Ok(())
+}
+
+/// Verifies all but the author's signature.
 fn version(
     chain: &Chain,
     checkpoint: &CertifiedCheckpoint,
@@ -216,7 +239,6 @@ fn version(
     )?;
     admission::check_signers(&envelope, &entry.signatures)?;
     require(entry.signatures.len() == 1, "use for an approval")?;
-    admission::verify_signatures(&chain.id, &entry.envelope, &entry.signatures)?;
     let is_public = envelope.visibility() == Visibility::Public;
     let mut name = String::new();
     let content = if entry.body.is_empty() {

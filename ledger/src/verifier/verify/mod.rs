@@ -9,9 +9,9 @@
 mod kv;
 mod steps;
 
-#[doc(hidden)]
-pub use kv::latest_values;
 pub use kv::{Content, VerifiedName, Version, kv};
+#[doc(hidden)]
+pub use kv::{latest_values, own_kv};
 pub use steps::{Step, steps};
 
 use bytes::Bytes;

@@ -12,7 +12,6 @@ use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::code::rewrite;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{self, TreeId};
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_server::LedgerService;
 use futures::StreamExt as _;
@@ -227,7 +226,7 @@ fn consistency(reader: &Reader, old: u64, new: u64) -> Result<v1::ConsistencyPro
             format!("{old} is above the new size {new}"),
         ));
     }
-    let proof = log::consistency_proof(&*reader.view, &TreeId::LEDGER, old, new);
+    let proof = reader.view.prove_consistency(old, new);
     Ok(v1::ConsistencyProof {
         path: path(proof.map_err(|e| errors::unreadable(&e))?),
     })

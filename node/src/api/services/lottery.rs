@@ -94,9 +94,9 @@ impl LotteryService for LotteryApi {
         let request = request.into_inner();
         let id = hash("lottery_id", &request.lottery_id)?;
         let reader = Reader::newest(&self.backend)?;
-        let root = hash("map_root", &reader.header().map_root)?;
         answer(move || {
-            let proof = prove::prove_applicant(&*reader.view, &root, &id, request.serial)
+            let in_map = |key: &Hash| reader.view.prove(key);
+            let proof = prove::prove_applicant_with(&*reader.view, &in_map, &id, request.serial)
                 .map_err(|e| errors::unreadable(&e))?;
             let Some(mut proof) = proof else {
                 if prove::lottery(&*reader.view, &id)

@@ -157,14 +157,13 @@ impl<'a> Facts<'a> {
 
     /// A later page of versions comes without a proof, and has no facts.
     fn name(&self, given: Option<v1::KvProof>) -> Result<Value, Status> {
-        let Some(mut given) = given else {
+        let Some(given) = given else {
             return Ok(Value::Null);
         };
-        let epochs = self.backend.known_epochs();
-        for page in &mut given.pages {
-            epochs.complete(&mut page.epoch_changes, page.checkpoint.as_ref());
-        }
-        let verified = verify::kv(self.chain, &given).map_err(|error| unreadable(&error))?;
+        let page = given.pages.first();
+        let checkpoint = self.certified(page.and_then(|page| page.checkpoint.as_ref()))?;
+        let verified = verify::own_kv(self.chain, checkpoint, &given);
+        let verified = verified.map_err(|error| unreadable(&error))?;
         let mut owner: Option<v1::AuthorKey> = None;
         if let (None, Some(view)) = (&verified.author_name, self.backend.view()) {
             let key = map::message(&*view, signers::KEY_NAMESPACE, &given.author);

@@ -60,9 +60,7 @@ pub enum Scan {
     #[error("{0}")]
     Refuted(Conflict),
     /// Only a trust file brings a restart, because keys that were replaced can sign one.
-    #[error(
-        "this is a disaster recovery, which no gate learns by scanning: get a new trust file"
-    )]
+    #[error("this is a disaster recovery, which no gate learns by scanning: get a new trust file")]
     Restart,
     /// The members before it did not certify it.
     #[error("the change of members is not valid: {0}")]

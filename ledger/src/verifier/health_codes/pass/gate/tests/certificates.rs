@@ -106,7 +106,10 @@ fn a_later_pass_of_a_lower_block_with_other_members_points_to_a_restart() {
     restarted.rotate(0, 121, NOW - HOUR);
     let rejection = rejection_of(&mut gate, &restarted.pass_of(green(), NOW), NOW);
     assert_eq!(rejection.reason(), "UNKNOWN_EPOCH");
-    assert!(rejection.to_string().contains("disaster recovery"), "{rejection}");
+    assert!(
+        rejection.to_string().contains("disaster recovery"),
+        "{rejection}"
+    );
 }
 
 #[test]
