@@ -200,6 +200,17 @@ mod tests {
         }
     }
 
+    /// `testnet/bench --reads` measures the routes.
+    #[test]
+    fn every_public_read_with_one_answer_has_a_route() {
+        let is_read = |it: &&Method| it.work != Write && it.responses == Responses::One;
+        let is_public = |it: &&Method| it.callers.contains(&Public) && it.label() != OTHER;
+        for method in METHODS.iter().filter(is_read).filter(is_public) {
+            let mut routes = cairn_proto::http::ROUTES.iter();
+            assert!(routes.any(|it| it.method == method.path), "{}", method.path);
+        }
+    }
+
     #[test]
     fn the_table_has_the_methods_and_streams_of_the_descriptors() {
         let sets = [

@@ -5,12 +5,12 @@
 //! shares of them. Slow results fail nothing: `scenarios/surge` has the required values.
 
 mod attacks;
-mod auditors;
 mod city;
 mod cpu;
 mod follow;
 mod history;
 pub mod load;
+mod reads;
 mod register;
 mod replica;
 mod table;
@@ -21,6 +21,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, anyhow, bail};
 use cairn_load::LoadGenerator;
+use cairn_proto::http::Route;
 use clap::Args;
 
 use crate::harness::cairn::Cairn;
@@ -48,7 +49,8 @@ Examples:
   testnet/bench --times 10 --fresh      phones that make a connection for each call
   testnet/bench --tls                   everybody comes over TLS
   testnet/bench --strangers             each attack by strangers, with honest clients beside it
-  testnet/bench --auditors              proofs and receipts, as many as there can be
+  testnet/bench --reads 1000000 --seconds 2   every public read, after a lottery of a million
+  testnet/bench --reads 1000000 --only GetValue,GetStatus,GetValue   some of them, in this order
   testnet/bench --replica --nodes 3     a read replica: its first copy, answers and age
   testnet/bench --follow 1000000,2000000   an auditor's monitor at these numbers of entries
   CAIRN_MEMORY_MIB=2048 testnet/bench --city 13000000   a city's health codes: orders, proofs, restarts
@@ -89,7 +91,7 @@ pub struct Options {
     /// Try the attacks of strangers instead
     #[arg(long)]
     strangers: bool,
-    /// Ask for proofs and receipts instead, as auditors do
+    /// Like --reads 100000, for inclusion proofs and receipts only
     #[arg(long, conflicts_with_all = ["strangers", "tls"])]
     auditors: bool,
     /// Measure a read replica instead
@@ -107,6 +109,12 @@ pub struct Options {
     /// Measure a register with this many names instead
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history"], value_parser = clap::value_parser!(u64).range(1_100..))]
     register: Option<u64>,
+    /// Measure every public read instead, after a lottery with this many applicants, beside a tenth as many codes and names
+    #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history", "register"], value_parser = clap::value_parser!(u32).range(1_000..=5_000_000))]
+    reads: Option<u32>,
+    /// With --reads: only these methods. Each is compared with the last GetStatus before it
+    #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "reads", value_parser = reads::parse)]
+    only: Vec<&'static Route>,
     /// With --register: measure its listing instead, beside so many other entries, and then beside ten times as many
     #[arg(long, value_name = "N", requires = "register", value_parser = clap::value_parser!(u64).range(1..))]
     list_beside: Option<u64>,
@@ -150,8 +158,8 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 }
 
 async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> anyhow::Result<()> {
+    let time = Duration::from_secs(options.seconds);
     if let Some(codes) = options.city {
-        let time = Duration::from_secs(options.seconds);
         return city::run(scene, cluster, codes as usize, time).await;
     }
     if let Some(entries) = options.history {
@@ -163,13 +171,18 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
     cluster.start_all().await?;
     cluster.form().await?;
     if options.replica {
-        let time = Duration::from_secs(options.seconds);
         let (codes, writes) = (options.codes as usize, options.writes.into());
         return replica::run(scene, cluster, codes, writes, time).await;
     }
     if let Some(names) = options.register {
-        let time = Duration::from_secs(options.seconds);
         return register::run(scene, cluster, names, options.list_beside, time).await;
+    }
+    if let Some(applicants) = options.reads {
+        return reads::run(scene, cluster, applicants, &options.only, time).await;
+    }
+    if options.auditors {
+        let only = Vec::from_iter(reads::OF_AUDITORS.into_iter().flat_map(reads::parse));
+        return reads::run(scene, cluster, 100_000, &only, time).await;
     }
     if !options.follow.is_empty() {
         return follow::run(scene, cluster, &options.follow).await;
@@ -184,12 +197,8 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         load.node.raft_id, options.nodes, load.answer_bytes
     );
     print_header();
-    let time = Duration::from_secs(options.seconds);
     if options.strangers {
         return attacks::run(&load, cluster, time).await;
-    }
-    if options.auditors {
-        return auditors::run(&load, time).await;
     }
     let peak = peaks(&load, options, time.min(PEAK_TIME)).await?;
     let mode = ConnectionMode {

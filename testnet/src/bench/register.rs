@@ -4,13 +4,14 @@
 use std::fmt::Write as _;
 use std::fs;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_load::LoadGenerator;
+use cairn_load::{LoadGenerator, Message};
 use cairn_proto::v1;
+use prost::Message as _;
 
-use super::auditors::asked;
 use super::cpu;
 use super::load::Load;
 use super::usage::{self, Step, Usage};
@@ -213,9 +214,9 @@ impl Register<'_> {
 
         let author = Bytes::from(hex::decode(author)?);
         // ListVersionsRequest begins with the same fields.
-        let message = asked(move |number| v1::GetValueRequest {
-            author: author.clone(),
-            name: chosen(number),
+        let message: Message = Arc::new(move |number| {
+            let (author, name) = (author.clone(), chosen(number));
+            v1::GetValueRequest { author, name }.encode_to_vec().into()
         });
         let load = Load::for_codes(&self.scene, self.cluster, &self.code_file).await?;
         for ((row, path), cost) in READS.into_iter().zip(&mut costs) {

@@ -95,6 +95,24 @@ fn a_history_is_measured_from_its_lottery_to_the_return_of_a_member() {
 }
 
 #[test]
+fn every_public_read_is_answered_and_measured() {
+    let data = TestFolder::new().unwrap();
+    let options = ["bench", "--reads=1000", "--seconds=1", "--nodes=3"];
+    let output = testnet(data.path(), &options);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for route in cairn_proto::http::ROUTES {
+        let name = route.method.rsplit('/').next().unwrap();
+        let is_read = !["SubmitEntry", "CheckEntry"].contains(&name);
+        assert_eq!(
+            text.contains(&format!("\n{name} ")),
+            is_read,
+            "{name}: {text}"
+        );
+    }
+}
+
+#[test]
 fn a_register_is_compared_with_documents_and_with_a_small_one() {
     let data = TestFolder::new().unwrap();
     let options = ["bench", "--register=1200", "--seconds=1", "--nodes=3"];

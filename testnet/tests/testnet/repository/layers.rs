@@ -94,7 +94,9 @@ const MAY_USE: [MayUse; 24] = [
     ("features", &[], &[]),
     (
         "testnet",
-        &["client", "features", "keys", "ledger", "load", "proto"],
+        &[
+            "client", "features", "json", "keys", "ledger", "load", "proto",
+        ],
         &[],
     ),
     (
