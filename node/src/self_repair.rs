@@ -166,9 +166,10 @@ pub fn not_repaired(reason: impl std::fmt::Display) -> String {
     format!("the state is damaged, and this node does not repair it by itself ({reason})")
 }
 
-/// The fault of a node with this `damage` in its state: what it does about that, or why its operator has to act.
-pub fn fault(repair: &SelfRepair, damage: &str) -> Fault {
-    match repair.step() {
+/// The fault of a node with this `damage` in its state or a snapshot: what it does about that, or why its operator has
+/// to act. `step` is that of its [`SelfRepair`].
+pub fn fault(step: Result<String, String>, damage: &str) -> Fault {
+    match step {
         Ok(step) => Cause::Repairing.fault(
             "账本状态已损坏，这个节点正在自动修复，不需要操作。",
             format!("{damage}. This node is repairing its state by itself: {step}"),

@@ -37,7 +37,11 @@ impl StateStore {
     }
 
     /// Empties the records of the next bodies of `sweep`, and returns their keys, which then need a compaction.
-    pub fn sweep_page(&self, sweep: &mut Sweep) -> Result<Vec<Vec<u8>>, StateError> {
+    /// A failed write stays a `DiskError`, because a `StateError` cannot say that the disk is full.
+    pub fn sweep_page<E>(&self, sweep: &mut Sweep) -> Result<Vec<Vec<u8>>, E>
+    where
+        E: From<StateError> + From<DiskError>,
+    {
         let keys = sweep.next_keys(self)?;
         if !keys.is_empty() {
             let mut batch = Batch::with_capacity(keys.len());
@@ -60,7 +64,10 @@ impl StateStore {
 
     /// For a state from elsewhere: keeps the progress of its sweeps as far as a verification confirms it. That has
     /// found, by kind, the height of the first erased body that is still there.
-    pub fn limit_swept(&self, unswept: &BTreeMap<i32, u64>) -> Result<(), StateError> {
+    pub fn limit_swept<E>(&self, unswept: &BTreeMap<i32, u64>) -> Result<(), E>
+    where
+        E: From<StateError> + From<DiskError>,
+    {
         if self
             .disk()
             .scan(&SWEPT, &SWEPT, Limit::pairs(1))?

@@ -77,11 +77,16 @@ impl SelfRepair {
     }
 
     /// The present step of a node with damage, or why its repair is stuck. It may keep trying nevertheless.
-    pub fn step(&self) -> Result<String, String> {
+    pub fn step(&self, is_state_damaged: bool) -> Result<String, String> {
         if let Some(step) = self.repair.progress() {
             return Ok(step);
         }
-        match (self.host.refusal(), locked(&self.obstacle).clone()) {
+        // New snapshots do not count for the daily limit.
+        let applies = |refusal: &Refusal| is_state_damaged || *refusal != Refusal::Limited;
+        match (
+            self.host.refusal().filter(applies),
+            locked(&self.obstacle).clone(),
+        ) {
             (Some(refusal), _) => Err(refusal.to_string()),
             (None, Some((obstacle, since))) if since.elapsed() > STUCK_AFTER => Err(obstacle),
             (None, Some((obstacle, _))) => Ok(format!("so far, {obstacle}")),

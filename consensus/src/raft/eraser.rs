@@ -184,7 +184,7 @@ impl Eraser {
             while !sweep.is_done() && pages < PAGES_PER_STRETCH {
                 step(&sweep);
                 let page = move |this: &Self| {
-                    let found = this.store.sweep_page(&mut sweep);
+                    let found = this.store.sweep_page::<DataError>(&mut sweep);
                     Ok((found?, sweep))
                 };
                 let (found, rest) = self.blocking(page).await?;

@@ -277,7 +277,7 @@ impl Attempt {
         indexes::complete(&self.chain, &state, &store)?;
         store(Vec::new())?;
         state.put_checkpoint(certified.header().height, &certified.to_proto())?;
-        state.limit_swept(&tally.unswept)?;
+        state.limit_swept::<DataError>(&tally.unswept)?;
         // The new tables have no overwritten bodies. So what this node has removed from its other files stays finished,
         // unless the sender still had it.
         let own = self.old.as_ref().and_then(|old| old.purged().ok());

@@ -114,7 +114,7 @@ pub(crate) fn sweep_all(
                 if cancelled.is_cancelled() {
                     return Err(io::Error::from(io::ErrorKind::Interrupted).into());
                 }
-                keys.extend(state.sweep_page(&mut sweep)?);
+                keys.extend(state.sweep_page::<DataError>(&mut sweep)?);
             }
             compact_all(state, keys)?;
             state.set_swept(&sweep)?;

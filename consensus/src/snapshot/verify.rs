@@ -69,7 +69,7 @@ pub(crate) fn check_state(
 ) -> Result<(Checked, bool), DataError> {
     let (checked, tally) = check_all(chain, state, Some(certified), meter)?;
     // The tables have come along, so what was swept in them need not be swept again.
-    state.limit_swept(&tally.unswept)?;
+    state.limit_swept::<DataError>(&tally.unswept)?;
     // What another node has removed from its other files says nothing about this node's.
     let has_erased = tally.has_erased;
     let below = if has_erased { 0 } else { checked.blocks };

@@ -168,7 +168,8 @@ pub fn with_log_repair<T>(
     ledger: &Path,
     then: impl FnOnce(&LogRepair<'_>) -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
-    let advice = if ledger == config.data.join("ledger") {
+    let is_own = ledger == config.data.join("ledger");
+    let advice = if is_own {
         "no intact state of this node covers the damage. Try cairn-node repair --from with a new backup of another member"
     } else {
         "this backup does not cover the damage. Try a newer one, or cairn-node repair without --from"
@@ -183,8 +184,11 @@ pub fn with_log_repair<T>(
             |it| states.open(it),
             &log::meter(),
         );
-        then(&plan.map_err(|error| {
-            unrepairable(&config.data, error, "the repair of the Raft log", &advice)
+        let what = "the repair of the Raft log";
+        then(&plan.map_err(|error| match is_own {
+            true => unrepairable(&config.data, error, what, &advice),
+            // The node's own state may cover the damage, and `doctor` goes on advising that.
+            false => verdict(error.into(), what, &advice),
         })?)
     })
 }

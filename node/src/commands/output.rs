@@ -29,9 +29,14 @@ impl Output {
         }
     }
 
+    /// Whether the report is for programs.
+    pub fn is_json(self) -> bool {
+        self.output == Format::Json
+    }
+
     /// Prints the whole report for programs, if that is wanted.
     pub fn json(self, report: &Value) {
-        if self.output == Format::Json {
+        if self.is_json() {
             log::print(visible::escape_json(report.to_string()));
         }
     }

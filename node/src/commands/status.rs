@@ -32,7 +32,7 @@ use crate::server::process;
 pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
     let config = Config::load(flags.clone());
     let asked = match (&config, flags.socket().filter(|_| alive)) {
-        (Ok(config), _) => process::runtime()?.block_on(ask(config, alive)),
+        (Ok(config), _) => process::runtime()?.block_on(ask(config, alive, output)),
         (Err(error), Some(socket)) => process::runtime()?.block_on(ask_despite(error, &socket)),
         (Err(error), None) => Err(anyhow!("{error}")),
     };
@@ -105,7 +105,7 @@ async fn ask_despite(mistake: &ConfigError, socket: &Path) -> anyhow::Result<Ans
     Ok((text.lines().map(str::to_owned).collect(), json, Vec::new()))
 }
 
-async fn ask(config: &Config, alive: bool) -> anyhow::Result<Answer> {
+async fn ask(config: &Config, alive: bool, output: Output) -> anyhow::Result<Answer> {
     let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
     // First, because the status may wait for a thread that hangs.
     if alive {
@@ -132,8 +132,8 @@ async fn ask(config: &Config, alive: bool) -> anyhow::Result<Answer> {
             format!("restart    {}", super::backup::consequences(&restart)),
         );
     }
-    // A health check has to be quick.
-    if !alive {
+    // Health checks and scripts have to be quick, and get no warnings.
+    if !alive && !output.is_json() {
         let warnings = one_way::warnings(config.member()?, &status.peers).await;
         lines.extend(warnings.iter().map(|it| format!("warning: member {it}")));
     }

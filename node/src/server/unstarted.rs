@@ -115,7 +115,7 @@ impl AdminService for Admin {
         _: Request<v1::GetNodeStatusRequest>,
     ) -> Result<Response<v1::GetNodeStatusResponse>, Status> {
         let mut status = self.identity.clone();
-        status.data_faults = vec![self_repair::fault(&self.repair, &self.damage)];
+        status.data_faults = vec![self_repair::fault(self.repair.step(true), &self.damage)];
         status.faults = machine::faults(&self.config, &status);
         Ok(Response::new(status))
     }

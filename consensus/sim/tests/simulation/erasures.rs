@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::{Core, ErasureStep, SnapshotRules};
+use cairn_consensus::{Core, DataError, ErasureStep, SnapshotRules, is_disk_full};
 use cairn_ledger::canonical;
 use cairn_proto::v1::{self, EntryKind};
 use cairn_sim::fixture::GRANTERS;
@@ -118,6 +118,23 @@ fn a_rebuilt_state_is_swept_only_for_a_backup() {
         let [_, _, (_, rebuilt), ..] = world.disks(1).1.contents();
         assert!(rebuilt.contains(&body));
         assert!(!back_up(&world).await.1.contents().contains(&body));
+    });
+}
+
+#[test]
+fn a_sweep_that_fills_the_disk_says_so() {
+    run_with(2, SETUP, |world| async move {
+        let (key, body) = erase(&world).await;
+        let (certificate, state) = back_up(&world).await;
+        let mut batch = Batch::new();
+        batch.put(&key[..], &body[..]);
+        state.write(&batch, Durability::Synced).unwrap();
+        let disk = restored(&world, &certificate, &state).disk();
+        disk.set_full(true);
+        let store = StateStore::new_unchecked(Arc::new(disk));
+        let mut sweep = store.unfinished_sweep().unwrap().unwrap();
+        let failed = store.sweep_page::<DataError>(&mut sweep).unwrap_err();
+        assert!(is_disk_full(&failed), "{failed}");
     });
 }
 

@@ -146,11 +146,13 @@ impl AdminApi {
             answer.stop_cause = failure::of_stop(cause, &answer).key();
         }
         if let Some(damage) = self.repair.damage(&self.core) {
-            let waits = match self.core.state_damage().is_some() && answer.pending_erasures > 0 {
+            let is_in_state = self.core.state_damage().is_some();
+            let waits = match is_in_state && answer.pending_erasures > 0 {
                 true => ". Erased bodies stay on the disk until it is repaired",
                 false => "",
             };
-            let fault = self_repair::fault(&self.repair, &format!("{damage}{waits}"));
+            let fault =
+                self_repair::fault(self.repair.step(is_in_state), &format!("{damage}{waits}"));
             answer.data_faults.push(fault);
         }
         answer.faults = machine::faults(&self.config, &answer);

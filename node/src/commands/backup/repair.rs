@@ -106,7 +106,9 @@ fn repair_log(config: &Config, start: &str) -> anyhow::Result<()> {
         anyhow::Ok(())
     };
     let is_in_use = |error| matches!(error, data_folder::DataError::InUse { .. });
-    if is_limited && DataFolder::open(data, &chain.id, me).is_err_and(is_in_use) {
+    // Without a damaged state, the command is meant for the Raft log, which needs a stop.
+    let is_waiting = is_limited && damage::known(data).is_some();
+    if is_waiting && DataFolder::open(data, &chain.id, me).is_err_and(is_in_use) {
         return permit();
     }
     let _folder = DataFolder::of_stopped(data, &chain.id, me)?;
@@ -161,9 +163,16 @@ async fn from_backup(
         // Without the votes, no backup helps, and reading one may take hours.
         fsck::with_slots(data, |_| Ok(()))?;
     }
-    if damage.is_none() && !is_check {
+    if damage.is_none() && !is_check && source.at.is_none() {
         let store = Store::open(&source.from, &chain.id, None).await?;
-        if put_back::stage(config, &store, source.member).await? {
+        // Another member's backup may still do.
+        let failed = |error: anyhow::Error| {
+            log::print_warning(&format!("no table can be put back: {error:#}"));
+            damage::record_failed_put_back(data);
+            false
+        };
+        let staged = put_back::stage(config, &store, source.member).await;
+        if staged.unwrap_or_else(failed) {
             return match folder {
                 Some(_) => {
                     log::print(format_args!("next: {start}; the node then puts it back"));
@@ -187,6 +196,9 @@ async fn from_backup(
         fetch(&store, &chain, &backup.manifest, None, &part.0, config).await?;
     check_reaches_log(&chain, data, &part.0)?;
     if is_check {
+        if damage.is_some() {
+            fsck::with_log_repair(config, &chain, &part.0, |_| Ok(()))?;
+        }
         log::print(format_args!(
             "checked    the backup of height {height} will do"
         ));

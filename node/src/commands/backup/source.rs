@@ -176,8 +176,8 @@ pub(super) fn read_restart(
     let name = path.display();
     let bytes = own_file::read(path).with_context(|| format!("cannot read {name}"))?;
     let entry = entry::read_draft(&bytes).with_context(|| format!("{name} is not a draft"))?;
-    let restart =
-        epochs::restart_of(&entry).with_context(|| format!("{name} is not the draft of a disaster recovery"))?;
+    let restart = epochs::restart_of(&entry)
+        .with_context(|| format!("{name} is not the draft of a disaster recovery"))?;
     let envelope: v1::Envelope = canonical::decode(&entry.envelope)?;
     ensure!(
         envelope.not_after_ms > SystemClock.now_ms(),
