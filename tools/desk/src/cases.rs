@@ -51,6 +51,8 @@ pub struct LookedUp {
 pub struct Memory {
     /// The last result, if it took long.
     pub found: Option<Found>,
+    /// How often a clerk has dropped a follow-up. A job that began before that would bring it back.
+    pub drops: u64,
     /// Names that were sought in the lists.
     pub names: BTreeMap<Code, String>,
     /// Appeals, each with a code that it is not about.

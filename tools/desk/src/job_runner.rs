@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
@@ -16,6 +16,9 @@ use cairn_office::language::Both;
 use tokio::sync::Notify;
 
 use crate::error::DeskError;
+
+/// How long pages show the failure of a job that they have started themselves.
+const RETRY_AFTER: Duration = Duration::from_secs(10);
 
 /// A job that runs, or that ended a short time ago.
 #[derive(Debug)]
@@ -29,6 +32,7 @@ pub struct Job {
     /// The digest of the state that the outcome is about.
     basis: Mutex<Option<String>>,
     ended: Notify,
+    failed_at: OnceLock<Instant>,
     may_stop: AtomicBool,
     stop: Notify,
 }
@@ -152,6 +156,24 @@ impl JobRunner {
         }
     }
 
+    /// Starts a job whose result a page needs, and waits briefly. Does nothing while one runs with this key, or has
+    /// just failed: the page would replace that job before it has shown the error.
+    pub async fn refresh<F>(
+        &self,
+        key: &str,
+        title: Both,
+        run: impl FnOnce(Arc<Job>) -> F + Send + 'static,
+    ) where
+        F: Future<Output = Result<Both, DeskError>>,
+    {
+        let failed_at = self.get(key).and_then(|job| job.failed_at.get().copied());
+        if failed_at.is_none_or(|at| at.elapsed() >= RETRY_AFTER)
+            && let Ok(job) = self.start(key, title, run)
+        {
+            job.wait_briefly().await;
+        }
+    }
+
     /// Starts a job. Fails if another one runs with this key.
     pub fn start<F>(
         &self,
@@ -172,6 +194,7 @@ impl JobRunner {
             outcome: Mutex::default(),
             basis: Mutex::default(),
             ended: Notify::new(),
+            failed_at: OnceLock::new(),
             may_stop: AtomicBool::new(false),
             stop: Notify::new(),
         });
@@ -190,6 +213,9 @@ impl JobRunner {
                 }),
                 Err(error) => Err(Failure::Failed(format!("cannot start: {error}")).into()),
             };
+            if outcome.is_err() {
+                running.failed_at.get_or_init(Instant::now);
+            }
             *lock(&running.outcome) = Some(outcome);
             running.ended.notify_waiters();
         });

@@ -22,6 +22,8 @@ use cairn_office::lottery::units;
 const UNVERSIONED_LIFETIME: Duration = Duration::from_secs(3);
 /// Many rows are kept for so many times as long as reading them took, or an open page would do nothing else.
 const PAUSE: u32 = 20;
+/// A read may have been slow only because a node stalled.
+const MAX_LIFETIME: Duration = Duration::from_secs(60);
 
 /// The rows that were read last for each lottery.
 #[derive(Debug, Default)]
@@ -73,7 +75,8 @@ impl PrizeCache {
             choosers,
             units: listed,
             basis,
-            fresh_until: Instant::now() + UNVERSIONED_LIFETIME.max(began.elapsed() * PAUSE),
+            fresh_until: Instant::now()
+                + (began.elapsed() * PAUSE).clamp(UNVERSIONED_LIFETIME, MAX_LIFETIME),
         });
         last().insert(lottery.id, prizes.clone());
         Ok(prizes)

@@ -538,7 +538,7 @@ messages! {
     no_authority() "本单位不是发码部门，也不处理申诉。" "Your office neither issues codes nor decides appeals.";
 
     // Settings.
-    welcome() "第一次使用：请填写服务器地址，并选择账本的账本设立文件。两者由您的运维人员提供。" "To begin, enter the address of a node, and choose the ledger's genesis file. Your operator has both.";
+    welcome() "第一次使用：请填写服务器地址，并选择账本设立文件。两者由您的运维人员提供。" "To begin, enter the address of a node, and choose the ledger's genesis file. Your operator has both.";
     connection() "连接" "Connection";
     technical_terms() "运维人员和手册的叫法：服务器即节点（node）；账本设立文件即创世文件（genesis.bin）；查重密钥即标签密钥（tag key）；校验码即指纹（hash）；确认开摇即提交随机数（contribution）；随机数来源即信标（beacon）。" "A node is a member's server. The genesis file founds the ledger. Tag keys find people who have applied twice. A fingerprint is a hash. The source of random numbers is a beacon.";
     connection_hint() "服务器、账本设立文件、查询网址" "Nodes, genesis file, page for applicants";

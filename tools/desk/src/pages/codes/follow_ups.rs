@@ -251,7 +251,8 @@ pub async fn give_up(desk: &Desk, form: &Form) -> Result<(), DeskError> {
     let follow_up = named(desk, &work, form).ok_or_else(not_due)?;
     let codes = Vec::from_iter(follow_up.people.iter().map(|it| it.code));
     work.past(desk).drop_order(follow_up.order, &codes)?;
-    desk.cases.lock().found = None;
+    let mut memory = desk.cases.lock();
+    (memory.found, memory.drops) = (None, memory.drops + 1);
     Ok(())
 }
 

@@ -63,6 +63,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
             div.page {
                 h1 { small { (msg.look_up_person()) } (untrusted(&name)) }
                 p { strong { (fact("codes", codes.len(), &html! { @if codes.is_empty() { (msg.has_no_code_here()) } })) } " " (msg.knows_only_own_codes()) }
+                @if !work.is_complete { (notice("wait", &html! { p { a href="/codes" { (msg.codes_are_being_checked()) } } })) }
                 @for (code, state) in codes.iter().zip(&states) { @if let Some(state) = state {
                     section.next {
                         (facts(&[

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
@@ -35,6 +35,8 @@ pub const LATER: &str = "renewal";
 const MAX_BYTES: u64 = 1 << 20;
 /// The job pauses for so many times as long as it has taken.
 const PAUSE: u32 = 10;
+/// A result counts as current for so long after the next one is due.
+const MAX_DELAY: Duration = Duration::from_secs(60);
 /// Codes that are read between two reports of the progress.
 const STEP: usize = 16_000;
 
@@ -66,13 +68,16 @@ impl Work {
             return Ok(work);
         }
         let decided = Vec::from_iter(granted(&work.filed).map(|it| it.id));
-        let basis = hash::plain(format!("{:?}{decided:?}{wanted:?}", work.tasks).as_bytes());
+        let drops = desk.cases.lock().drops;
+        let basis = format!("{:?}{decided:?}{wanted:?}{drops}", work.tasks);
+        let basis = hash::plain(basis.as_bytes());
         let last = || desk.cases.lock().found.clone();
         if last().is_none_or(|it| it.basis != basis || it.until < Instant::now()) {
             work.start_job(desk, wanted, basis).await?;
         }
         let found = last();
-        work.is_complete = found.as_ref().is_some_and(|it| it.basis == basis);
+        let is_current = |it: &Found| it.basis == basis && it.until.elapsed() < MAX_DELAY;
+        work.is_complete = found.as_ref().is_some_and(is_current);
         work.cases = found.map(|it| it.cases).unwrap_or_default();
         Ok(work)
     }
@@ -125,15 +130,18 @@ impl Work {
             (desk.connector()?, desk.folder.clone(), desk.cases.clone());
         let (tasks, filed) = (self.tasks.clone(), self.filed.clone());
         let title = Both::of("正在核对健康码的状态", "Checking the status of the codes");
-        let started = desk.jobs.start(JOB, title, async move |job| {
-            let (began, session) = (Instant::now(), connector.connect().await?);
+        let checked = desk.jobs.refresh(JOB, title, async move |job| {
+            let began = Instant::now();
             let past = Past {
                 folder: &folder,
                 tasks: &tasks,
                 cases: &cases,
             };
             let progress = |done, total| job.at(done, total);
-            let found = all(past, &session, &filed, &wanted, &progress).await;
+            let found = match connector.connect().await {
+                Ok(session) => all(past, &session, &filed, &wanted, &progress).await,
+                Err(failure) => Err(failure),
+            };
             // An old result must not pass for the present one.
             cases.lock().found = None;
             cases.lock().found = Some(Found {
@@ -143,10 +151,7 @@ impl Work {
             });
             Ok(Both::of("", ""))
         });
-        // Otherwise it runs already.
-        if let Ok(job) = started {
-            job.wait_briefly().await;
-        }
+        checked.await;
         Ok(())
     }
 }

@@ -44,7 +44,7 @@ pub async fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError>
     if !files.is_current(TIERS, Basis::Roster, state) {
         let (connector, files, id) = (desk.connector()?, files.clone(), lottery.id);
         let title = Both::of("正在统计各组别的中签率", "Counting the chance in each tier");
-        let started = desk.jobs.start(&key, title, async move |job| {
+        let counted = desk.jobs.refresh(&key, title, async move |job| {
             let (applicants, state) =
                 chances::applicants(&connector.connect().await?, &id, &*job).await?;
             let path = files.path(TIERS);
@@ -54,10 +54,7 @@ pub async fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError>
             files.stamp(TIERS, Basis::Roster, &state)?;
             Ok(Both::of("", ""))
         });
-        // Otherwise it runs already.
-        if let Ok(job) = started {
-            job.wait_briefly().await;
-        }
+        counted.await;
     }
     if !files.is_current(TIERS, Basis::Roster, state) {
         return Ok(widgets::job(msg, "tiers", desk.jobs.get(&key).as_deref()));

@@ -134,10 +134,13 @@ impl Street<'_> {
                 self.clerk
                     .confirm(self.clerk.order(status, days, listed), &[]);
                 let after = self.orders();
-                if let Some(changed) = (0..all).find(|at| after[*at] != before[*at]) {
+                // A list on which nobody has a code is refused.
+                if listed.iter().any(|at| *at < all) {
+                    let changed = (0..all).find(|at| after[*at] != before[*at]);
+                    let order = changed.and_then(|at| after[at]);
                     let late = listed.iter().filter(|at| **at >= all);
                     self.late
-                        .extend(late.map(|at| (*at, status, until_ms, after[changed])));
+                        .extend(late.map(|at| (*at, status, until_ms, order)));
                 }
                 for at in listed.iter().copied().filter(|at| *at < all) {
                     self.people[at].hold(
@@ -442,6 +445,18 @@ fn quarantine_ends_with_a_pass_and_an_appeal_against_red_leaves_yellow() {
             Step::Days(4),
             Step::Issue(3),
         ];
+        play(REGION, (Yellow, Green), &steps.map(|it| (it, true)));
+    }
+}
+
+#[test]
+fn an_order_that_changes_no_code_holds_for_who_gets_one_later() {
+    if has_own_clock() {
+        let (case, contacts) = (
+            Step::Order(Red, 9, vec![0]),
+            Step::Order(Yellow, 7, vec![0, 2]),
+        );
+        let steps = [case, contacts, Step::Issue(3)];
         play(REGION, (Yellow, Green), &steps.map(|it| (it, true)));
     }
 }

@@ -68,8 +68,10 @@ pub struct Task {
     pub not_found: (usize, BTreeMap<u64, String>),
     /// The list's column of identities, if the clerk has named it.
     pub column: String,
-    /// The later issues in which those people were sought.
+    /// The issues in which those people were sought since.
     pub sought_in: BTreeSet<String>,
+    /// The lines of those who were found there.
+    pub found_later: BTreeSet<u64>,
     /// What the review has settled.
     pub reviewed: Reviewed,
     /// The lines of the codes that others have changed since the order was signed. With one, it cannot take effect.
