@@ -23,7 +23,7 @@ export type Holding = { receipt: Receipt; signal: AbortSignal; now: () => number
 /** The rules let every point of sale redeem, and the map cannot list them. So the page names only some. */
 export function whereToGo(session: Session): HTMLElement {
   const element = h("p", { class: "shops", hidden: true });
-  void someOffices(session, NAMED * 2).then(async (offices) => {
+  void someOffices(session, NAMED * 2).then(async ({ offices }) => {
     const shops = offices.filter(({ role }) => role === "point-of-sale").slice(0, NAMED);
     const found = await Promise.all(shops.map(({ id }) => registration(session, id)));
     const open = shops.filter((_, at) => {

@@ -39,13 +39,15 @@ export async function subjects(session: Session, kind: string, most = Number.POS
   return { ids: [...ids], by };
 }
 
-/** The offices of the genesis, and the `most` that were registered last, as far as they are known. */
-export async function someOffices(session: Session, most: number): Promise<Registered[]> {
+/** The offices of the genesis, and the `most` that were registered last. `gap` says why some of those are missing. */
+export async function someOffices(session: Session, most: number): Promise<{ offices: Registered[]; gap: Unknown | undefined }> {
   const later = await subjects(session, "author-register", most);
-  const one = async (id: string): Promise<Registered[]> => {
+  const one = async (id: string): Promise<Answer<Registered>> => {
     const fields = await registration(session, id);
-    if (fields instanceof Unknown) return [];
-    return [{ id, name: text(strings(fields, "name")[0]), role: roleKey(numbers(fields, "role")[0] ?? 0) }];
+    if (fields instanceof Unknown) return fields;
+    return { id, name: text(strings(fields, "name")[0]), role: roleKey(numbers(fields, "role")[0] ?? 0) };
   };
-  return [...session.ledger.firstAuthors, ...(later instanceof Unknown ? [] : (await Promise.all(later.ids.map(one))).flat())];
+  const answers = later instanceof Unknown ? [later] : await Promise.all(later.ids.map(one));
+  const known = answers.flatMap((office) => (office instanceof Unknown ? [] : [office]));
+  return { offices: [...session.ledger.firstAuthors, ...known], gap: answers.find((office) => office instanceof Unknown) };
 }

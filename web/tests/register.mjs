@@ -182,6 +182,12 @@ export function register(world) {
     await enter("#number", LICENCE);
     await says(page, /says nowStatusrevoked/);
     assert.deepEqual(page.errors, []);
+
+    // Without an index, the offices that were registered later are unknown.
+    await page.route("**/cairn.v1.IndexService/*", (route) => route.abort());
+    await page.goto(`${first()}/#/register/nobody-has-this`);
+    await page.waitForSelector(".notice.unknown");
+    assert.doesNotMatch(await page.locator("main").textContent(), /None of the/);
   });
 
   test("a proof file says first that its value may no longer hold, and a withheld value is not absent", async (t) => {

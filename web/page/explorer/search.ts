@@ -28,7 +28,7 @@ export async function search(place: Place): Promise<Child> {
     const found = all.filter(({ name }) => hasWords(name, words));
     named.show(() => found.length > 0 && h("section", null, h("h2", null, t("单位", "Offices")), offices(found)));
   };
-  if (named.isEmpty) void someOffices(session, SEARCHED_OFFICES).then(show);
+  if (named.isEmpty) void someOffices(session, SEARCHED_OFFICES).then(({ offices }) => show(offices));
   return page(
     title,
     words && choice("book", everywhere(words), t("作为证照编号查询", "Look it up as a licence"), t("向服务器查询各单位在这个编号下的登记。", "Asks the servers which offices have recorded this number.")),

@@ -52,10 +52,10 @@ async function having(session: Session, offices: Registered[], name: string): Pr
 }
 
 async function result(session: Session, name: string, again: () => void): Promise<Words> {
-  const offices = await someOffices(session, ASKED_OFFICES);
-  if (offices.length === 0) return () => unread(session, new Unknown("missing", "no office is known"), again);
+  const { offices, gap } = await someOffices(session, ASKED_OFFICES);
+  if (offices.length === 0) return () => unread(session, gap ?? new Unknown("missing", "no office is known"), again);
   const proven = await having(session, offices, name);
-  const answer = proven instanceof Unknown || proven.found.length > 0 ? proven : session.absence(proven.certificate, proven);
+  const answer = proven instanceof Unknown || proven.found.length > 0 ? proven : (gap ?? session.absence(proven.certificate, proven));
   if (answer instanceof Unknown) return () => unread(session, answer, again);
   const { found, certificate } = answer;
   const revoked = await Promise.all(found.map(({ id }) => isRevoked(session, id)));
@@ -77,6 +77,7 @@ async function result(session: Session, name: string, again: () => void): Promis
       "div",
       { class: "page found" },
       cautions(session, certificate),
+      gap && notice("care", h("p", null, t("有些单位没能查询。发证单位可能不在下面，或另有单位与它同名。", "Some offices could not be asked. The one that issued it may be missing below, or have a namesake."))),
       found.length === 0
         ? none(all)
         : h(
