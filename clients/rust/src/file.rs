@@ -74,12 +74,7 @@ fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
 )]
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
     let found = fs::metadata(path).ok();
-    let is_special = match &found {
-        Some(found) => !found.is_file(),
-        None => path.is_symlink(),
-    };
-    // Names such as /dev/stdout may lead to a file that another program has open.
-    if is_special || path.starts_with("/dev") || path.starts_with("/proc") {
+    if is_stream(path) || found.is_none() && path.is_symlink() {
         return fs::write(path, bytes);
     }
     let target = match found {
@@ -104,6 +99,14 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
         }
         _ => Err(error),
     }
+}
+
+/// Whether the name is that of a device or a pipe, which must not be replaced. Names such as /dev/stdout may also lead
+/// to a file that another program has open.
+#[doc(hidden)]
+pub fn is_stream(path: &Path) -> bool {
+    let is_system = ["/dev", "/proc"].iter().any(|it| path.starts_with(it));
+    is_system && !path.starts_with("/dev/shm") || path.metadata().is_ok_and(|it| !it.is_file())
 }
 
 /// Creates a file. Fails if there is one, and leaves none behind if it cannot be written.

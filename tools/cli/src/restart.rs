@@ -158,7 +158,10 @@ impl Review {
 impl RestartView {
     pub fn table(&self) -> Vec<(String, String)> {
         let (height, time) = (count(self.base_height), &self.base_time);
-        let mut lines = vec![line("goes on behind", format!("block {height}, of {time}"))];
+        let mut lines = vec![line(
+            "continues after",
+            format!("block {height}, of {time}"),
+        )];
         lines.extend(self.nodes.iter().map(|NodeView { node, left_behind }| match *left_behind {
             None => line("unknown", format!("what {node} has, because it gave no valid answer")),
             Some(0) => line("drops", format!("nothing that {node} has")),

@@ -19,11 +19,12 @@ pub fn write(path: &Path, bytes: &[u8], is_restricted: bool) -> Result<(), Failu
         return file::write(path, bytes);
     }
     let name = path.display();
-    // A device or a pipe, such as /dev/stdout, must not be replaced.
-    if path.metadata().is_ok_and(|found| !found.is_file()) {
+    if file::is_stream(path) {
         return file::write(path, bytes);
     }
-    private_file::write(path, |out| out.write_all(bytes))
+    // A link stays, and its target is replaced.
+    let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    private_file::write(&target, |out| out.write_all(bytes))
         .map_err(|error| Failure::Failed(format!("{name}: {error}")))?;
     output::note(format_args!(
         "note: {name} contains restricted data, so only you can read it; no erasure reaches this copy"

@@ -15,7 +15,7 @@ use cairn_ledger::kv::{NAMESPACE, Put, earlier_key, name_hash};
 use cairn_ledger::verify::Version;
 use cairn_ledger::visible;
 use cairn_proto::v1::{self, EntryState, RejectReason};
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, try_join_all};
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 
 use super::latest::{self, BATCH, Batch};
@@ -30,6 +30,8 @@ use crate::{authors, clock, system};
 
 /// Batches under way: while one waits for its certificate, the others fill the blocks.
 const IN_FLIGHT: usize = 4;
+/// Names of each batch that are read at once from a node without `BatchGetValues`.
+const SINGLE_READS: usize = 16;
 
 /// A certified version.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -311,16 +313,23 @@ impl<'a> Call<'a> {
         match latest::batch(session, &names, own_key, is_preferred).await {
             // A node of 0.1.3 proves values only one by one.
             Err(failure) if failure.cause_key() == METHOD_UNKNOWN => {
-                let options = ReadOptions {
-                    with_history: false,
-                    own_key,
-                    since_ms,
+                let read = |one: &(usize, u64)| {
+                    let is_known = self.writes[one.0].expected_version().is_some();
+                    let options = ReadOptions {
+                        with_history: false,
+                        own_key,
+                        since_ms: if is_known { self.began_ms } else { since_ms },
+                    };
+                    super::read(session, author, &put(one).name, options).boxed()
                 };
-                let read = super::read(session, author, &put(&open[0]).name, options);
-                let mut name = read.boxed().await?.name;
+                let reads = Vec::from_iter(open.iter().take(SINGLE_READS).map(read));
+                let names = try_join_all(reads).await?.into_iter().map(|it| it.name);
+                let (versions, checkpoints): (Vec<_>, Vec<_>) =
+                    (names.map(|mut name| (name.versions.pop(), name.checkpoint))).unzip();
+                let oldest = (checkpoints.into_iter()).min_by_key(|it| it.latest_as_of_ms());
                 Ok(Batch {
-                    versions: vec![name.versions.pop()],
-                    checkpoint: name.checkpoint,
+                    versions,
+                    checkpoint: oldest.ok_or_else(|| behind(session))?,
                 })
             }
             batch => batch,

@@ -18,7 +18,7 @@ use crate::output::{self, count, line};
 
 const EXAMPLE: &str = "\
 Example. First install a version of cairn-node that knows the new rules on every node; cairn-node status
-shows the version of each. Then one institution drafts the change:
+shows a node's version. Then one institution drafts the change:
   cairn rules propose --from-height 1200000 --key notary-office.key --out rules.draft --genesis genesis.bin
 The other institutions read and sign it, and one of them submits it, before that height:
   cairn entry sign rules.draft --key city-office.key --genesis genesis.bin

@@ -174,7 +174,10 @@ fn a_list_has_the_text_and_the_standing_of_each_value() {
     let lines = printed(&live, &format!("{list} --format jsonl --limit 1"));
     let only: Value = serde_json::from_str(&lines).unwrap();
     assert_eq!(only["named_value"]["latest_version"], 2);
-    let csv = printed(&live, &format!("{list} --format csv"));
+    let csv = printed(
+        &live,
+        &format!("{list} --format csv --kind named-value,author-revoke"),
+    );
     assert_in_order(
         &csv,
         &[
@@ -187,8 +190,9 @@ fn a_list_has_the_text_and_the_standing_of_each_value() {
             ",,,,,,\n",
         ],
     );
-    let others = printed(&live, &format!("{list} --format csv --kind author-revoke"));
-    assert!(others.lines().next().unwrap().ends_with(",body"));
+    let all = cairn(&live.args(&words(&format!("{list} --format csv")))).assert();
+    assert!(stdout_of(&all).lines().next().unwrap().ends_with(",body"));
+    assert!(stderr_of(&all).contains("may have been replaced"));
 }
 
 #[test]

@@ -70,7 +70,8 @@ fn read_dropped(path: &Path, pin: &Hash, restart: &v1::MembershipRestart) -> Res
     let next = restart.next_members.as_ref();
     if next.is_some_and(|next| tip.epochs.set(next.epoch) == Some(next)) {
         return Err(CopyError::Refused(
-            "follows this disaster recovery, so it has none of the blocks that were dropped".to_owned(),
+            "follows this disaster recovery, so it has none of the blocks that were dropped"
+                .to_owned(),
         ));
     }
     if height < base {

@@ -194,7 +194,7 @@ impl List {
         let mut lines = Lines::new(global);
         let csv = self.csv(&filter);
         let mut values = Values::new(&session);
-        let mut waiting = Vec::new();
+        let (mut waiting, mut has_values) = (Vec::new(), false);
         let (mut listed, mut tally) = (Vec::new(), Tally::default());
         // An error before the first entry leaves the output empty.
         let mut next = search.next().await?;
@@ -208,6 +208,7 @@ impl List {
             waiting.extend(found.inspect(|found| tally.add(found)));
             if is_last || !self.can_wait(&waiting) {
                 let facts = self.value_facts(&mut values, &waiting).await?;
+                has_values |= facts.iter().any(|value| !value.is_null());
                 for (found, value) in waiting.drain(..).zip(facts) {
                     match self.format {
                         Some(Export::Csv) => lines.text(&csv.row_of(&found, &value)),
@@ -241,6 +242,11 @@ impl List {
         global.defaults.take_notes().for_each(output::note);
         self.end.note();
         note_unproven(&values);
+        if has_values && self.format == Some(Export::Csv) && filter.kinds.is_empty() {
+            output::note(
+                "note: values in this list may have been replaced; --kind named-value adds columns that say so",
+            );
+        }
         if self.with_body && tally.without_body > 0 {
             output::note(format_args!(
                 "note: the node did not show the body of {}: restricted bodies need its auditor \
@@ -253,10 +259,9 @@ impl List {
         Ok(())
     }
 
-    /// A list of other kinds has no columns for values.
+    /// Only a list that asks for values has columns for them, because scripts may count the columns of the others.
     fn csv(&self, filter: &Filter) -> Csv {
-        let kinds = &filter.kinds;
-        if self.with_body && (kinds.is_empty() || kinds.contains(&EntryKind::NamedValue)) {
+        if self.with_body && filter.kinds.contains(&EntryKind::NamedValue) {
             Csv::with_values()
         } else {
             Csv::new(self.with_body)

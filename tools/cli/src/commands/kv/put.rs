@@ -177,8 +177,6 @@ impl Args {
     /// The one value, as a list.
     fn single(&self) -> Result<List, Failure> {
         let value = match &self.file {
-            Some(path) if path == Path::new("-") => scanner::read(path)
-                .map_err(|error| Failure::Failed(format!("standard input: {error}")))?,
             Some(path) => without_secret(path)?,
             None => self.value.clone().unwrap_or_default().into_bytes(),
         };
@@ -203,12 +201,21 @@ impl Args {
 /// The content of a file, unless that is a key or has applicants' receipts. The operators of all nodes can read
 /// even a restricted value.
 fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
-    let (name, bytes) = (path.display(), file::read(path)?);
+    let is_input = path == Path::new("-");
+    let name = if is_input {
+        Path::new("standard input")
+    } else {
+        path
+    }
+    .display();
     let refused = |what: &dyn Display| Failure::Failed(format!("{name}: {what}; nothing was put"));
+    let bytes = match is_input {
+        true => scanner::read(path).map_err(|error| refused(&error))?,
+        false => file::read(path)?,
+    };
     Flaw::refuse_key(&bytes).map_err(|flaw| refused(&flaw))?;
     receipts::refuse(&bytes).map_err(|what| refused(&what))?;
-    // A pipe can be read only once.
-    match path.is_file() && ReceiptFile::read(path).is_ok() {
+    match ReceiptFile::parse(&bytes).is_ok() {
         true => Err(refused(&"this is an applicant's receipt, which is secret")),
         false => Ok(bytes),
     }

@@ -32,9 +32,9 @@ Example:
   cairn member rekey notary/member.card --out notary-new
   cairn member propose --rotate notary-new/member.card --key notary/office.key --out change.draft
 
-Once the change is certified, move the files in node/keys to the node, and restart it. The node keeps its
-node.toml and genesis.bin. Replace an office key by itself, with --replace office, and sign with the new
-office.key from then on.";
+Before the change is submitted, install the files of node/keys in the node's folder keys/next. The node then
+switches to them by itself, and keeps its node.toml and genesis.bin. Replace an office key by itself, with
+--replace office, and sign with the new office.key from then on.";
 
 /// `cairn member init`
 #[derive(Debug, Args)]

@@ -229,6 +229,12 @@ fn the_name_comes_first_and_a_dash_is_standard_input_only_as_a_file() {
         .write_stdin("piped\n")
         .assert()
         .success();
+    let key = fs::read(live.key("health")).unwrap();
+    let refused = cairn(&live.args(&words(&line))).write_stdin(key).assert();
+    has_all(
+        &stderr_of(&refused.failure()),
+        &["standard input", "nothing was put"],
+    );
     let (_, hint) = printed(&live, &put_line(&live, &format!("{NAME} - --public")), 0);
     has_all(&hint, &["--file -"]);
     assert_eq!(shown(&live.run(&words(&read_line("history")))), "piped\n -");

@@ -132,9 +132,14 @@ fn an_author_reads_its_own_values_into_private_files_and_nobody_else_does() {
     assert_eq!(shown(&live.run(&words(&line))), "negative positive");
     let offline = json(&["proof", "verify", &proof, "--chain-id", &live.id()]);
     assert_eq!(shown(&offline), "negative positive");
-    live.run(&words(&format!(
-        "kv get {NAME} --read-own --key {key} --value-out {value}"
-    )));
+    let link = live.path("link");
+    fs::write(&value, "old").unwrap();
+    std::os::unix::fs::symlink(&value, &link).unwrap();
+    let get = format!("kv get {NAME} --read-own --key {key} --value-out");
+    live.run(&words(&format!("{get} {link}")));
+    assert_eq!(fs::read_to_string(&value).unwrap(), "positive");
+    let to_output = cairn(&live.args(&words(&format!("{get} /proc/self/fd/2")))).assert();
+    assert!(stderr_of(&to_output.success()).contains("positive"));
     for file in [proof, value] {
         assert_eq!(
             fs::metadata(file).unwrap().permissions().mode() & 0o777,

@@ -120,8 +120,10 @@ fn each_code_of_a_milder_correction_counts_for_one_granted_appeal() {
             );
             // An earlier release has counted all of them as corrected.
             let copy = rusqlite::Connection::open(auditor.path("copy")).unwrap();
-            copy.execute_batch("DROP TABLE corrections; UPDATE appeals SET is_corrected = TRUE")
-                .unwrap();
+            copy.execute_batch(
+                "DROP TABLE cairn_corrections; UPDATE appeals SET is_corrected = TRUE",
+            )
+            .unwrap();
             follow(&auditor, &ledger);
             assert_eq!(
                 auditor

@@ -33,7 +33,7 @@ const TABLE: AddedTable = AddedTable {
 
 /// The corrections in effect. `time` is when one took effect, or when a decision last named it.
 const CORRECTIONS: AddedTable = AddedTable {
-    name: "corrections",
+    name: "cairn_corrections",
     columns: "id,corrects,time",
     indexed_column: "corrects",
     rows: "
@@ -56,21 +56,22 @@ pub(in crate::copy) fn create_tables(db: &Connection) -> rusqlite::Result<()> {
 /// Estimates which appeals against an order, or against all, are corrected. A correction counts if it is milder at once
 /// or ends earlier, and is not older than the appeal.
 fn recount(db: &Connection, order: Option<&str>) -> rusqlite::Result<()> {
-    let (appeals, corrections) = (TABLE.name_in(db)?, CORRECTIONS.name_in(db)?);
+    let appeals = TABLE.name_in(db)?;
     let update = format!(
-        "WITH milder AS MATERIALIZED (
-            SELECT corrects, c.time, new.changed FROM {corrections} c
+        "WITH queue AS MATERIALIZED (
+            SELECT id, time, order_id, count(*) OVER (PARTITION BY order_id ORDER BY leaf) AS place FROM {appeals}
+            WHERE granted AND order_id = coalesce(?1, order_id)
+        ), milder AS MATERIALIZED (
+            SELECT corrects, sum(new.changed) AS changed, max(c.time) AS latest FROM queue oldest
+            JOIN cairn_corrections c ON corrects = oldest.order_id AND c.time >= oldest.time
             JOIN orders new ON new.id = c.id JOIN orders old ON old.id = corrects
-            WHERE corrects = coalesce(?1, corrects) AND (
+            WHERE place = 1 AND (
                 instr('green yellow red', new.status) < instr('green yellow red', old.status)
                 OR new.status = old.status AND new.on_lapse = 'green' AND coalesce(new.lapses_at < old.lapses_at, TRUE))
-        ), queue AS MATERIALIZED (
-            SELECT id, time, order_id, count(*) OVER earlier AS place, min(time) OVER earlier AS since FROM {appeals}
-            WHERE granted AND order_id = coalesce(?1, order_id) WINDOW earlier AS (PARTITION BY order_id ORDER BY leaf)
+            GROUP BY corrects
         )
         UPDATE {appeals} SET is_corrected = NOT is_corrected WHERE order_id = coalesce(?1, order_id) AND is_corrected != (id IN (
-            SELECT id FROM queue q WHERE (
-                SELECT sum(changed) >= place AND max(m.time) >= q.time FROM milder m WHERE corrects = order_id AND m.time >= since)))"
+            SELECT id FROM queue JOIN milder ON corrects = order_id WHERE changed >= place AND latest >= time))"
     );
     db.prepare_cached(&update)?.execute([order]).map(drop)
 }
@@ -101,10 +102,9 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
             // The map shows a decision to everybody, also if its entry is restricted.
             let decision = act.body::<v1::Decision>();
             let granted = decision.as_ref().map(|it| it.granted);
-            let (appeals, corrections) = (TABLE.name_in(db)?, CORRECTIONS.name_in(db)?);
+            let appeals = TABLE.name_in(db)?;
             let named = hex::encode(decision.unwrap_or_default().correcting_order_id);
-            let update = format!("UPDATE {corrections} SET time = ? WHERE id = ?");
-            db.prepare_cached(&update)?
+            db.prepare_cached("UPDATE cairn_corrections SET time = ? WHERE id = ?")?
                 .execute(params![act.time(), named])?;
             let update = format!(
                 "UPDATE {appeals} SET decided_at = ?, granted = ? WHERE id = ? RETURNING order_id"
@@ -141,8 +141,8 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
 pub(super) fn corrected_by(act: &Act<'_>, order: &v1::StatusOrder) -> Result<()> {
     let (db, corrects) = (act.db(), hex::encode(&order.corrects));
     if !corrects.is_empty() {
-        let insert = format!("INSERT INTO {} VALUES (?, ?, ?)", CORRECTIONS.name_in(db)?);
-        db.execute(&insert, params![act.subject(), corrects, act.time()])?;
+        let insert = "INSERT INTO cairn_corrections VALUES (?, ?, ?)";
+        db.execute(insert, params![act.subject(), corrects, act.time()])?;
         recount(db, Some(&corrects))?;
     }
     Ok(())

@@ -93,7 +93,9 @@ impl ReceiptFile {
         read(link).or_else(|| read(&String::from_iter(link.chars().map(swapped))))
     }
 
-    fn parse(text: &[u8]) -> Result<ReceiptFile, String> {
+    /// The receipt in the content of its file.
+    #[doc(hidden)]
+    pub fn parse(text: &[u8]) -> Result<ReceiptFile, String> {
         let text = text_file::decode(text).map_err(|flaw| flaw.to_string())?;
         let fields: Fields = json_file::parse(text.as_bytes())?;
         if fields.format != FORMAT {
