@@ -9,6 +9,8 @@ use crate::printed;
 
 /// The heading of the flags that every command repeats.
 const SHARED: &str = "\nFlags of every command:\n";
+/// The same for the node's settings, which only the first command shows.
+const SETTINGS: &str = "\nSettings:\n";
 
 fn help(words: &[&str]) -> String {
     let program = Path::new(env!("CARGO_BIN_EXE_cairn-testnet")).with_file_name(words[0]);
@@ -40,8 +42,9 @@ fn subcommands(help: &str) -> Vec<(&str, &str)> {
         .collect()
 }
 
-fn without_shared_flags(help: &str) -> String {
-    let Some((before, flags)) = help.split_once(SHARED) else {
+/// The help without the flags under a heading.
+fn without(help: &str, heading: &str) -> String {
+    let Some((before, flags)) = help.split_once(heading) else {
         return help.to_owned();
     };
     let after = flags
@@ -50,11 +53,31 @@ fn without_shared_flags(help: &str) -> String {
     after.fold(format!("{before}\n"), |text, line| text + line + "\n")
 }
 
+fn without_help_flag(help: &str) -> String {
+    let is_about_it = |line: &&str| {
+        ["-h, --help", "Print help"]
+            .iter()
+            .any(|it| line.trim().starts_with(it))
+    };
+    let lines = help.lines().filter(|line| !is_about_it(line));
+    let text = lines.fold(String::new(), |text, line| text + line + "\n") + "\n";
+    text.replace("\nOptions:\n\n", "\n")
+        .replace("\n\n\n", "\n\n")
+}
+
 /// Adds the help of each command below `words`.
 fn sections(page: &mut String, words: &[&str]) {
     for (name, _) in subcommands(&help(words)) {
         let words = [words, &[name]].concat();
-        let (level, text) = ("#".repeat(words.len()), without_shared_flags(&help(&words)));
+        let (level, mut text) = ("#".repeat(words.len()), without(&help(&words), SHARED));
+        if text.contains(SETTINGS) && page.contains(SETTINGS) {
+            let reference = "\nSettings: as for cairn-node run\n";
+            text = without(
+                &text.replace(SETTINGS, &format!("{reference}{SETTINGS}")),
+                SETTINGS,
+            );
+        }
+        let text = without_help_flag(&text);
         write!(
             page,
             "\n{level} {}\n\n```text\n{}\n```\n",
