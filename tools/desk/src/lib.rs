@@ -105,7 +105,8 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
 mod tests {
     use std::path::PathBuf;
 
-    /// A session from anywhere else would send entries past the outbox.
+    /// A session from anywhere else would send entries past the outbox. This is no rule of clippy, because
+    /// `clippy.toml` holds for all crates, and every command connects by itself.
     #[test]
     fn only_the_desk_itself_connects_to_nodes() {
         let sources = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src");

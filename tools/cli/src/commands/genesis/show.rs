@@ -209,8 +209,11 @@ impl GenesisView {
             return line("not checked", NOT_CHECKED);
         }
         let card = |it: &MatchingCard| {
-            let authors = many(it.authors as u64, "further author");
-            format!("{} matches member {}, with {authors}", it.file, it.raft_id)
+            let matches = format!("{} matches member {}", it.file, it.raft_id);
+            match it.authors {
+                0 => matches,
+                count => format!("{matches}, with {}", many(count as u64, "further author")),
+            }
         };
         let others = match self.accepted_keys.len() {
             0 => "no other key has your name".to_owned(),
