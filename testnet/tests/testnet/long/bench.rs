@@ -101,7 +101,7 @@ fn every_public_read_is_answered_and_measured() {
     let output = testnet(data.path(), &options);
     let text = printed(&output);
     assert!(output.status.success(), "{text}");
-    for route in cairn_proto::http::ROUTES {
+    for route in &cairn_proto::http::ROUTES {
         let name = route.method.rsplit('/').next().unwrap();
         let is_read = !["SubmitEntry", "CheckEntry"].contains(&name);
         assert_eq!(
