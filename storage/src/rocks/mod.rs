@@ -361,7 +361,8 @@ impl Disk for RocksDisk {
     fn checkpoint(&self, path: &Path) -> Result<(), DiskError> {
         rocksdb::checkpoint::Checkpoint::new(&**self.db)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
-            .map_err(|error| disk_error("making a checkpoint folder", path, &error))
+            // The error may be that of a compaction, whose damaged table is the database's own.
+            .map_err(|error| disk_error("making a checkpoint folder", &self.path, &error))
     }
 
     fn approximate_bytes(&self) -> Result<u64, DiskError> {

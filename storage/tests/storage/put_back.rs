@@ -127,7 +127,7 @@ fn after_a_compaction_has_found_the_damage_the_database_opens_without_them() {
     while !versions.contain_damage(&[]).unwrap_or(false) {
         std::thread::sleep(Duration::from_millis(50));
     }
-    assert_eq!(version.damage().tables, [name].into());
+    assert_eq!(version.damage().tables, [name].into(), "{failed:?}");
     drop(versions);
     let versions = open(folder.path());
     (100..112).for_each(|number| add_table(&versions, number).unwrap());
