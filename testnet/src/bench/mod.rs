@@ -109,11 +109,11 @@ pub struct Options {
     /// Measure a register with this many names instead
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history"], value_parser = clap::value_parser!(u64).range(1_100..))]
     register: Option<u64>,
-    /// Measure every public read instead, after a lottery with this many applicants, beside a tenth as many codes and names
+    /// Measure every public read instead, after a lottery with this many applicants (at least 1,000), beside a tenth as many codes and names
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history", "register"], value_parser = clap::value_parser!(u32).range(1_000..=5_000_000))]
     reads: Option<u32>,
     /// With --reads: only these methods. Each is compared with the last GetStatus before it
-    #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "reads", value_parser = reads::parse)]
+    #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "reads", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history", "register"], value_parser = reads::parse)]
     only: Vec<&'static Route>,
     /// With --register: measure its listing instead, beside so many other entries, and then beside ten times as many
     #[arg(long, value_name = "N", requires = "register", value_parser = clap::value_parser!(u64).range(1..))]

@@ -22,7 +22,10 @@ pub fn write(path: &Path, bytes: &[u8], is_restricted: bool) -> Result<(), Failu
     if file::is_stream(path) {
         return file::write(path, bytes);
     }
-    // A link stays, and its target is replaced.
+    // A link stays, and its target is replaced. Only a target that exists can be found.
+    if path.is_symlink() && !path.exists() {
+        file::write(path, &[])?;
+    }
     let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     private_file::write(&target, |out| out.write_all(bytes))
         .map_err(|error| Failure::Failed(format!("{name}: {error}")))?;

@@ -133,11 +133,16 @@ fn an_author_reads_its_own_values_into_private_files_and_nobody_else_does() {
     let offline = json(&["proof", "verify", &proof, "--chain-id", &live.id()]);
     assert_eq!(shown(&offline), "negative positive");
     let link = live.path("link");
-    fs::write(&value, "old").unwrap();
     std::os::unix::fs::symlink(&value, &link).unwrap();
     let get = format!("kv get {NAME} --read-own --key {key} --value-out");
-    live.run(&words(&format!("{get} {link}")));
-    assert_eq!(fs::read_to_string(&value).unwrap(), "positive");
+    // The link's target is missing at first, and then has another content.
+    for before in [None, Some("old")] {
+        if let Some(old) = before {
+            fs::write(&value, old).unwrap();
+        }
+        live.run(&words(&format!("{get} {link}")));
+        assert_eq!(fs::read_to_string(&value).unwrap(), "positive");
+    }
     let to_output = cairn(&live.args(&words(&format!("{get} /proc/self/fd/2")))).assert();
     assert!(stderr_of(&to_output.success()).contains("positive"));
     for file in [proof, value] {
