@@ -353,7 +353,7 @@ test("a ledger that others went on with says so on every page", async () => {
   browser = visitors(await launch(), net);
   const context = await phone();
   const page = await open(context, `${net.nodes()[0]}/`);
-  assert.match(await page.locator("main").textContent(), /This ledger was restarted.*go on from block \d+/);
+  assert.match(await page.locator("main").textContent(), /This ledger has had a disaster recovery.*go on from block \d+/);
   assert.deepEqual(await barriers(page), []);
   await context.close();
 });

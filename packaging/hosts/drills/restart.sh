@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A member loses its disk and its keys, and the ledger is restarted under the packaged monitor.
+# A member loses its disk and its keys, and a disaster recovery follows under the packaged monitor.
 at 3; replace_disk
 rm ../etc/cairn/keys/{cosign,network}.key
 sed -i '1i raft_id = 3' ../etc/cairn/node.toml
