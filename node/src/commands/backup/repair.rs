@@ -106,9 +106,8 @@ fn repair_log(config: &Config, start: &str) -> anyhow::Result<()> {
         anyhow::Ok(())
     };
     let is_in_use = |error| matches!(error, data_folder::DataError::InUse { .. });
-    // Without a damaged state, the command is meant for the Raft log, which needs a stop.
-    let is_waiting = is_limited && damage::known(data).is_some();
-    if is_waiting && DataFolder::open(data, &chain.id, me).is_err_and(is_in_use) {
+    // The folder need not show the damage: a node whose state does not open has recorded none.
+    if is_limited && DataFolder::open(data, &chain.id, me).is_err_and(is_in_use) {
         return permit();
     }
     let _folder = DataFolder::of_stopped(data, &chain.id, me)?;
