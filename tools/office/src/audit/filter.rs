@@ -34,6 +34,8 @@ pub struct Filter {
     /// Whether blocks are skipped in which the indexes of two institutions have nothing.
     #[doc(hidden)]
     pub uses_indexes: bool,
+    /// Whether one index is enough for that, because the caller does not take the result to be complete.
+    pub(crate) takes_one_index: bool,
 }
 
 /// Which outcomes are wanted.

@@ -8,52 +8,79 @@ use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{EntryKind, Role};
 
-use super::authors::{self, Registered};
+use super::authors::{self, Authors, Registered};
 use super::filter::{Filter, is_same_name};
 use super::search::Search;
 use crate::keys::card::role_word;
 
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///
-/// Both searches are those of auditors, because a node that hid a namesake would choose the register.
+/// A node that hid a namesake would choose the register, so two institutions are asked. If only one answers, its index
+/// counts if it leads to a register, as for a list of values. Otherwise all blocks are read.
 pub async fn with_register(
     session: &Session,
     name: &str,
     progress: &dyn Progress,
 ) -> Result<Hash, Failure> {
-    let mut named = authors::list_with(session, true, progress).await?.authors;
-    named.retain(|one| is_same_name(&one.author.name, name));
-    let id = |one: &Registered| Hash::from_slice(&one.id).unwrap_or_default();
-    let first = match &named[..] {
+    let newest = session.checkpoint().await?;
+    let in_indexes = |needs| authors::in_indexes(session, &newest, needs, progress);
+    let named = |mut all: Authors| {
+        (all.authors).retain(|one| is_same_name(&one.author.name, name));
+        all.authors
+    };
+    let all = match in_indexes(Needs::Two).await? {
+        Some(all) => all,
+        None => {
+            let found = in_indexes(Needs::One).await?.map(named).unwrap_or_default();
+            if let Some(id) = writer(session, &found, Needs::One, progress).await? {
+                return Ok(id);
+            }
+            authors::list(session, progress).await?
+        }
+    };
+    match &named(all)[..] {
         // Its error suggests similar names.
         [] => {
-            return unwarned(
-                session,
-                &AuthorKey::Name(name.to_owned()),
-                Role::Unspecified,
-            )
-            .await;
+            let name = AuthorKey::Name(name.to_owned());
+            unwarned(session, &name, Role::Unspecified).await
         }
-        [only] => return Ok(id(only)),
-        [first, ..] => id(first),
-    };
+        [only] => Ok(id(only)),
+        several @ [first, ..] => {
+            let writer = writer(session, several, Needs::Two, progress).await?;
+            Ok(writer.unwrap_or(id(first)))
+        }
+    }
+}
+
+fn id(one: &Registered) -> Hash {
+    Hash::from_slice(&one.id).unwrap_or_default()
+}
+
+/// The one of these namesakes that is proven to have put values. Fails if several have.
+async fn writer(
+    session: &Session,
+    namesakes: &[Registered],
+    needs: Needs,
+    progress: &dyn Progress,
+) -> Result<Option<Hash>, Failure> {
     let mut writers = Vec::new();
-    for one in named {
+    for one in namesakes {
         let filter = Filter {
-            authors: vec![AuthorKey::Id(id(&one))],
+            authors: vec![AuthorKey::Id(id(one))],
             kinds: vec![EntryKind::NamedValue],
             uses_indexes: true,
+            takes_one_index: needs == Needs::One,
             ..Filter::default()
         };
         let mut search = Search::new(session, &filter, progress).await?;
         writers.extend(search.next().await?.map(|_| one));
     }
     match &writers[..] {
-        // No namesake has a value.
-        [] => Ok(first),
-        [only] => Ok(id(only)),
-        several => {
-            let listed = Vec::from_iter(several.iter().map(describe)).join("\n  ");
+        [] => Ok(None),
+        [only] => Ok(Some(id(only))),
+        several @ [first, ..] => {
+            let listed = Vec::from_iter(several.iter().copied().map(describe)).join("\n  ");
+            let name = &first.author.name;
             Err(Failure::Failed(format!(
                 "several authors that are called \"{name}\" have put values; name one of them by its id:\n  {listed}"
             )))

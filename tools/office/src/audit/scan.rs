@@ -112,10 +112,13 @@ impl<'a> Scan<'a> {
         &self.plan.newest
     }
 
-    /// Skips what two indexes do not find with `request`, which must find all that passes the filter.
+    /// Skips what the indexes do not find with `request`, which must find all that passes the filter.
     pub async fn use_indexes(&mut self, request: v1::ListLeavesRequest) {
-        let mut indexes =
-            IndexSearch::new(self.plan.session, &self.plan.newest, request, Needs::Two);
+        let needs = match self.plan.filter.takes_one_index {
+            true => Needs::One,
+            false => Needs::Two,
+        };
+        let mut indexes = IndexSearch::new(self.plan.session, &self.plan.newest, request, needs);
         let are_ready = indexes
             .leaves_from(self.plan.filter.from_leaf)
             .await

@@ -5,6 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use cairn_ledger::own_values;
 
 use super::*;
+use crate::fake::Traffic;
 use crate::fake::genesis::OFFICES;
 
 const NAMESAKE: u8 = 160;
@@ -57,6 +58,23 @@ fn a_name_means_the_namesake_with_values_and_is_ambiguous_if_there_are_two() {
         let line = format!("{}, registered {ending}", hex::encode(public(author)));
         assert!(error.contains(&line), "{error}");
     }
+}
+
+#[test]
+fn at_a_single_node_an_author_is_found_by_its_name_without_reading_all_blocks() {
+    let received = |blocks| {
+        let (mut ledger, traffic) = (Ledger::current(), Traffic::default());
+        ledger.grow(blocks);
+        record(&mut ledger, "valid", 1);
+        let mut authors = ledger.chain.genesis.authors.iter();
+        let author = authors.find(|one| one.public_key == public(HEALTH));
+        let get = ["kv", "get", NAME, "--author", &author.unwrap().name];
+        let node = traffic.beside(&Node::start(&ledger), 1);
+        assert_eq!(json(&node.args(&get))["text"], "valid");
+        traffic.take()
+    };
+    let (before, after) = (received(10), received(50));
+    assert!(after < before * 3 / 2, "{before} bytes, and then {after}");
 }
 
 #[test]
