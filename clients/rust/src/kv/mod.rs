@@ -96,11 +96,24 @@ pub async fn read(
     name: &str,
     options: ReadOptions<'_>,
 ) -> Result<Proven, Failure> {
+    read_version(session, author, name, options, 0).await
+}
+
+/// Like [`read`]. If a node lacks this version, the others are asked, too.
+async fn read_version(
+    session: &Session,
+    author: &Hash,
+    name: &str,
+    options: ReadOptions<'_>,
+    version: u64,
+) -> Result<Proven, Failure> {
     check_name(name).map_err(Failure::Usage)?;
     let of_author = |id: Hash| {
         let ask = move |link| Box::pin(of_node(session, link, id, name, options));
-        let is_recent =
-            move |proven: &Proven| proven.checkpoint().latest_as_of_ms() >= options.since_ms;
+        let is_recent = move |proven: &Proven| {
+            proven.checkpoint().latest_as_of_ms() >= options.since_ms
+                && proven.name.latest().map_or(0, |it| it.state.version) >= version
+        };
         newest(session, ask, is_recent)
     };
     let proven = of_author(*author).await?;

@@ -302,25 +302,26 @@ impl<'a> Call<'a> {
         let names = Vec::from_iter(open.iter().map(|one| name_hash(&author.0, &put(one).name)));
         let own_key = self.reads_own.then_some(self.key);
         // A node that lacks the version which the writer knows of may be behind.
+        let known = |(at, lost): &(usize, u64)| {
+            let expected = self.writes[*at].expected_version();
+            expected.unwrap_or(0).max(*lost)
+        };
         let is_preferred = |batch: &Batch| {
             let mut pairs = open.iter().zip(&batch.versions);
             batch.checkpoint.latest_as_of_ms() >= since_ms
-                && pairs.all(|(one, latest)| {
-                    let expected = self.writes[one.0].expected_version();
-                    expected.unwrap_or(0).max(one.1) <= number(latest.as_ref())
-                })
+                && pairs.all(|(one, latest)| known(one) <= number(latest.as_ref()))
         };
         match latest::batch(session, &names, own_key, is_preferred).await {
             // A node of 0.1.3 proves values only one by one.
             Err(failure) if failure.cause_key() == METHOD_UNKNOWN => {
                 let read = |one: &(usize, u64)| {
-                    let is_known = self.writes[one.0].expected_version().is_some();
                     let options = ReadOptions {
                         with_history: false,
                         own_key,
-                        since_ms: if is_known { self.began_ms } else { since_ms },
+                        since_ms,
                     };
-                    super::read(session, author, &put(one).name, options).boxed()
+                    super::read_version(session, author, &put(one).name, options, known(one))
+                        .boxed()
                 };
                 let reads = Vec::from_iter(open.iter().take(SINGLE_READS).map(read));
                 let names = try_join_all(reads).await?.into_iter().map(|it| it.name);

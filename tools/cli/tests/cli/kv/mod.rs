@@ -237,6 +237,22 @@ fn a_node_of_the_last_release_takes_values() {
 }
 
 #[test]
+fn a_node_of_the_last_release_that_is_behind_causes_no_conflict() {
+    let mut ledger = Ledger::current();
+    record(&mut ledger, "valid", 1);
+    let behind = Node::start(&ledger);
+    record(&mut ledger, "suspended", 2);
+    let live = Live::of(ledger);
+    for node in [&behind, &live.node] {
+        node.hook(|_, _: v1::BatchGetValuesRequest| Err(tonic::Status::unimplemented("")));
+    }
+    let line = put_line(&live, &format!("{NAME} revoked --public --if-version 2"));
+    let nodes = format!("{},{}", behind.url, live.node.url);
+    let line = format!("{line} --dry-run --node {nodes} --chain-id {}", live.id());
+    assert_eq!(json(&words(&line))["version"], 3);
+}
+
+#[test]
 fn any_bytes_come_back_and_no_value_can_fake_a_line() {
     let live = live();
     let (given, out) = (live.write("given", b"\xff\0\r\n"), live.path("out"));
