@@ -142,7 +142,7 @@ pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
             let grounds = follow_ups::grounds(&session, &work, other.order).await?;
             NewStatus::restoring(&desk.folder, form, other.term, &grounds)?
         }
-        None => return Err(follow_ups::not_due()),
+        None => return Err(work.not_due()),
     };
     (new.corrects, new.appeal) = (hex::encode(&appeal.order_id), appeal.id.to_string());
     orders::for_cases(desk, form, region, new, &[named]).await

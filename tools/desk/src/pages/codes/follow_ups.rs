@@ -230,8 +230,10 @@ fn part(msg: Messages, follow_up: &FollowUp<'_>, offer: Option<(&v1::Mandate, Of
 pub async fn give(desk: &Arc<Desk>, form: &Form, urgency: Urgency) -> Result<(), DeskError> {
     let session = desk.session().await?;
     let work = Work::read(desk, &session).await?;
-    let follow_up = named(desk, &work, form).filter(|it| Urgency::of(it.due_ms) == urgency);
-    let follow_up = follow_up.ok_or_else(not_due)?;
+    let follow_up = named(desk, &work, form)?;
+    if Urgency::of(follow_up.due_ms) != urgency {
+        return Err(work.not_due());
+    }
     let (region, authority) = (
         &follow_up.state().region,
         tasks::authority(desk, &session).await?,
@@ -240,7 +242,7 @@ pub async fn give(desk: &Arc<Desk>, form: &Form, urgency: Urgency) -> Result<(),
     let offer = follow_up
         .offer(&session, &work, &mandate.unwrap_or_default())
         .await?;
-    let offer = offer.ok_or_else(not_due)?;
+    let offer = offer.ok_or_else(|| work.not_due())?;
     let new = NewStatus::restoring(&desk.folder, form, offer.term, &offer.grounds)?;
     orders::for_cases(desk, form, region, new, &follow_up.people).await
 }
@@ -248,7 +250,7 @@ pub async fn give(desk: &Arc<Desk>, form: &Form, urgency: Urgency) -> Result<(),
 /// Drops the follow-up that a form names.
 pub async fn give_up(desk: &Desk, form: &Form) -> Result<(), DeskError> {
     let work = Work::read(desk, &*desk.session().await?).await?;
-    let follow_up = named(desk, &work, form).ok_or_else(not_due)?;
+    let follow_up = named(desk, &work, form)?;
     let codes = Vec::from_iter(follow_up.people.iter().map(|it| it.code));
     work.past(desk).drop_order(follow_up.order, &codes)?;
     let mut memory = desk.cases.lock();
@@ -256,13 +258,8 @@ pub async fn give_up(desk: &Desk, form: &Form) -> Result<(), DeskError> {
     Ok(())
 }
 
-fn named<'a>(desk: &Desk, work: &'a Work, form: &Form) -> Option<FollowUp<'a>> {
+fn named<'a>(desk: &Desk, work: &'a Work, form: &Form) -> Result<FollowUp<'a>, DeskError> {
     let mut all = all(desk, work).into_iter();
-    all.find(|it| it.id == form.text("follow-up"))
-}
-
-/// The refusal of a form from an old page.
-pub fn not_due() -> DeskError {
-    let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::follow_up_is_not_due);
-    DeskError::message(zh, en)
+    let found = all.find(|it| it.id == form.text("follow-up"));
+    found.ok_or_else(|| work.not_due())
 }

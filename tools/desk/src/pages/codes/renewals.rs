@@ -20,7 +20,7 @@ use maud::{Markup, html};
 
 use super::tasks::{self, Task};
 use super::watch::{LATER, Work, waiting_codes};
-use super::{Urgency, follow_ups, lists, people};
+use super::{Urgency, lists, people};
 use crate::cases::Case;
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
@@ -96,7 +96,7 @@ pub async fn begin_later(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError>
     );
     let mut all = later(&desk.folder, &work)?.into_iter();
     let later = all.find(|it| it.task.id == form.text("task") && it.due_ms.is_none());
-    let later = later.ok_or_else(follow_ups::not_due)?;
+    let later = later.ok_or_else(|| work.not_due())?;
     let (region, people) = (&later.task.region, &later.people);
     let facts = vec![(msg.people_list(), people::all_named(msg, people))];
     let passphrases = review(

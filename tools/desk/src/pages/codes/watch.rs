@@ -21,11 +21,13 @@ use cairn_office::language::Both;
 
 use super::seen::{self, Past};
 use super::tasks::Task;
+
 use super::{appellants, ending, latecomers};
 use crate::cases::{Case, Code, Found};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::folder::Folder;
+use crate::ui::messages::Messages;
 
 /// The key of the job.
 pub const JOB: &str = "codes/watch";
@@ -73,7 +75,7 @@ impl Work {
         let basis = hash::plain(basis.as_bytes());
         let last = || desk.cases.lock().found.clone();
         if last().is_none_or(|it| it.basis != basis || it.until < Instant::now()) {
-            work.start_job(desk, wanted, basis).await?;
+            work.start_job(desk, wanted, basis, drops).await?;
         }
         let found = last();
         let is_current = |it: &Found| it.basis == basis && it.until.elapsed() < MAX_DELAY;
@@ -107,6 +109,16 @@ impl Work {
         found.ok().map(|at| &self.cases[at])
     }
 
+    /// The refusal of a form for a task that is not among these.
+    pub fn not_due(&self) -> DeskError {
+        let why = match self.is_complete {
+            true => Messages::follow_up_is_not_due,
+            false => Messages::codes_are_being_checked,
+        };
+        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(why);
+        DeskError::message(zh, en)
+    }
+
     /// These codes as they are now, for a step that must not rely on the job's last result.
     pub async fn present(
         &self,
@@ -125,6 +137,7 @@ impl Work {
         desk: &Desk,
         wanted: BTreeSet<Code>,
         basis: Hash,
+        drops: u64,
     ) -> Result<(), DeskError> {
         let (connector, folder, cases) =
             (desk.connector()?, desk.folder.clone(), desk.cases.clone());
@@ -143,12 +156,15 @@ impl Work {
                 Err(failure) => Err(failure),
             };
             // An old result must not pass for the present one.
-            cases.lock().found = None;
-            cases.lock().found = Some(Found {
+            let mut memory = cases.lock();
+            memory.found = None;
+            let found = Found {
                 basis,
                 until: Instant::now() + began.elapsed() * PAUSE,
                 cases: found?.into(),
-            });
+            };
+            // It may have a follow-up that was dropped meanwhile.
+            memory.found = Some(found).filter(|_| memory.drops == drops);
             Ok(Both::of("", ""))
         });
         checked.await;
