@@ -10,7 +10,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 
 use super::member_check::has_one_sender;
-use super::submit::{Answer, Submitter, until_rejected};
+use super::submit::{Answer, Submitter};
 use crate::network::Lane;
 use crate::pending::entry::PendingEntry;
 use crate::pending::rejected::SubmitRejected;
@@ -28,9 +28,8 @@ impl Submitter {
     ) -> Vec<Answer> {
         let leadership = self.leadership.borrow().clone();
         if leadership.leading {
-            let progress = self.cosigner.progress();
-            let push = |entry| self.push(entry, leadership.term, &progress);
-            return until_rejected(entries, push);
+            let entries = entries.iter().map(|entry| Ok(Some(entry.clone())));
+            return self.push_all(entries, leadership.term);
         }
         let Some(leader) = leadership.leader else {
             return vec![Err(SubmitRejected::NoLeader); entries.len()];

@@ -21,14 +21,14 @@ use tokio::time::Instant;
 
 use super::member_check;
 use super::recent_reads::RecentReads;
-use crate::cosign::{Cosigner, Progress};
+use crate::cosign::Cosigner;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Clock, Network};
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::peers::quorum::Quorum;
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::entry::PendingEntry;
-use crate::pending::queue::Queue;
+use crate::pending::queue::{LONG_PROPOSAL, Queue};
 use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::Tracker;
 use crate::raft::handle::Leadership;
@@ -146,9 +146,8 @@ impl Submitter {
     /// Queues the entries of a batch. They may have many authors: a rejected entry must not affect
     /// other authors, but later ones of the same author may depend on it.
     fn admit_and_queue(&self, from: u64, request: v1::ForwardRequest, term: u64) -> Vec<Answer> {
-        let progress = self.cosigner.progress();
         let mut at_fault = HashMap::new();
-        let queue = |signed| {
+        let prepare = |signed| {
             let admitted = admission::admit(&self.chain, signed).map_err(|error| {
                 self.log_inadmissible(from, &error.to_string());
                 SubmitRejected::Invalid
@@ -160,16 +159,22 @@ impl Submitter {
             match self.precheck(admitted, request.awaited) {
                 Ok(Some(mut entry)) => {
                     entry.forwarded = true;
-                    self.push(&Arc::new(entry), term, &progress)
+                    Ok(Some(Arc::new(entry)))
                 }
-                Ok(None) => Ok(()),
+                Ok(None) => Ok(None),
                 Err(rejected) => {
                     at_fault.insert(author, rejected);
                     Err(rejected)
                 }
             }
         };
-        until_rejected(request.entries, queue)
+        let prepared = request.entries.into_iter().map(prepare);
+        // Verified first, the entries are queued together, and get into one block. Under overload, the work may be in vain.
+        if self.queue.bytes() >= LONG_PROPOSAL || self.cosigner.progress().tail_too_long() {
+            self.push_all(prepared, term)
+        } else {
+            self.push_all(Vec::from_iter(prepared).into_iter(), term)
+        }
     }
 
     pub(super) fn log_inadmissible(&self, from: u64, error: &str) {
@@ -183,10 +188,29 @@ impl Submitter {
         }
     }
 
-    /// Adds an entry to this node's queue. It leads in `term`.
-    pub(super) fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
-        member_check::check(entry, term, &self.cosigner, &self.presence, &self.transfer)?;
-        self.queue.push(entry, term, progress)
+    /// Adds the results of [`Submitter::precheck`] to this node's queue. It leads in `term`. After the first entry
+    /// without room, none is taken, because it may depend on that one; they get the same answer.
+    pub(super) fn push_all(
+        &self,
+        entries: impl ExactSizeIterator<Item = Result<Option<Arc<PendingEntry>>, SubmitRejected>>,
+        term: u64,
+    ) -> Vec<Answer> {
+        let (count, progress) = (entries.len(), self.cosigner.progress());
+        let push = |entry: Option<Arc<PendingEntry>>| {
+            let Some(entry) = entry else { return Ok(()) };
+            member_check::check(&entry, term, &self.cosigner, &self.presence, &self.transfer)?;
+            self.queue.push(&entry, term, &progress)
+        };
+        let mut answers = Vec::with_capacity(count);
+        for answer in entries.map(|entry| entry.and_then(push)) {
+            answers.push(answer);
+            if answer.is_err_and(|why| !why.is_caused_by_entry()) {
+                answers.resize(count, answer);
+                break;
+            }
+        }
+        self.queue.announce();
+        answers
     }
 
     /// Prepares an entry for the queue. Returns `None` if it has an outcome, and an error if a
@@ -319,24 +343,6 @@ impl Submitter {
             forwarded: false,
         }
     }
-}
-
-/// Calls `queue` for the entries in order. After the first one without room, none is queued,
-/// because it may depend on that one; they get the same answer.
-pub(super) fn until_rejected<T>(
-    entries: impl IntoIterator<Item = T>,
-    mut queue: impl FnMut(T) -> Answer,
-) -> Vec<Answer> {
-    let mut rejected = Ok(());
-    let one = |entry| {
-        rejected?;
-        let answer = queue(entry);
-        if answer.is_err_and(|why| !why.is_caused_by_entry()) {
-            rejected = answer;
-        }
-        answer
-    };
-    entries.into_iter().map(one).collect()
 }
 
 fn respond(answers: Vec<Answer>) -> Bytes {

@@ -5,6 +5,7 @@
 //! from it.
 
 use std::collections::{BTreeMap, HashSet};
+use std::mem;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -43,6 +44,8 @@ struct Waiting {
     bytes: usize,
     /// The ids of all entries that are queued or in flight, to detect duplicates.
     known: HashSet<Hash>,
+    /// Whether the sequencer has to be told of entries.
+    has_news: bool,
 }
 
 /// An entry and its number in the queue.
@@ -56,7 +59,7 @@ pub(crate) struct Queue {
 }
 
 impl Queue {
-    /// Adds `entry` for the leadership of `term`.
+    /// Adds `entry` for the leadership of `term`. [`Queue::announce`] has to follow.
     pub(crate) fn push(
         &self,
         entry: &Arc<PendingEntry>,
@@ -85,10 +88,16 @@ impl Queue {
         waiting.next += 1;
         // The sequencer knows that the queue is not empty. It has to know when it contains a long proposal.
         let is_first = waiting.entries.len() == 1;
-        if is_first || (bytes_before < LONG_PROPOSAL && waiting.bytes >= LONG_PROPOSAL) {
-            self.wake.notify_one();
-        }
+        waiting.has_news |=
+            is_first || (bytes_before < LONG_PROPOSAL && waiting.bytes >= LONG_PROPOSAL);
         Ok(())
+    }
+
+    /// Tells the sequencer of a batch. Told of its first entry, it would make a block of that alone.
+    pub(crate) fn announce(&self) {
+        if mem::take(&mut locked(&self.waiting).has_news) {
+            self.wake();
+        }
     }
 
     /// Whether the entry is queued or in flight.
@@ -178,6 +187,7 @@ impl Progress {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use cairn_proto::v1;
+    use futures::FutureExt as _;
 
     use super::*;
 
@@ -263,6 +273,19 @@ mod tests {
         queue.open_for(None);
         let closed = queue.push(&entry(1, 1), TERM + 1, &FRESH);
         assert_eq!(closed, Err(SubmitRejected::NoLeader));
+    }
+
+    #[test]
+    fn the_sequencer_is_woken_after_a_batch_that_begins_the_queue_or_makes_it_long() {
+        let queue = Queue::default();
+        queue.open_for(Some(TERM));
+        let is_woken = || queue.wake.notified().now_or_never().is_some();
+        for (number, bytes, wakes) in [(1, 1, true), (2, 1, false), (3, LONG_PROPOSAL, true)] {
+            queue.push(&entry(number, bytes), TERM, &FRESH).unwrap();
+            assert!(!is_woken());
+            queue.announce();
+            assert_eq!(is_woken(), wakes, "{number}");
+        }
     }
 
     #[test]

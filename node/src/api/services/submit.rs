@@ -39,8 +39,8 @@ const ANSWER_MARGIN: Duration = Duration::from_millis(50);
 /// Entries of one stream that wait for their outcome: enough to admit the next blocks while one is
 /// applied. With 256, a stream is a quarter slower.
 const STREAM_WINDOW: usize = 1_024;
-/// The most entries of a stream that are verified at once. Other tasks of the thread wait meanwhile.
-const STREAM_BATCH: usize = 256;
+/// The most entries of a stream that are queued together, and so get into one block: half of the window.
+const STREAM_BATCH: usize = STREAM_WINDOW / 2;
 /// The most bytes of a stream's entries in progress, not counting the last entry. Another client's entry
 /// waits for no more of them: these are 32,768 health codes. Letting it overtake them in the queue instead
 /// would break the order that a stream promises.
@@ -302,13 +302,11 @@ impl Submission {
                     // The client has disconnected or does not read. Its queued entries are still processed.
                     if out.send_timeout(answer, IDLE_TIMEOUT).await.is_err() { return }
                 }
-                next = ready_batch(&mut entries, room, STREAM_BYTES.saturating_sub(in_flight_bytes)),
-                    if open && room > 0 && in_flight_bytes < STREAM_BYTES =>
-                {
-                    let (batch, end) = next;
-                    let first = batch.first().map(v1::SubmitEntriesRequest::wait_for);
-                    let wait_for = *wait_for.get_or_insert(first.unwrap_or_default());
-                    let (admitted, rejected) = self.admit_all(batch);
+                first = entries.next(), if open && room > 0 && in_flight_bytes < STREAM_BYTES => {
+                    let wanted = first.iter().flatten().map(|first| first.wait_for()).next();
+                    let wait_for = *wait_for.get_or_insert(wanted.unwrap_or_default());
+                    let max_bytes = STREAM_BYTES - in_flight_bytes;
+                    let (admitted, end) = self.admit_ready(first, &mut entries, room, max_bytes).await;
                     if permit.is_none() && !admitted.is_empty() {
                         permit = self.writers.clone().try_acquire_owned().ok();
                         if permit.is_none() {
@@ -323,7 +321,7 @@ impl Submission {
                         in_flight_bytes += entry.body().len();
                         waiting.push_back(self.clone().outcome(entry, wait_for));
                     }
-                    failed = unqueued.or(rejected).or(end);
+                    failed = unqueued.or(end);
                     open = failed.is_none();
                 }
             }
@@ -347,19 +345,31 @@ impl Submission {
         (entry.body().len(), answer)
     }
 
-    /// Checks a batch up to the first entry that is rejected.
-    fn admit_all(
+    /// Admits `next`, and further entries as long as they have arrived meanwhile. A client sends faster than this node
+    /// verifies, so a long list gets large blocks, and nobody waits for a timer.
+    async fn admit_ready(
         &self,
-        batch: Vec<v1::SubmitEntriesRequest>,
+        mut next: Option<Result<v1::SubmitEntriesRequest, Status>>,
+        entries: &mut Streaming<v1::SubmitEntriesRequest>,
+        max: usize,
+        max_bytes: usize,
     ) -> (Vec<Admitted>, Option<StreamEnd>) {
-        let mut admitted = Vec::with_capacity(batch.len());
-        for request in batch {
-            match self.admit(request.entry) {
+        let (mut admitted, mut bytes) = (Vec::new(), 0);
+        while let Some(request) = next {
+            bytes += request.as_ref().map_or(0, |request| request.entry.len());
+            match request.and_then(|request| self.admit(request.entry)) {
                 Ok(entry) => admitted.push(entry),
                 Err(status) => return (admitted, Some(StreamEnd::Failed(status))),
             }
+            // Other tasks of the thread get their turn.
+            tokio::task::coop::consume_budget().await;
+            let has_room = admitted.len() < max && bytes < max_bytes;
+            match has_room.then(|| entries.next().now_or_never()).flatten() {
+                Some(ready) => next = ready,
+                None => return (admitted, None),
+            }
         }
-        (admitted, None)
+        (admitted, Some(StreamEnd::ByClient))
     }
 
     /// Queues entries in order, up to the first rejection. Returns the queued entries and that
@@ -407,34 +417,6 @@ impl StreamEnd {
         match self {
             StreamEnd::ByClient => None,
             StreamEnd::Failed(status) => Some(status),
-        }
-    }
-}
-
-/// The next entry and those behind it that have already arrived.
-async fn ready_batch(
-    entries: &mut Streaming<v1::SubmitEntriesRequest>,
-    max: usize,
-    max_bytes: usize,
-) -> (Vec<v1::SubmitEntriesRequest>, Option<StreamEnd>) {
-    let mut batch = Vec::new();
-    let mut bytes = 0;
-    let mut next = entries.next().await;
-    loop {
-        match next {
-            Some(Ok(request)) => {
-                bytes += request.entry.len();
-                batch.push(request);
-            }
-            Some(Err(status)) => return (batch, Some(StreamEnd::Failed(status))),
-            None => return (batch, Some(StreamEnd::ByClient)),
-        }
-        if batch.len() >= max || bytes >= max_bytes {
-            return (batch, None);
-        }
-        match entries.next().now_or_never() {
-            Some(ready) => next = ready,
-            None => return (batch, None),
         }
     }
 }
