@@ -8,6 +8,7 @@ use cairn_ledger::entry;
 use cairn_proto::http::{OPENAPI, ROUTES, Route};
 use cairn_proto::schema::{Field, Kind, Schema};
 use http_body_util::{BodyExt as _, Collected, Full, Limited};
+use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value};
 use tonic::body::Body;
 use tonic::codegen::http::header::CONTENT_TYPE;
@@ -69,8 +70,9 @@ impl RoutedRequest {
         let Some((route, fields)) = found else {
             return Err(unknown(verb, &others).into());
         };
-        let mut fields = fields.map_err(|status| error_response(&status))?;
         let query = request.uri().query().unwrap_or_default();
+        let fields = check_encoding(path).and(check_encoding(query)).and(fields);
+        let mut fields = fields.map_err(|status| error_response(&status))?;
         add_query(route.request, query, &mut fields).map_err(|status| error_response(&status))?;
         let headers = request.headers();
         Ok(RoutedRequest {
@@ -150,7 +152,7 @@ fn fields(route: &Route, path: &str) -> Option<Result<Map<String, Value>, Status
                 false => return None,
             }
         };
-        let given = decoded(given);
+        let given = percent_decode_str(given).decode_utf8_lossy();
         let mut known = names
             .split('|')
             .filter_map(|name| field(route.request, name));
@@ -181,17 +183,13 @@ fn field(schema: &'static Schema, name: &str) -> Option<&'static Field> {
     schema.fields.iter().find(|field| field.name == name)
 }
 
-/// Percent-decodes a path segment. A plus sign is kept, unlike in a query.
-fn decoded(segment: &str) -> String {
-    let pair = segment
-        .replace('+', "%2B")
-        .replace('&', "%26")
-        .replace('=', "%3D");
-    let mut pairs = form_urlencoded::parse(pair.as_bytes());
-    pairs
-        .next()
-        .map(|(text, _)| text.into_owned())
-        .unwrap_or_default()
+/// With replaced characters, a name in another encoding would be proven absent.
+fn check_encoding(part: &str) -> Result<(), Status> {
+    let decoded = percent_decode_str(part).decode_utf8();
+    let problem = "must be UTF-8 after percent-decoding";
+    decoded
+        .map(drop)
+        .map_err(|_| invalid("the address", problem))
 }
 
 fn add_query(
@@ -295,9 +293,9 @@ mod tests {
                 json!({"start_leaf": 7, "without_bodies": true}),
             ),
             (
-                format!("/api/v1/map/acts%20of/{id}"),
+                format!("/api/v1/map/acts%20of+%E4%B8%AD/{id}"),
                 "GetMapProof",
-                json!({"namespace": "acts of", "key": id}),
+                json!({"namespace": "acts of+中", "key": id}),
             ),
         ] {
             let routed = routed("GET", &address).unwrap();
@@ -330,6 +328,8 @@ mod tests {
             "/api/v1/entries/0?leaf_index=1",
             "/api/v1/entries?page_size=1&page_size=2",
             "/api/v1/entries/-1",
+            "/api/v1/map/%D6%D0/00",
+            "/api/v1/entries?page_size=%D6%D0",
         ] {
             assert_eq!(status("GET", bad), Some(StatusCode::BAD_REQUEST), "{bad}");
         }
