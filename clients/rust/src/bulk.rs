@@ -54,14 +54,27 @@ impl Session {
         self.submit_queue(queue, accepted, progress).await
     }
 
-    /// Like [`Session::submit_all`], but waits for certificates, and goes on after a rejection. The entries do not
-    /// depend on each other, so a whole batch is in flight: small ones would otherwise get small blocks.
+    /// Like [`Session::submit_all`], but waits for certificates, and goes on after a rejection.
     #[doc(hidden)]
     pub async fn decide_all(
         &self,
         entries: Vec<v1::SignedEntry>,
     ) -> Result<Vec<v1::EntryStatus>, Failure> {
-        let mut queue = Queue::new(entries.into_iter(), WaitFor::Certified);
+        let mut statuses = Vec::new();
+        while statuses.len() < entries.len() {
+            let open = &entries[statuses.len()..];
+            statuses.extend(self.decide_up_to_rejection(open).await?);
+        }
+        Ok(statuses)
+    }
+
+    /// The proven statuses, up to and including the first rejection. The entries do not depend on each other, so a
+    /// whole batch is in flight: small ones would otherwise get small blocks.
+    pub(crate) async fn decide_up_to_rejection(
+        &self,
+        entries: &[v1::SignedEntry],
+    ) -> Result<Vec<v1::EntryStatus>, Failure> {
+        let mut queue = Queue::new(entries.iter().cloned(), WaitFor::Certified);
         queue.window = BATCH_ENTRIES;
         self.submit_queue(queue, |_| Ok(()), &mut |_, _| {}).await
     }
@@ -88,7 +101,12 @@ impl Session {
             let status = self.decide_after(&entry, queue.wait, answered).await;
             let status = status.and_then(|status| check(&status).map(|()| status));
             let what = format!("entry number {}", queue.answered.len() + 1);
-            queue.finish(status.map_err(|failure| failure.during(&what))?, progress);
+            let status = status.map_err(|failure| failure.during(&what))?;
+            let is_rejected = status.state() == EntryState::Rejected;
+            queue.finish(status, progress);
+            if is_rejected {
+                return Ok(queue.answered);
+            }
         }
     }
 
@@ -164,13 +182,24 @@ impl Session {
             return;
         };
         let patience = Patience::new(self.timeout());
-        if claim.state() != EntryState::Certified {
-            // This only waits for the certificate, which covers all earlier entries, too.
-            let waited = self.send_entry(link, last, WaitFor::Certified, &patience);
-            let _ = waited.await;
-        }
+        let is_certified = |status: &v1::EntryStatus| status.state() == EntryState::Certified;
+        // This only waits for the certificate, which covers all earlier entries, too.
+        let wait = || self.send_entry(link, last, WaitFor::Certified, &patience);
+        let are_covered = is_certified(claim) || wait().await.is_ok_and(|it| is_certified(&it));
+        let prove = async {
+            // Proofs are refused if one entry lacks its certificate. Each earlier entry would then wait again.
+            let size = match are_covered {
+                true => u64::MAX,
+                false => self.checkpoint().await?.header().tree_size,
+            };
+            let covered = queue.claimed.iter().take_while(|it| it.1.leaf_index < size);
+            match &queue.claimed[..covered.count()] {
+                [] => Ok(Vec::new()),
+                covered => self.prove_batch(covered).await,
+            }
+        };
         let limit = self.choice().nodes.answer_timeout(&patience);
-        if let Ok(Ok(proven)) = timeout(limit, self.prove_batch(&queue.claimed)).await {
+        if let Ok(Ok(proven)) = timeout(limit, prove).await {
             queue.claimed.drain(..proven.len());
             for status in proven {
                 queue.finish(status, progress);

@@ -4,6 +4,7 @@
 //! is repeated after an unknown outcome finds its own version, and a writer that has lost a race learns that.
 
 use std::collections::BTreeSet;
+use std::mem::take;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -25,7 +26,7 @@ use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::progress::Progress;
 use crate::session::{Patience, Session};
-use crate::submit::{accepted, reject_reason};
+use crate::submit::{accepted, entry_id, reject_reason};
 use crate::{authors, clock, system};
 
 /// Batches under way: while one waits for its certificate, the others fill the blocks.
@@ -395,25 +396,61 @@ impl<'a> Call<'a> {
             };
             entries.push(entry::compose_by(&chain.id, draft, self.key, &[])?);
         }
-        let statuses = self.session.decide_all(entries).await?;
-        for ((_, row), status) in rows.iter_mut().zip(statuses) {
-            if status.state() == EntryState::Rejected
-                && status.reason() == RejectReason::VersionConflict
-            {
-                (row.lost_version, row.decision.is_final) = (row.decision.version, false);
-                continue;
+        let mut decided = Vec::new();
+        while !rows.is_empty() {
+            let statuses = self.session.decide_up_to_rejection(&entries).await?;
+            entries.drain(..statuses.len());
+            for ((at, mut row), status) in rows.drain(..statuses.len()).zip(statuses) {
+                row.take_status(&status)?;
+                decided.push((at, row));
             }
-            accepted(&status)?;
-            row.written = Some(Written {
-                version: row.decision.version,
-                entry_id: Hash::from_slice(&status.entry_id).unwrap_or_default(),
-                leaf_index: status.leaf_index,
-                is_new: true,
-                is_replaced: false,
-                is_erased: false,
-            });
+            if rows.is_empty() {
+                break;
+            }
+            // Another writer has probably won further names. One read proves that for all of them, whereas each
+            // rejection would need its block, and a new stream.
+            let open = Vec::from_iter(rows.iter().map(|(at, _)| (*at, 0)));
+            let mut versions = self.latest(&open, 0).await?.versions.into_iter();
+            for ((at, mut row), entry) in take(&mut rows).into_iter().zip(take(&mut entries)) {
+                let latest = versions.next().flatten().map(|latest| latest.state);
+                let latest = latest.filter(|state| state.version == row.decision.version);
+                if latest.is_some_and(|state| state.entry_id != entry_id(&entry).0[..]) {
+                    row.lose();
+                    decided.push((at, row));
+                } else {
+                    rows.push((at, row));
+                    entries.push(entry);
+                }
+            }
         }
-        Ok(rows)
+        Ok(decided)
+    }
+}
+
+impl Row {
+    /// Another entry has taken this row's version.
+    fn lose(&mut self) {
+        (self.lost_version, self.decision.is_final) = (self.decision.version, false);
+    }
+
+    /// Takes the proven status of this row's entry. Fails if it was rejected for anything but a lost race.
+    fn take_status(&mut self, status: &v1::EntryStatus) -> Result<(), Failure> {
+        if status.state() == EntryState::Rejected
+            && status.reason() == RejectReason::VersionConflict
+        {
+            self.lose();
+            return Ok(());
+        }
+        accepted(status)?;
+        self.written = Some(Written {
+            version: self.decision.version,
+            entry_id: Hash::from_slice(&status.entry_id).unwrap_or_default(),
+            leaf_index: status.leaf_index,
+            is_new: true,
+            is_replaced: false,
+            is_erased: false,
+        });
+        Ok(())
     }
 }
 

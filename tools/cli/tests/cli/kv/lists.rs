@@ -1,6 +1,7 @@
 //! Lists of values, as offices keep them and spreadsheet programs damage them.
 
 use super::*;
+use crate::fake::node::{Backend, id_of};
 
 /// The JSON output of a command that ends with this code, and its error output.
 pub fn printed(live: &Live, line: &str, code: i32) -> (Value, String) {
@@ -249,4 +250,63 @@ fn a_profile_for_other_commands_changes_no_list() {
         put_list(&live, "name,value\na,1\nb,2\n", &flags, 0).0["recorded"],
         2
     );
+}
+
+/// A list of the names `n0` to `n29`.
+fn thirty_names() -> String {
+    let rows = (0..30).map(|number| format!("n{number},valid\n"));
+    format!("name,value\n{}", String::from_iter(rows))
+}
+
+#[test]
+fn a_list_that_loses_many_races_is_not_submitted_again_for_each() {
+    let (live, mut is_first) = (live(), true);
+    (live.node).hook(move |backend, request: v1::BatchGetValuesRequest| {
+        let answer = backend.batch_get_values(request);
+        for number in (1..30).filter(|number| is_first && number % 3 > 0) {
+            let (name, value) = (format!("n{number}"), ["valid", "revoked"][number % 3 - 1]);
+            record_under(&mut backend.ledger, HEALTH, &name, value, 1);
+        }
+        is_first = false;
+        answer
+    });
+    let (result, _) = put_list(&live, thirty_names(), "--public", 1);
+    let expected = ["new unchanged conflicting"; 10].join(" ");
+    assert_eq!(outcomes(&result), expected);
+    assert!(live.node.requests::<v1::SubmitEntryRequest>().len() < 3);
+    assert!(live.node.requests::<v1::SubmitEntriesRequest>().len() <= 40);
+}
+
+#[test]
+fn a_list_ends_after_one_timeout_if_its_last_entries_get_no_certificate() {
+    fn status(backend: &Backend, entry: &[u8]) -> Option<v1::EntryStatus> {
+        let (id, size) = (id_of(entry), backend.ledger.header().tree_size);
+        let is_certified = backend.ledger.status(&id).state() == v1::EntryState::Certified;
+        (size >= 20 && !is_certified).then(|| v1::EntryStatus {
+            entry_id: id.to_bytes(),
+            state: v1::EntryState::Committed.into(),
+            leaf_index: size,
+            ..Default::default()
+        })
+    }
+    let live = Live::of(Ledger::current());
+    (live.node).hook(|backend, request: v1::SubmitEntriesRequest| {
+        match status(backend, &request.entry) {
+            None => backend.submit_entries(request),
+            status => Ok(v1::SubmitEntriesResponse { status }),
+        }
+    });
+    (live.node).hook(|backend, request: v1::SubmitEntryRequest| {
+        match status(backend, &request.entry) {
+            None => backend.submit_entry(request),
+            status => Ok(v1::SubmitEntryResponse { status }),
+        }
+    });
+    let line = list_line(&live, thirty_names(), "--public --timeout 2");
+    let error = stderr_of(&cairn(&live.args(&words(&line))).assert().failure());
+    has_all(
+        &error,
+        &["entry number 21", "not certified before the timeout"],
+    );
+    assert!(live.node.requests::<v1::SubmitEntriesRequest>().len() <= 30);
 }

@@ -61,8 +61,12 @@ fn record(ledger: &mut Ledger, value: &'static str, version: u64) {
 }
 
 fn record_by(ledger: &mut Ledger, author: u8, value: &'static str, version: u64) {
+    record_under(ledger, author, NAME, value, version);
+}
+
+fn record_under(ledger: &mut Ledger, author: u8, name: &str, value: &'static str, version: u64) {
     let put = Put {
-        name: NAME.to_owned(),
+        name: name.to_owned(),
         value: value.into(),
         is_public: true,
         if_version: None,
