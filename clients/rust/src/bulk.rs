@@ -60,22 +60,18 @@ impl Session {
         &self,
         entries: Vec<v1::SignedEntry>,
     ) -> Result<Vec<v1::EntryStatus>, Failure> {
-        let mut statuses = Vec::new();
-        while statuses.len() < entries.len() {
-            let open = &entries[statuses.len()..];
-            statuses.extend(self.decide_up_to_rejection(open).await?);
-        }
-        Ok(statuses)
+        self.decide_until(&entries, |_| false).await
     }
 
-    /// The proven statuses, up to and including the first rejection. The entries do not depend on each other, so a
-    /// whole batch is in flight: small ones would otherwise get small blocks.
-    pub(crate) async fn decide_up_to_rejection(
+    /// The proven statuses, up to and including the first rejection for which `is_last` is true. The entries do not
+    /// depend on each other, so a whole batch is in flight: small ones would otherwise get small blocks.
+    pub(crate) async fn decide_until(
         &self,
         entries: &[v1::SignedEntry],
+        is_last: fn(&v1::EntryStatus) -> bool,
     ) -> Result<Vec<v1::EntryStatus>, Failure> {
         let mut queue = Queue::new(entries.iter().cloned(), WaitFor::Certified);
-        queue.window = BATCH_ENTRIES;
+        (queue.window, queue.is_last) = (BATCH_ENTRIES, is_last);
         self.submit_queue(queue, |_| Ok(()), &mut |_, _| {}).await
     }
 
@@ -102,9 +98,9 @@ impl Session {
             let status = status.and_then(|status| check(&status).map(|()| status));
             let what = format!("entry number {}", queue.answered.len() + 1);
             let status = status.map_err(|failure| failure.during(&what))?;
-            let is_rejected = status.state() == EntryState::Rejected;
+            let is_last = (queue.is_last)(&status);
             queue.finish(status, progress);
-            if is_rejected {
+            if is_last {
                 return Ok(queue.answered);
             }
         }
@@ -198,7 +194,8 @@ impl Session {
                 covered => self.prove_batch(covered).await,
             }
         };
-        let limit = self.choice().nodes.answer_timeout(&patience);
+        // The wait may have used up the first patience.
+        let limit = (self.choice().nodes).answer_timeout(&Patience::new(self.timeout()));
         if let Ok(Ok(proven)) = timeout(limit, prove).await {
             queue.claimed.drain(..proven.len());
             for status in proven {
@@ -213,6 +210,7 @@ struct Queue<I> {
     wait: WaitFor,
     /// The most entries without an answer.
     window: usize,
+    is_last: fn(&v1::EntryStatus) -> bool,
     answered: Vec<v1::EntryStatus>,
     /// Entries without a proof, with the status that a node has reported.
     claimed: Vec<(v1::SignedEntry, v1::EntryStatus)>,
@@ -248,6 +246,7 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
         Queue {
             wait,
             window: IN_FLIGHT,
+            is_last: |_| false,
             answered: Vec::new(),
             claimed: Vec::new(),
             waiting: VecDeque::new(),

@@ -398,7 +398,8 @@ impl<'a> Call<'a> {
         }
         let mut decided = Vec::new();
         while !rows.is_empty() {
-            let statuses = self.session.decide_up_to_rejection(&entries).await?;
+            let is_rejected = |status: &v1::EntryStatus| status.state() == EntryState::Rejected;
+            let statuses = self.session.decide_until(&entries, is_rejected).await?;
             entries.drain(..statuses.len());
             for ((at, mut row), status) in rows.drain(..statuses.len()).zip(statuses) {
                 row.take_status(&status)?;
@@ -414,7 +415,11 @@ impl<'a> Call<'a> {
             for ((at, mut row), entry) in take(&mut rows).into_iter().zip(take(&mut entries)) {
                 let latest = versions.next().flatten().map(|latest| latest.state);
                 let latest = latest.filter(|state| state.version == row.decision.version);
-                if latest.is_some_and(|state| state.entry_id != entry_id(&entry).0[..]) {
+                let id = entry_id(&entry);
+                if latest.is_some_and(|state| state.entry_id != id.0[..]) {
+                    if let Some(outbox) = &self.session.outbox {
+                        outbox.refused(&id);
+                    }
                     row.lose();
                     decided.push((at, row));
                 } else {
