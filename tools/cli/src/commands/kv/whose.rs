@@ -45,7 +45,7 @@ pub async fn id_of(
         AuthorKey::Id(id) => Ok(*id),
         AuthorKey::Name(name) => {
             let bar = progress::bar(global, 0, "blocks, for the list of authors");
-            let id = namesakes::with_register(session, name, &bar).await;
+            let id = namesakes::with_register(session, name, global.nodes.len() > 1, &bar).await;
             bar.finish();
             id
         }

@@ -5,8 +5,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use cairn_ledger::own_values;
 
 use super::*;
-use crate::fake::Traffic;
 use crate::fake::genesis::OFFICES;
+use crate::fake::{Traffic, dead_url};
 
 const NAMESAKE: u8 = 160;
 
@@ -75,6 +75,24 @@ fn at_a_single_node_an_author_is_found_by_its_name_without_reading_all_blocks() 
     };
     let (before, after) = (received(10), received(50));
     assert!(after < before * 3 / 2, "{before} bytes, and then {after}");
+}
+
+#[test]
+fn a_reader_with_several_nodes_is_warned_if_one_institution_has_chosen_the_author() {
+    let mut ledger = Ledger::current();
+    record(&mut ledger, "valid", 1);
+    let mut authors = ledger.chain.genesis.authors.iter();
+    let author = authors.find(|one| one.public_key == public(HEALTH));
+    let node = Node::start(&ledger);
+    let other = Node::start(&ledger).of_member(2);
+    let get = node.args(&["kv", "get", NAME, "--author", &author.unwrap().name]);
+    let is_warned = |more: &[&str]| {
+        let error = stderr_of(&cairn(&[&get, more].concat()).assert().success());
+        error.contains("Only one institution has answered")
+    };
+    assert!(is_warned(&["--node", &dead_url()]));
+    assert!(!is_warned(&["--node", &other.url]));
+    assert!(!is_warned(&[]));
 }
 
 #[test]
