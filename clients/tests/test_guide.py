@@ -13,6 +13,14 @@ GUIDE = (ROOT / "docs/clients.md").read_text(encoding="utf-8")
 REGISTERS = (ROOT / "docs/registers.md").read_text(encoding="utf-8")
 #: The guide promises short programs.
 MOST_LINES = 35
+#: The manual has only these calls. It prints each listed value, and that of its proof file.
+SHOPS = """
+import { connect, verify } from "cairn-ledger";
+const [ledger, office] = [await connect(), process.argv[2]];
+for (const { name, text } of (await ledger.listValues(office, { prefix: "shop/" })).values) {
+  console.log(name, text, verify((await ledger.get(office, name)).file, ledger.chainId).facts.text);
+}
+"""
 
 
 def printed(language: str, begin: str, page: str = GUIDE) -> str:
@@ -72,6 +80,16 @@ class Guide(LedgerTest):
             self.assertEqual(told, "now: revoked\n1 valid\n2 suspended\n3 valid\n4 revoked\n")
         verifier = ROOT / "verifiers/python/cairn_verify.py"
         self.assertIn("is complete", self.run_program(sys.executable, verifier, "licence.proof", "--chain-id", self.chain_id))
+        self.settle()
+        self.assertEqual(self.connect().list_values(office, "licence/2").values["licence/20"].text, "revoked")
+
+    def test_a_register_in_javascript(self) -> None:
+        key = cairn.Key.read(self.key())
+        self.connect().put_many({"shop/1": "valid", "shop/2": "revoked"}, key, public=True)
+        self.settle()
+        (self.folder / "shops.mjs").write_text(SHOPS)
+        (self.folder / "node_modules").symlink_to(NODE_MODULES)
+        self.assertEqual(self.run_program("node", "shops.mjs", key.public_key), "shop/1 valid valid\nshop/2 revoked revoked\n")
 
     def test_javascript(self) -> None:
         (self.folder / "portal.mjs").write_text(printed("js", "import "))
