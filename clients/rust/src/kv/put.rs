@@ -193,13 +193,24 @@ impl<'a> Call<'a> {
     /// Puts the values; [`check_rows`] says whether the call has failed. If one would disclose a restricted value, the
     /// list probably has the wrong readers, so nothing is submitted, and the rows are those of the plan.
     pub async fn run(&self) -> Result<Vec<Row>, Failure> {
-        let mut rows = self.plan().await?;
+        let rows = self.plan().await?;
         if rows
             .iter()
             .any(|row| row.decision.outcome == Outcome::Restricted)
         {
             return Ok(rows);
         }
+        // An error is about one entry, and may say that nothing is recorded.
+        self.record(rows).await.map_err(|failure| match self.writes {
+            [_] => failure,
+            _ => failure.during(
+                "the list may be recorded in part, and putting it again records the rest. It stopped because of this",
+            ),
+        })
+    }
+
+    /// Submits the planned rows, until each has its final outcome.
+    async fn record(&self, mut rows: Vec<Row>) -> Result<Vec<Row>, Failure> {
         let mut patience = None;
         loop {
             let is_due = |(_, row): &(usize, &Row)| {

@@ -306,7 +306,11 @@ fn a_list_ends_after_one_timeout_if_its_last_entries_get_no_certificate() {
     let error = stderr_of(&cairn(&live.args(&words(&line))).assert().failure());
     has_all(
         &error,
-        &["entry number 21", "not certified before the timeout"],
+        &[
+            "recorded in part",
+            "entry number 21",
+            "not certified before the timeout",
+        ],
     );
     assert!(live.node.requests::<v1::SubmitEntriesRequest>().len() <= 30);
 }
