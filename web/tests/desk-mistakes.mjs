@@ -78,6 +78,7 @@ export function mistakesAndMasks(world) {
       await organiser.type(new RegExp(`^组别 ${at}$`), name);
       await organiser.type(`组别 ${at} 的名额`, prizes);
     }
+    await organiser.choose(/^有几个组别时/, "不分轮：各组别只摇自己的名额");
     await organiser.type("候补名额", 0);
     await organiser.attach("房源清单", world.workbook("河畔房源.xlsx", [["房号"], ...FLATS.map((flat) => [flat])]));
     await periodsAndOffices(organiser, { 公示期: 20 / 1_440, 确认开摇的时间: 0.2, 异议期: 10 / 1_440, 当众报数字的申请人数: 1 });
@@ -226,7 +227,7 @@ export function mistakesAndMasks(world) {
     const files = join(registrar.office.folder, "lotteries", id);
     const receipts = readFileSync(join(files, "receipts.csv"), "utf8");
     const handedOut = world.net.write("handed-out.csv", receipts);
-    await registrar.sees("凭证还没有生成");
+    await registrar.sees("凭证或链接名单还没有生成");
     assert.equal(await registrar.page.getByRole("button", { name: "删除领取密钥" }).count(), 0);
     const address = registrar.page.locator("form[action$='/receipts'] [name=page]");
     if (await address.count()) await address.fill(world.net.nodes()[0]);
