@@ -17,6 +17,7 @@ use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::schedule::{Moment, Wait, waits_for};
 use cairn_ledger::lottery::{PLACE_NAMESPACE, beacon, place_key};
 use cairn_ledger::map;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
@@ -115,7 +116,9 @@ struct Walk {
 impl Walk {
     fn start(seed: u64, first_fault: Option<usize>) -> Walk {
         let mut ledger = Ledger::of(chain("model", NEWEST_RULES, now_ms()));
-        ledger.block_at(now_ms() + AHEAD_MS, Vec::new());
+        // At the time of a round: otherwise a seed's path would depend on where in the beacon's period it begins.
+        let round = beacon::round_at(&private_beacon(), now_ms() + AHEAD_MS);
+        ledger.block_at(beacon::round_time_ms(&private_beacon(), round), Vec::new());
         let lottery = Lottery::opened(ledger, RULES[usize::try_from(seed % 4).unwrap()]);
         let (node, jump_ms) = (Node::start(&lottery.ledger), Arc::new(AtomicU64::new(0)));
         let round = Arc::new(Mutex::new(None::<v1::BeaconRound>));
@@ -226,6 +229,18 @@ impl Walk {
         state.objections_open == 0 && !(is_free && waits) && !lacks_flat
     }
 
+    /// Whether the close of contributions lacks its certificate. A real leader proposes the blocks for it unasked.
+    fn awaits_close(&self) -> bool {
+        let lottery = self.lottery();
+        let (state, now_ms) = (lottery.state(), lottery.ledger.now);
+        let moment = Moment {
+            ledger_ms: now_ms,
+            now_ms,
+        };
+        let wait = waits_for(&lottery.ledger.chain, &state, &moment).unwrap();
+        matches!(wait, Wait::Close { .. })
+    }
+
     /// Moves the ledger's clock. A fast walk with many jumps first waits for this machine's clock.
     fn move_clock(&self, by_ms: u64) {
         let earliest_ms = self.node.ledger().now + by_ms - MAX_AHEAD_MS;
@@ -293,7 +308,7 @@ impl Walk {
             return Some(true);
         }
         let is_over = self.is_over();
-        let waits_for_time = pages[0].contains("data-until");
+        let waits_for_time = pages[0].contains("data-until") || self.awaits_close();
         let lets_time_pass = may_branch && self.dice.below(6) == 0;
         if is_over {
             assert!(due.iter().all(|(_, form)| !form.is_task), "{due:?}");
