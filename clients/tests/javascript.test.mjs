@@ -135,6 +135,17 @@ test("an author lists its values, and does not publish a restricted one", async 
   assert.deepEqual([shown(own), own.withheld, own.rests_on], [["shop/3 1 suspected"], 0, "one-index"]);
   assert.equal((await alone.history(key.publicKey, "shop/3", { ownKey: key })).text, "suspected");
   await assert.rejects(alone.get(key.publicKey, "shop/3", { ownKey: net.key("author-1") }), { reason: "SENDER_NOT_INVOLVED" });
+  // A body is empty if it was erased after its proof was made, so the proof is fetched again.
+  const { fetch } = globalThis;
+  let empty = 0;
+  const emptied = t.mock.method(globalThis, "fetch", async (url, options) => {
+    const answer = await fetch(url, options);
+    const own = url.endsWith("/values/own") ? await answer.clone().json() : undefined;
+    return own?.bodies.length > 0 && empty++ % 2 === 0 ? Response.json({ ...own, bodies: [""] }) : answer;
+  });
+  assert.equal((await alone.get(key.publicKey, "shop/3", { ownKey: key })).state, "present");
+  assert.deepEqual([(await alone.listValues(key.publicKey, { ownKey: key })).withheld, empty], [0, 4]);
+  emptied.mock.restore();
   const warned = t.mock.method(console, "warn", () => undefined);
   await ledger.put("shop/3", "valid", key, { public: true });
   assert.match(warned.mock.calls[0].arguments[0], /was restricted in version 1/);

@@ -116,8 +116,11 @@ export class Register {
       if (proof.facts["author"] !== author || proof.facts["name"] !== name) throw new InvalidProof("the node proved another name");
       if (proof.version < least || proof.facts.certificate.tree_size < written || proof.latestAsOfMs < sinceMs) throw await behind();
       if (!ownKey) return proof;
-      const leaves = proof.versions.filter(({ state }) => state === "withheld").map(({ leaf_index }) => leaf_index);
-      return this.#completed(proof, [], await ownBodies(this.#to.known, ownKey, leaves, more));
+      const withheld = ({ versions }: NamedValue) => versions.filter(({ state }) => state === "withheld").map(({ leaf_index }) => leaf_index);
+      const own = this.#completed(proof, [], await ownBodies(this.#to.known, ownKey, withheld(proof), more));
+      // Such a value was erased after its proof was made.
+      if (withheld(own).length > 0) throw await behind();
+      return own;
     };
     try {
       return await this.#to.newest({ path }, judge, until);

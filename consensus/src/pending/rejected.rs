@@ -10,7 +10,9 @@ const RULE_PREFIX: &str = "REJECT_REASON_";
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SubmitRejected {
     /// Too few members answer. Submit the entry again later.
-    #[error("{0}; submit the entry again when more members run")]
+    #[error(
+        "{0} now; an entry that was submitted before may still be recorded later; submit the entry again when more members run"
+    )]
     NoQuorum(Quorum),
     /// No leader is known; an election takes about a second.
     #[error("no leader is known; try again in a second")]

@@ -84,7 +84,8 @@ impl NextListing {
         let names = names.collect::<Result<Vec<_>, _>>()?;
         let mut answer = Answer::<v1::BatchGetValuesResponse>::read(answer)?;
         let page = answer.message.page.get_or_insert_default();
-        own_values::add(page, &read_bodies(bodies)?);
+        let bodies = read_bodies(bodies)?;
+        own_values::add(page, &bodies);
         let checkpoint = known
             .pinned
             .certify(&page.checkpoint.clone().unwrap_or_default());
@@ -96,6 +97,11 @@ impl NextListing {
         let versions =
             verify::latest_values(known.pinned.chain(), &checkpoint, &names, &answer.message);
         let versions = versions.map_err(|why| answer.unproven(&why, newer::of_proof(&why)))?;
+        // An own value that is still withheld was erased after its proof was made.
+        let mut found = versions.iter().flatten();
+        if !bodies.is_empty() && found.any(|it| it.content == verify::Content::Withheld) {
+            return Ok(0);
+        }
         let (listing, count) = (&mut self.listing, versions.len());
         listing.latest_as_of_ms = listing.latest_as_of_ms.min(checkpoint.latest_as_of_ms());
         versions

@@ -25,6 +25,10 @@ impl Certified for Batch {
     fn checkpoint(&self) -> &CertifiedCheckpoint {
         &self.checkpoint
     }
+
+    fn versions(&self) -> impl Iterator<Item = &Version> {
+        self.versions.iter().flatten()
+    }
 }
 
 /// The latest version under each of these subjects of entries, and the time as of which all of them were the latest.
@@ -50,7 +54,7 @@ pub(super) async fn batch(
 ) -> Result<Batch, Failure> {
     let names = &name_hashes[..name_hashes.len().min(BATCH)];
     let ask = move |link| Box::pin(of_node(session, link, names, own_key));
-    newest(session, ask, is_preferred).await
+    newest(session, own_key, ask, is_preferred).await
 }
 
 async fn of_node(

@@ -114,7 +114,7 @@ async fn read_version(
             proven.checkpoint().latest_as_of_ms() >= options.since_ms
                 && proven.name.latest().map_or(0, |it| it.state.version) >= version
         };
-        newest(session, ask, is_recent)
+        newest(session, options.own_key, ask, is_recent)
     };
     let proven = of_author(*author).await?;
     // Under an id that is nobody's, every name would be proven absent.
@@ -138,18 +138,26 @@ async fn id_of(session: &Session, key: &Hash) -> Result<Hash, Failure> {
 /// An answer that was verified under one certificate.
 trait Certified {
     fn checkpoint(&self) -> &CertifiedCheckpoint;
+    fn versions(&self) -> impl Iterator<Item = &Version>;
 }
 
 impl Certified for Proven {
     fn checkpoint(&self) -> &CertifiedCheckpoint {
         &self.name.checkpoint
     }
+
+    fn versions(&self) -> impl Iterator<Item = &Version> {
+        self.name.versions.iter()
+    }
 }
 
 /// An answer that covers all that this session knows, so that a writer reads what it has written: a node may get a
 /// certificate a moment after another one. Each node is asked once for an answer that `is_preferred`.
+///
+/// With `own_key`, a value that is still withheld was erased after its proof was made, so that proof is too old as well.
 async fn newest<T, F>(
     session: &Session,
+    own_key: Option<&dyn Signer>,
     of_node: impl Fn(Link) -> F + Copy,
     is_preferred: impl Fn(&T) -> bool,
 ) -> Result<T, Failure>
@@ -165,7 +173,11 @@ where
         Ok(Dated { value, as_of_ms })
     };
     let ask = move || Box::pin(session.choice().ask_newest("asking for the value", dated));
-    let covers = move |answer: &T| answer.checkpoint().header().tree_size >= known;
+    let reads_own = own_key.is_some();
+    let covers = move |answer: &T| {
+        answer.checkpoint().header().tree_size >= known
+            && !(reads_own && answer.versions().any(|it| it.content == Content::Withheld))
+    };
     let mut patience = Patience::new(session.timeout());
     let mut answer = session
         .first_where(ask, |answer| covers(answer) && is_preferred(answer))
@@ -173,7 +185,7 @@ where
     while !covers(&answer) {
         if !patience.pause().await {
             let message = "the latest version is unknown, because the nodes that answer are behind one that has \
-                           answered before; ask again later";
+                           answered before, or do not prove an erasure; ask again later";
             return Err(Failure::Unknown(message.to_owned()).with_key(OLD_ANSWER));
         }
         answer = session.first_where(ask, covers).await?;

@@ -136,6 +136,7 @@ impl Outcome {
         }
         let which = match (remarks.len(), total) {
             (_, 1) => "the value was not put".to_owned(),
+            (lost, all) if lost == all => format!("none of the {all} values was put"),
             (lost, all) => {
                 format!("{lost} of {all} values were not put, and the others are recorded")
             }
@@ -280,6 +281,9 @@ impl Write {
         let remark = match (outcome, self.expected_version()) {
             (Outcome::Changed, _) if was_restricted && self.put.is_public => {
                 format!("was restricted in version {number}, and its next value is public for ever")
+            }
+            (Outcome::Superseded, _) if latest.is_some_and(|latest| latest.is_erased) => {
+                format!("is at the later version {number}, which is erased")
             }
             (Outcome::Superseded, None) => {
                 format!("is as in the previous list, and keeps the other value of version {number}")

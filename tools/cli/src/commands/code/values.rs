@@ -36,7 +36,7 @@ impl From<Colour> for CodeStatus {
 pub(super) enum BodyVisibility {
     /// Everybody
     Public,
-    /// Auditors only
+    /// Auditors and operators
     Restricted,
 }
 

@@ -92,7 +92,7 @@ pub enum Command {
         #[arg(long, value_name = "FILE")]
         card: Vec<PathBuf>,
         /// Make the members' offices the granters, of whom as many must sign as the quorum policy requires. A
-        /// ledger without granters can never have health codes or erase a body
+        /// ledger without granters can never grant a mandate or erase a body
         #[arg(long)]
         office_granters: bool,
         /// The new genesis file; an existing file is never overwritten

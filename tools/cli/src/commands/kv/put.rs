@@ -266,14 +266,12 @@ fn advise_previous(writes: &[Write], rows: &[Row]) {
     }
 }
 
-/// Names `--read-own` if rows were not put because their latest values could not be compared.
+/// Names `--read-own` if latest values could not be compared, so that rows are held back or recorded again.
 fn advise_reading(rows: &[Row], key: &dyn Signer) {
     let is_unread = |row: &&Row| {
-        let outcome = row.decision.outcome;
-        (outcome == Outcome::Skipped || outcome.refusal().is_some())
-            && row.latest.as_ref().is_some_and(|latest| {
-                latest.content == Content::Withheld && latest.signed_by != key.public_key()[..]
-            })
+        row.latest.as_ref().is_some_and(|latest| {
+            latest.content == Content::Withheld && latest.signed_by != key.public_key()[..]
+        })
     };
     let unread = rows.iter().filter(is_unread).count() as u64;
     if unread > 0 {

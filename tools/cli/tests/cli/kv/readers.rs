@@ -2,6 +2,7 @@
 
 use std::os::unix::fs::PermissionsExt as _;
 
+use cairn_keys::{Purpose, Secret};
 use cairn_ledger::own_values;
 
 use super::*;
@@ -214,6 +215,63 @@ fn an_author_reads_its_own_values_into_private_files_and_nobody_else_does() {
         &live.args(&words(&format!("{without_flag} --read-own"))),
         10,
     );
+}
+
+/// A restricted value that an earlier key has signed, and the flag with the present key.
+fn rekeyed() -> (Live, String) {
+    let live = live();
+    put(&live, &format!("{NAME} secret --restricted"));
+    let (author, public_key) = (public(HEALTH), public(NAMESAKE));
+    let rekey = v1::AuthorRekey { author, public_key };
+    (live.node)
+        .change(|ledger| ledger.submit(EntryKind::AuthorRekey, &OFFICES, &rekey.author, &rekey));
+    let (file, secret) = (live.path("new.key"), Secret::new([NAMESAKE; 32].into()));
+    cairn_keys::create(file.as_ref(), Purpose::Author, &secret).unwrap();
+    (live, format!("--key {file}"))
+}
+
+#[test]
+fn a_value_that_is_erased_between_its_proof_and_its_reading_is_erased() {
+    for (command, field, expected) in [
+        (
+            "put licence/17 secret --restricted",
+            "outcome",
+            json!("erased"),
+        ),
+        ("get licence/17", "state", json!("erased")),
+        ("list", "erased", json!(1)),
+    ] {
+        let (live, key) = rekeyed();
+        let mut is_first = true;
+        live.node
+            .hook(move |backend, request: v1::BatchGetOwnBodiesRequest| {
+                if std::mem::take(&mut is_first) {
+                    erase_all(&mut backend.ledger);
+                }
+                backend.batch_get_own_bodies(request)
+            });
+        let shown = live.run(&words(&format!("kv {command} --read-own {key}")));
+        assert_eq!(shown[field], expected, "{shown}");
+        assert_eq!(live.run(&words(&read_line("get")))["version"], 1);
+    }
+}
+
+#[test]
+fn nothing_is_put_if_a_node_neither_sends_an_own_value_nor_proves_its_erasure() {
+    let (live, key) = rekeyed();
+    live.node
+        .hook(|backend, request: v1::BatchGetOwnBodiesRequest| {
+            let mut answer = backend.batch_get_own_bodies(request)?;
+            answer.bodies.fill(Default::default());
+            Ok(answer)
+        });
+    let line = format!("kv put {NAME} secret --restricted {key}");
+    let reading = format!("{line} --read-own --timeout 2");
+    assert!(fails(&live.args(&words(&reading)), 1).contains("unknown"));
+    assert_eq!(live.run(&words(&read_line("get")))["version"], 1);
+
+    let planned = cairn(&live.args(&words(&format!("{line} --dry-run")))).assert();
+    assert!(stderr_of(&planned.success()).contains("add --read-own"));
 }
 
 #[test]
