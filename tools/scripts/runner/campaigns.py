@@ -22,6 +22,7 @@ RELEASES = Path("tools/scripts/releases.txt")
 NOT_PRODUCT = (
     *("*.md", "docs", "*/test", "*/tests/*", "*/tests.rs"),
     *("consensus/sim", "packaging/hosts", "testnet", "tools/scripts/runner"),
+    *("packaging/*checks", "packaging/containers/kubectl.py"),
 )
 
 
