@@ -7,3 +7,6 @@ at 3
 DRILL_SECONDS=30 eventually says "is not mounted" run systemctl status --no-pager --lines 0 cairn-node
 mv ../disks/{late,data}
 run mount -a
+healthy
+at 3; run systemctl start cairn-backup
+is ActiveState active cairn-backup.path
