@@ -124,6 +124,12 @@ impl SimNetwork {
         self.state().nodes.remove(&node);
     }
 
+    /// Ends a simulation. The nodes and the tamper refer to the network, so without this, all of them would leak.
+    pub(crate) fn close(&self) {
+        self.honest();
+        self.state().nodes.clear();
+    }
+
     pub fn set_network_faults(&self, network_faults: NetworkFaults) {
         self.state().network_faults = network_faults;
     }

@@ -97,6 +97,7 @@ where
     let simulated = runtime.block_on(async { world.start.elapsed() });
     // Tasks may also panic when they are dropped.
     drop(runtime);
+    world.network.close();
     SimulationResult {
         answer: panics.check().and(stops).and(answer),
         hash,
