@@ -124,7 +124,7 @@ impl SimNetwork {
         self.state().nodes.remove(&node);
     }
 
-    /// Ends a simulation. The nodes and the tamper refer to the network, so without this, all of them would leak.
+    /// Breaks the reference cycles between the network, its nodes and its `MessageTamper`, which would leak them.
     pub(crate) fn close(&self) {
         self.honest();
         self.state().nodes.clear();

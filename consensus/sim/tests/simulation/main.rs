@@ -51,16 +51,17 @@ fn seeds() -> Vec<u64> {
 
 #[test]
 fn a_simulation_frees_its_nodes_so_that_a_campaign_does_not_fill_the_memory() {
-    let (of_all_disks, _) = simulate(1, Setup::THREE, |world| async move {
+    let (shared, _) = simulate(1, Setup::THREE, |world| async move {
         world.start_all().await;
         let held = world.clone();
         world.network.tamper_messages(Arc::new(move |_, _, _, _| {
             let _ = &held;
             Delivery::Unchanged
         }));
+        // The world and the disks of every node refer to this flag.
         Arc::downgrade(&world.tamper.unflagged)
     });
-    assert_eq!(of_all_disks.strong_count(), 0);
+    assert_eq!(shared.strong_count(), 0, "the world or a node has leaked");
 }
 
 #[test]
