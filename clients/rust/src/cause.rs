@@ -7,6 +7,8 @@ use std::path::PathBuf;
 
 use cairn_ledger::hash::Hash;
 
+use crate::intent::Intent;
+
 /// Why something failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Cause {
@@ -70,4 +72,8 @@ pub enum Cause {
     PinLocked,
     /// The file is a form, which has to become a draft first.
     Form(PathBuf),
+    /// The step would have an irreversible effect that the caller has not asked for. Nothing was signed.
+    NeedsIntent(Intent),
+    /// The step did what it could, and the message says what is left.
+    Incomplete,
 }

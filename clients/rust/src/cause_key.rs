@@ -83,6 +83,7 @@ macro_rules! keys {
         fn key_of(cause: &Cause) -> Option<&'static str> {
             match cause {
                 $($cause => Some($key),)*
+                Cause::NeedsIntent(intent) => Some(intent.key),
                 Cause::StateOf(_) | Cause::OldAnswer(_) => None,
             }
         }
@@ -117,6 +118,7 @@ keys! {
     Cause::WrongPin => "WRONG_PIN",
     Cause::PinLocked => "PIN_LOCKED",
     Cause::Form(_) => "NOT_A_DRAFT",
+    Cause::Incomplete => "INCOMPLETE",
 }
 
 #[cfg(test)]

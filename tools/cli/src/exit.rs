@@ -123,7 +123,9 @@ fn advice(cause: &Cause) -> Option<String> {
         | Cause::OnlyTls
         | Cause::NoToken
         | Cause::WrongPin
-        | Cause::PinLocked => return None,
+        | Cause::PinLocked
+        | Cause::Incomplete => return None,
+        Cause::NeedsIntent(intent) => format!("if that is intended, add --{}", intent.option),
         Cause::OtherLedger => "name a node of your ledger with --node".to_owned(),
         Cause::Undecided(id) => format!("check it with: cairn entry status {id}"),
         Cause::OldAnswer(as_of_ms) => age::sentence("this is", *as_of_ms),

@@ -1,0 +1,1 @@
+//! Orders, issues and other steps for health codes.

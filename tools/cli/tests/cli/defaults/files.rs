@@ -1,0 +1,1 @@
+//! Results never replace a file that cannot be made again.

@@ -1,0 +1,1 @@
+//! The genesis, members and mandates.

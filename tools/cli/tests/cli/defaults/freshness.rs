@@ -1,0 +1,1 @@
+//! A statement about the present needs a recent certificate.

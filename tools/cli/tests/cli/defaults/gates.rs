@@ -1,0 +1,1 @@
+//! Gates, proofs and the monitor.
