@@ -197,8 +197,8 @@ export function explorer(world) {
       ["opening", /proof is valid.*Opening of a lottery.*TitleMasks for/],
       ["evidence", /proof is valid/],
       ["lottery", /proof is valid.*Masks for.*Certified by the notary/],
-      ["code-red", /Health code: RedThe proof is valid. It is not a pass/],
-      ["code-unknown", /Health code: Never issued.*did not have this/],
+      ["code-red", /Health code on .*: RedThe proof is valid. It is not a pass/],
+      ["code-unknown", /Health code on .*: Never issued.*did not have this/],
       ["winner", /This number won/],
     ]) {
       assert.match(await check(served, proof(name)), said);

@@ -36,6 +36,7 @@ export type Policy = {
   accept?: ("green" | "yellow" | "red")[];
   regions?: string[];
   id_card?: boolean;
+  region?: string;
   rejections_of?: string[];
   recognitions_of?: string[];
   paper?: { max_age_s: number; id_card?: boolean };

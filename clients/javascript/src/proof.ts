@@ -67,7 +67,7 @@ export class Proof {
     return this.facts["value"] ?? null;
   }
 
-  /** A health code's status when the proof was verified. Only proofs of codes have it. */
+  /** A health code's status at the time `facts.at_ms`. Only proofs of codes have it. */
   get effectiveStatus(): CodeStatus {
     const status = this.facts["effective_status"];
     if (!status) throw new Usage("only the proof of a health code has a status");
@@ -147,8 +147,9 @@ function unhex(digits: string | null): Uint8Array | null {
 
 /**
  * Verifies the content of a proof file. Needs no node. An applicant's proof is about a numbered row: with an `opening`, it is
- * also verified that the row is that of this person. What depends on the time, such as a code's effective status, is stated
- * for now, or for `nowMs`.
+ * also verified that the row is that of this person. A code's effective status is stated for the proof's `latestAsOfMs`,
+ * because the file cannot show later orders. With `nowMs`, it is the status that the code has then, unless an entry has changed
+ * it since.
  */
 export function verify(file: string | Bytes, chainId: string, opening?: Opening, nowMs?: number): Proof {
   const pinned = id("the chain id", chainId);
@@ -156,7 +157,8 @@ export function verify(file: string | Bytes, chainId: string, opening?: Opening,
   // Without a salt, the row would not be opened.
   const salt = opening ? id("the salt", opening.salt) : "";
   const { identity = "", holderKey = "" } = opening ?? {};
-  const facts = checked(InvalidProof, () => program.verify(content, pinned, salt, identity, holderKey, time(nowMs)));
+  const requestedMs = nowMs === undefined ? undefined : time(nowMs);
+  const facts = checked(InvalidProof, () => program.verify(content, pinned, salt, identity, holderKey, requestedMs, Date.now()));
   const proven: Facts = JSON.parse(facts);
   return proven.kind === "kv" ? new NamedValue(content, proven) : new Proof(content, proven);
 }

@@ -6,6 +6,7 @@ use cairn_client::drafts;
 use cairn_client::file::own_file;
 use cairn_client::ids::parse_hash;
 use cairn_json::{proof, write};
+use cairn_ledger::facts::ReadingTime;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Opening;
 use cairn_ledger::{admission, canonical, entry, hash};
@@ -27,14 +28,15 @@ pub fn dictionary(py: Python<'_>, json: &str) -> PyResult<Map<String, Value>> {
         .map_err(|error| usage(py, &format!("the dictionary is invalid: {error}")))
 }
 
-/// What a proof file proves at `now_ms`, as JSON. `opening` is the salt, the identity and the holder key.
+/// What a proof file proves, as JSON. `opening` is the salt, the identity and the holder key.
 #[pyfunction]
 pub fn verify(
     py: Python<'_>,
     file: &[u8],
     chain_id: &str,
     opening: Option<(String, String, String)>,
-    now_ms: u64,
+    requested_ms: Option<u64>,
+    clock_ms: u64,
 ) -> PyResult<String> {
     let pinned = id(py, "the chain id", chain_id)?;
     let opened = match &opening {
@@ -50,7 +52,8 @@ pub fn verify(
         identity,
         holder_key: key,
     });
-    let proven = py.detach(|| proof::verify_at(&pinned, file, opening.as_ref(), now_ms));
+    let time = ReadingTime::new(requested_ms, clock_ms);
+    let proven = py.detach(|| proof::verify_at(&pinned, file, opening.as_ref(), time));
     let proven = proven.map_err(|why| {
         let reason = if why.is_newer() {
             "NEWER_VERSION"

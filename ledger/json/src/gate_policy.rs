@@ -29,6 +29,7 @@ pub struct PolicyFile<Time> {
     regions: Vec<String>,
     #[serde(default)]
     id_card: bool,
+    region: Option<String>,
     #[serde(default)]
     rejections_of: Vec<String>,
     #[serde(default)]
@@ -55,6 +56,7 @@ impl<Time> From<PolicyFile<Time>> for GatePolicy {
                 max_age_ms: paper.max_age_s.0 * 1_000,
                 id_card: paper.id_card,
             }),
+            region: file.region,
             rejections_of: file.rejections_of,
             recognitions_of: file.recognitions_of,
         }

@@ -8,7 +8,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, ValueStanding, not_shown};
+use cairn_ledger::facts::{
+    self, CodeFacts, NotShown, PrizeFacts, ReadingTime, ValueStanding, not_shown,
+};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::{Checked, Opening};
 use cairn_ledger::lottery::facts::ApplicantFacts;
@@ -68,13 +70,24 @@ impl std::fmt::Display for Unproven {
 impl std::error::Error for Unproven {}
 
 /// Verifies a proof file of the ledger `pinned`, offline. With an `opening`, also whose row an
-/// applicant's proof is about. What depends on the time, such as a code's status, is for `now_ms`.
+/// applicant's proof is about. The facts are those of the time as of which the proof is the latest.
+pub fn verify(
+    pinned: &Hash,
+    file: &[u8],
+    opening: Option<&Opening<'_>>,
+) -> Result<Value, Unproven> {
+    verify_at(pinned, file, opening, ReadingTime::Clock(0))
+}
+
+/// Like [`verify()`], for a reader at `time`. A number of milliseconds since 1970 requests the status that a code has
+/// then, unless an entry has changed it since the proof was made.
 pub fn verify_at(
     pinned: &Hash,
     file: &[u8],
     opening: Option<&Opening<'_>>,
-    now_ms: u64,
+    time: impl Into<ReadingTime>,
 ) -> Result<Value, Unproven> {
+    let time = time.into();
     let file = verify::open_file(pinned, file).map_err(Unproven::File)?;
     let chain = chain_of(&file.genesis)?;
     let proven = if let Some(proof) = &file.applicant {
@@ -86,17 +99,18 @@ pub fn verify_at(
             &checked,
             &checkpoint,
             opening.is_some(),
-            now_ms,
+            time.now_ms(),
         )
     } else if opening.is_some() {
         return Err(Unproven::NoRow);
     } else if let Some(receipt) = &file.map_receipt {
         let value = verify::map_receipt(&chain, receipt).map_err(Unproven::Proof)?;
+        let at_ms = time.status_ms(value.checkpoint.latest_as_of_ms());
         match &file.earlier_states[..] {
-            [] => map_value_at(&chain, &value, now_ms),
+            [] => map_value_at(&chain, &value, at_ms),
             earlier => {
                 let states = verify::code_history(&value, earlier).map_err(Unproven::Proof)?;
-                code_history_at(&chain, &value, &states, now_ms)
+                code_history_at(&chain, &value, &states, at_ms)
             }
         }
     } else if let Some(proof) = &file.kv {
@@ -108,16 +122,6 @@ pub fn verify_at(
         entry(&verified, &file.body)
     };
     Ok(on_ledger(&chain, proven))
-}
-
-/// Like [`verify_at`], for the time as of which the proof is the latest.
-#[deprecated(note = "use `verify_at`: a code may have expired since the proof was made")]
-pub fn verify(
-    pinned: &Hash,
-    file: &[u8],
-    opening: Option<&Opening<'_>>,
-) -> Result<Value, Unproven> {
-    verify_at(pinned, file, opening, 0)
 }
 
 /// Adds the ledger to what was proven.

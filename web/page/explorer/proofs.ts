@@ -38,7 +38,7 @@ export async function proof(session: Session | null, bytes: Uint8Array): Promise
     const states = file.codeStates();
     const lottery = entry && same ? await lotteryOf(same, entry) : undefined;
     // A green verdict above a register's value would be taken for a valid licence.
-    const first = () => (name ? versionsInFile(file.chainId, name) : entry?.valueStanding ? inFile(file.chainId, entry) : verified(file.codeStatus(Date.now())));
+    const first = () => (name ? versionsInFile(file.chainId, name) : entry?.valueStanding ? inFile(file.chainId, entry) : verified(file, value));
     const proven = () => (entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, states, named) : []);
     return () => h("div", { class: "result", "data-verdict": "verified" }, ...(name ? [which(), first()] : [first(), which()]), ...proven());
   } catch (error) {
@@ -81,11 +81,14 @@ function failed(error: unknown): Words {
     );
 }
 
-function verified(code: string | undefined): HTMLElement {
-  if (code) {
+function verified(file: ProofFile, value: Value | undefined): HTMLElement {
+  // The file cannot show later orders, so the headline has the status of the proof's own time.
+  const code = value && file.codeStatus(value.certificate.asOfMs);
+  if (value && code) {
+    const when = moment(value.certificate.asOfMs);
     // A green tick would be taken for a green code, and a file is no pass.
     const words = t("证明通过了核对。它不是通行码。", "The proof is valid. It is not a pass.");
-    return verdict("receipt", "plain", t("健康码：", "Health code: ") + titled(status, code), h("p", null, words));
+    return verdict("receipt", "plain", t(`${when}的健康码：`, `Health code on ${when}: `) + titled(status, code), h("p", null, words));
   }
   const words = t("它证明的内容在下面。", "What it proves stands below.");
   return verdict("yes", "green", t("证明通过了核对", "The proof is valid"), h("p", null, words));

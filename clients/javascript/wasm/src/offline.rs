@@ -1,6 +1,7 @@
 //! What needs no node: hashes, signed entries as files, and proofs.
 
 use cairn_json::{proof, write};
+use cairn_ledger::facts::ReadingTime;
 use cairn_ledger::lottery::check::Opening;
 use cairn_ledger::{canonical, entry, hash};
 use cairn_proto::v1::{self, SignaturePurpose};
@@ -8,7 +9,7 @@ use wasm_bindgen::prelude::*;
 
 use crate::{id, key, unproven};
 
-/// What a proof file proves at `now_ms`, as JSON. With a salt, also that the row of an applicant's proof is that of this
+/// What a proof file proves, as JSON. With a salt, also that the row of an applicant's proof is that of this
 /// identity.
 #[wasm_bindgen]
 pub fn verify(
@@ -17,7 +18,8 @@ pub fn verify(
     salt: &str,
     identity: &str,
     holder_key: &str,
-    now_ms: f64,
+    requested_ms: Option<f64>,
+    clock_ms: f64,
 ) -> Result<String, JsError> {
     let pinned = id("the chain id", chain_id)?;
     let holder_key = hex::decode(holder_key);
@@ -31,7 +33,8 @@ pub fn verify(
         identity,
         holder_key: &holder_key,
     });
-    let proven = proof::verify_at(&pinned, file.as_bytes(), opening.as_ref(), now_ms as u64);
+    let time = ReadingTime::new(requested_ms.map(|ms| ms as u64), clock_ms as u64);
+    let proven = proof::verify_at(&pinned, file.as_bytes(), opening.as_ref(), time);
     Ok(proven
         .map_err(|why| unproven(&why, why.is_newer()))?
         .to_string())

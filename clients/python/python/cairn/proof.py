@@ -36,7 +36,7 @@ class Proof:
 
     @property
     def effective_status(self) -> str:
-        """A health code's status when the proof was verified, after lapse and expiry.
+        """A health code's status at the time `facts["at_ms"]`, after lapse and expiry.
 
         It is "green", "yellow", "red", "expired", "not-valid-yet" or "never-issued". Only proofs of codes have it.
         """
@@ -170,13 +170,15 @@ def verify(
     An applicant's proof is about a numbered row. With `salt`, `identity` and, if there is one, `holder_key` from the
     applicant's receipt, it is also verified that the row is that of this person.
 
-    What depends on the time, such as a code's effective status, is stated for now, or for `now_ms`.
+    A code's effective status is stated for the proof's `latest_as_of_ms`, because the file cannot show later orders.
+    With `now_ms`, it is the status that the code has then, unless an entry has changed it since.
     """
     if salt is None and (identity or holder_key):
         raise Usage("without the salt from the applicant's receipt, nobody can verify whose row it is")
     content = content_of(file)
     opening = None if salt is None else (salt, identity, holder_key)
-    facts = json.loads(_cairn.verify(content, chain_id, opening, time_ms(now_ms)))
+    requested_ms = None if now_ms is None else time_ms(now_ms)
+    facts = json.loads(_cairn.verify(content, chain_id, opening, requested_ms, time_ms(None)))
     return (NamedValue if facts["kind"] == "kv" else Proof)(content, facts)
 
 

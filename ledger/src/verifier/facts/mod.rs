@@ -6,6 +6,7 @@
 //! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
 //! - A lottery: [`lottery()`]. An applicant: [`crate::lottery::facts`], and [`PrizeFacts`] for the prize.
 //! - A register: whether an entry's value still holds (`ValueStanding`), and an author's [`Listing`].
+//! - The time for which a proof file is read: [`ReadingTime`].
 //! - What a proof does not show: [`not_shown`].
 
 mod code;
@@ -13,6 +14,7 @@ mod lottery;
 pub mod not_shown;
 mod register;
 mod release;
+mod time;
 
 pub use code::{CodeFacts, EffectiveStatus, SetBy};
 pub use lottery::{PrizeFacts, lottery};
@@ -21,3 +23,4 @@ pub use not_shown::NotShown;
 pub use register::{AUTHOR_REVOKED, ValueStanding};
 pub use register::{Listing, RestsOn};
 pub use release::ReleaseFacts;
+pub use time::ReadingTime;

@@ -38,6 +38,7 @@ clock_tolerance_s = 30
 accept = ["green", "yellow"]
 regions = ["suzhou"]
 id_card = true
+region = "kunshan"
 rejections_of = ["suzhou"]
 recognitions_of = ["wuxi"]
 [paper]
@@ -67,6 +68,7 @@ until = 2027-01-31T08:00:00+08:00
                 max_age_ms: 604_800_000,
                 id_card: false,
             }),
+            region: Some("kunshan".to_owned()),
             rejections_of: vec!["suzhou".to_owned()],
             recognitions_of: vec!["wuxi".to_owned()],
         };

@@ -38,6 +38,40 @@ pub enum Rejection {
         /// When, milliseconds since 1970.
         until_ms: u64,
     },
+    /// The gate follows the only region that has recognised the ledger, and that recognition has ended.
+    #[error(
+        "the pass is of the ledger {chain_id}, whose recognition by {region} ended. If the gate is not in {region}, \
+         set `region` in its policy"
+    )]
+    InferredRecognitionEnded {
+        /// The ledger.
+        chain_id: Hash,
+        /// The region that the gate has taken for its own.
+        region: String,
+    },
+    /// The trust file has no recognition of the ledger by the gate's region.
+    #[error(
+        "the pass is of the ledger {chain_id}, and the trust file proves no recognition of that ledger by {}",
+        .regions.join(" or ")
+    )]
+    NotRecognised {
+        /// The ledger.
+        chain_id: Hash,
+        /// The regions that the policy follows.
+        regions: Vec<String>,
+    },
+    /// Several regions have recognised the ledger, and the gate cannot tell which is its own.
+    #[error(
+        "the pass is of the ledger {chain_id}, and the gate does not know whether to follow {}: set `region` in its \
+         policy",
+        .candidates.join(" or ")
+    )]
+    RegionNeeded {
+        /// The ledger.
+        chain_id: Hash,
+        /// The regions that may be the gate's own.
+        candidates: Vec<String>,
+    },
     /// Under no certificate that counts.
     #[error(transparent)]
     Uncertified(#[from] UncertifiedError),
@@ -137,9 +171,12 @@ impl Rejection {
             Rejection::Unreadable(DecodeError::Version(_)) => "UNKNOWN_VERSION",
             Rejection::Unreadable(_) => "DAMAGED",
             Rejection::TrustExpired { .. } => "TRUST_EXPIRED",
-            Rejection::OtherLedger(_) => "OTHER_LEDGER",
+            Rejection::OtherLedger(_) | Rejection::NotRecognised { .. } => "OTHER_LEDGER",
             Rejection::NoMembers(_) => "NO_MEMBERS",
-            Rejection::RecognitionEnded { .. } => "RECOGNITION_ENDED",
+            Rejection::RecognitionEnded { .. } | Rejection::InferredRecognitionEnded { .. } => {
+                "RECOGNITION_ENDED"
+            }
+            Rejection::RegionNeeded { .. } => "REGION_NEEDED",
             Rejection::Uncertified(UncertifiedError::UnknownEpoch { .. }) => "UNKNOWN_EPOCH",
             Rejection::Uncertified(UncertifiedError::QuorumNotMet(_)) => "QUORUM_NOT_MET",
             Rejection::Uncertified(UncertifiedError::Forged(error))

@@ -95,7 +95,8 @@ impl NextTrust {
         })
     }
 
-    /// Takes all from a file that was brought.
+    /// Takes the ledgers and proofs of a file that was brought. The recognitions that it names count as unnamed,
+    /// because anybody could otherwise make the gate follow another region.
     pub fn from_file(present: Trust, newer: &Trust) -> NextTrust {
         let not_after_ms = newer.not_after_ms();
         NextTrust {
@@ -104,7 +105,7 @@ impl NextTrust {
             own: newer.own().clone(),
             others: Some(newer.ledgers[1..].to_vec()),
             proofs: newer.proofs().cloned().collect(),
-            named: newer.file.recognitions.iter().map(MapKey::of).collect(),
+            named: BTreeSet::new(),
             found: None,
             extends: None,
         }
@@ -115,7 +116,7 @@ impl NextTrust {
         self.others = Some(others);
     }
 
-    /// Notes that the user has named this key. Gates follow a named recognition without a word in their policy.
+    /// Notes that an export has named this key. Gates without a region in their policy follow a named recognition.
     pub fn name(&mut self, key: MapKey) {
         self.named.insert(key);
     }
@@ -186,7 +187,6 @@ impl NextTrust {
             own: &own,
             others: &others,
             named: &self.named,
-            is_export: self.is_export(),
         };
         let proofs = merge.with(&self.proofs, &mut notices);
         let ledgers = std::iter::once(&own).chain(&others);

@@ -5,14 +5,11 @@ use super::rejections::MAX_REJECTIONS;
 use crate::crypto::hash::Hash;
 use crate::encoding::duration;
 
-/// Without that setting, a gate does not know its own region.
-const UNRELATED_REGION: &str = ". That can close the gate to this ledger. If it should follow another region, set recognitions_of in its policy";
-
 /// Something that whoever looks after a gate has to know about its next trust file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Notice {
     /// The region has ended a rejection, or revoked a recognition.
-    #[error("{0} has ended{advice}", advice = if .0.is_rejection { "" } else { UNRELATED_REGION })]
+    #[error("{0} has ended")]
     Ended(MapKey),
     /// A rejection or recognition lacks a recent proof.
     #[error(
@@ -30,14 +27,6 @@ pub enum Notice {
         "{0} is left out, because a file holds only {MAX_REJECTIONS}. If gates need it, name it in the export"
     )]
     NoRoom(MapKey),
-    /// A recognition is not among those that the gate follows.
-    #[error(
-        "the gate does not follow {0}, but that of another region. To change that, set recognitions_of in its policy"
-    )]
-    NotFollowed(MapKey),
-    /// A brought file has named a recognition.
-    #[error("from now on, the gate needs {0}, unless its policy has recognitions_of")]
-    Followed(MapKey),
     /// An export was given another history of another ledger.
     #[error(
         "the given file of the ledger {0} contradicts the earlier one, and replaces it. Ask its institutions whether \
@@ -95,8 +84,6 @@ impl Notice {
             Notice::NotProven(_) => "NOT_PROVEN",
             Notice::Revived(_) => "REVIVED",
             Notice::NoRoom(_) => "NO_ROOM",
-            Notice::NotFollowed(_) => "NOT_FOLLOWED",
-            Notice::Followed(_) => "FOLLOWED",
             Notice::LedgerReplaced(_) => "LEDGER_REPLACED",
             Notice::NotSearched => "NOT_SEARCHED",
             Notice::Restricted(_) => "RESTRICTED",

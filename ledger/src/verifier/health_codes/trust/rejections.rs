@@ -99,8 +99,6 @@ pub struct ProvenRecognition {
     pub recognition: v1::Recognition,
     /// If it was revoked, or its proof is older than the file: the time of that proof.
     pub ended_ms: Option<u64>,
-    /// Whether it is proven to be revoked.
-    pub is_revoked: bool,
 }
 
 impl ProvenRecognition {
@@ -120,7 +118,6 @@ impl ProvenRecognition {
             Ok(ProvenRecognition {
                 recognition: recognition.ok_or(RejectionsError::NotThere)?,
                 ended_ms: has_ended.then(|| header_of(receipt).timestamp_ms),
-                is_revoked: state.revoked,
             })
         };
         receipts.iter().map(read).collect()

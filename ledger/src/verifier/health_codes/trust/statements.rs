@@ -1,9 +1,9 @@
 //! Which rejections and recognitions go into the next trust file. Both are *statements* of a region.
 //!
-//! Anybody may export the file that updates a gate, so it proves every statement that a gate might follow. But the
-//! limits of another region's recognition must not close a gate that follows only its policy, and gates of earlier
-//! releases reject unknown fields. So recognitions that nobody has named are in a second block of the file. The search
-//! uses only the members' indexes, because every gate would otherwise read a city's whole log.
+//! Anybody may export the file that updates a gate, so it proves every statement that a gate might follow. A gate
+//! without a region in its policy follows the recognitions that an export has named, so the others are in a second
+//! block of the file. The search uses only the members' indexes, because every gate would otherwise read a city's
+//! whole log.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -77,8 +77,8 @@ pub(super) struct Merge<'a> {
     pub present: Option<&'a Trust>,
     pub own: &'a TrustedLedger,
     pub others: &'a [TrustedLedger],
+    /// What an export has named.
     pub named: &'a BTreeSet<MapKey>,
-    pub is_export: bool,
 }
 
 impl Merge<'_> {
@@ -89,7 +89,7 @@ impl Merge<'_> {
         self.name_losses(&all, notices);
         // A recognition that no longer counts stays, because without it the gate would follow its policy alone.
         all.retain(|key, it| !key.is_rejection || !may_have_ended(self.own, it.receipt));
-        let named = self.named_from_now_on(notices);
+        let named = self.named_from_now_on();
         for key in surplus(&all, |key| {
             named.contains(key) || (!key.is_rejection && self.has_ledger_of(key))
         }) {
@@ -125,7 +125,7 @@ impl Merge<'_> {
                 // The first news of a revocation can close a gate, too.
                 was != is && self.has_ledger_of(key)
             };
-            if is_lost || (self.is_export && self.named.contains(key)) {
+            if is_lost || self.named.contains(key) {
                 notices.extend(match is {
                     Some(Standing::InForce) => None,
                     Some(Standing::Ended) => Some(Notice::Ended(key.clone())),
@@ -135,26 +135,15 @@ impl Merge<'_> {
         }
     }
 
-    /// For each ledger that an export names, it replaces the recognitions that were named before. A brought file
-    /// names only the first ones of a ledger: any other could override a revocation.
-    fn named_from_now_on(&self, notices: &mut Vec<Notice>) -> BTreeSet<MapKey> {
-        let before = self.present.iter().flat_map(|it| &it.file.recognitions);
-        let before: BTreeSet<MapKey> = before.map(MapKey::of).collect();
-        let (deciding, candidates) = if self.is_export {
-            (self.named, &before)
-        } else {
-            (&before, self.named)
-        };
-        let mut named = deciding.clone();
-        for key in candidates - deciding {
-            if deciding.iter().any(|it| it.is_about(key.parts().0)) {
-                notices.push(Notice::NotFollowed(key));
-            } else {
-                notices.extend((!self.is_export).then(|| Notice::Followed(key.clone())));
-                named.insert(key);
-            }
-        }
-        named
+    /// For each ledger that an export names, its names replace the earlier ones.
+    fn named_from_now_on(&self) -> BTreeSet<MapKey> {
+        let before = self
+            .present
+            .iter()
+            .flat_map(|trust| &trust.file.recognitions);
+        let is_kept = |key: &MapKey| !self.named.iter().any(|new| new.is_about(key.parts().0));
+        let kept = before.map(MapKey::of).filter(is_kept);
+        kept.chain(self.named.iter().cloned()).collect()
     }
 
     fn has_ledger_of(&self, key: &MapKey) -> bool {

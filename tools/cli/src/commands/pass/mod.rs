@@ -50,10 +50,11 @@ A policy with all possible keys (all are optional, the values are examples):
   max_age_s = 3600                  # maximum age of the pass (default: an hour)
   clock_tolerance_s = 120           # allowed difference of the clocks (default: two minutes)
   accept = [\"green\", \"yellow\"]      # default: green
-  regions = [\"suzhou\"]              # of the gate's own ledger (default: all)
+  region = \"suzhou\"                 # the gate's own region, whose recognitions and rejections it follows
+  regions = [\"suzhou\"]              # accepted regions of the gate's own ledger (default: all)
   id_card = true                    # an ID card must match (default: false)
-  rejections_of = [\"suzhou\"]        # ignore orders that this region does not recognise
-  recognitions_of = [\"suzhou\"]      # accept other ledgers only while this region recognises them
+  rejections_of = [\"wuxi\"]          # follow these regions' rejections of orders instead (default: region)
+  recognitions_of = [\"wuxi\"]        # follow these regions' recognitions of ledgers instead (default: region)
   [paper]                           # for passes on paper (default: as for others)
   max_age_s = 604800
   id_card = true                    # default: true, because anybody can print a copy

@@ -12,7 +12,7 @@ use cairn_client::json::proof;
 use cairn_client::session::rejected;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, SetBy, not_shown};
+use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, ReadingTime, SetBy, not_shown};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check;
 use cairn_ledger::lottery::facts::ApplicantFacts;
@@ -183,13 +183,18 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
     })
 }
 
-/// Explains a map receipt to a reader at `now_ms`.
-pub fn map(chain: &Chain, receipt: &v1::MapReceipt, now_ms: u64) -> Result<Explanation, Failure> {
+/// Explains a map receipt to a reader at `time`.
+pub fn map(
+    chain: &Chain,
+    receipt: &v1::MapReceipt,
+    time: ReadingTime,
+) -> Result<Explanation, Failure> {
     let verified = verify::map_receipt(chain, receipt).map_err(rejected)?;
-    let facts = proof::map_value_at(chain, &verified, now_ms);
+    let at_ms = time.status_ms(verified.checkpoint.latest_as_of_ms());
+    let facts = proof::map_value_at(chain, &verified, at_ms);
     let mut proven = match &verified.value {
         None => vec![absence(&verified)],
-        Some(value) => presence(chain, &verified, value, &facts["value"], now_ms)?,
+        Some(value) => presence(chain, &verified, value, &facts["value"], time.now_ms())?,
     };
     let not_shown = match facts::lottery(chain, &verified) {
         Some(lottery) => {
@@ -213,11 +218,11 @@ pub fn code_history(
     chain: &Chain,
     receipt: &v1::MapReceipt,
     earlier: &[v1::ReplacedState],
-    now_ms: u64,
+    time: ReadingTime,
 ) -> Result<Explanation, Failure> {
     let verified = verify::map_receipt(chain, receipt).map_err(rejected)?;
     let states = verify::code_history(&verified, earlier).map_err(rejected)?;
-    let mut proven = map(chain, receipt, now_ms)?.proven;
+    let mut proven = map(chain, receipt, time)?.proven;
     proven.push(format!(
         "it has had these {} states, and no other",
         states.len()
@@ -249,7 +254,8 @@ pub fn code_history(
         );
         format!("state {number}: {status} from {since}, {cause}{lapse}; valid until {end}")
     }));
-    let facts = proof::code_history_at(chain, &verified, &states, now_ms);
+    let at_ms = time.status_ms(verified.checkpoint.latest_as_of_ms());
+    let facts = proof::code_history_at(chain, &verified, &states, at_ms);
     let not_shown = not_shown::of_code_history();
     Ok(Explanation::new(
         "map",

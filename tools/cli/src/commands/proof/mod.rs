@@ -14,6 +14,7 @@ use bytes::Bytes;
 use cairn_client::session::{self, EntryKey, Session, parse_hash, rejected};
 use cairn_client::{entries, file, json, system};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::facts::ReadingTime;
 use cairn_ledger::file::FileError;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::{self, ProofFileError, VerifiedEntry};
@@ -145,7 +146,8 @@ pub struct Verify {
     /// For an applicant: the holder key in hex, if the row has one
     #[arg(long, value_name = "HEX", value_parser = parse_hex, requires = "salt")]
     holder_key: Option<Bytes>,
-    /// Explain a health code or a prize for this time, in milliseconds since 1970 (default: now)
+    /// Explain a health code or a prize for this time, in milliseconds since 1970 (default: a code's
+    /// status is that of the proof's own time)
     #[arg(long, value_name = "MS")]
     now_ms: Option<u64>,
 }
@@ -333,8 +335,8 @@ impl Verify {
         }
         let name = self.file.display().to_string();
         let opening = self.opening(file.applicant.as_ref())?;
-        let now_ms = self.now_ms.unwrap_or_else(system::now_ms);
-        let explanation = explain_file(chain, file, opening.as_ref(), now_ms);
+        let time = ReadingTime::new(self.now_ms, system::now_ms());
+        let explanation = explain_file(chain, file, opening.as_ref(), time);
         let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
         // A profile's document is compared only with proofs that are about a document.
         if let Some(document) = &self.document
@@ -404,15 +406,15 @@ fn explain_file(
     chain: &Chain,
     file: &v1::ProofFile,
     opening: Option<&Opening>,
-    now_ms: u64,
+    time: ReadingTime,
 ) -> Result<Explanation, Failure> {
     match (&file.receipt, &file.map_receipt, &file.applicant, &file.kv) {
         (Some(receipt), None, None, None) => explain::entry(chain, receipt, &file.body),
         (None, Some(receipt), None, None) => match &file.earlier_states[..] {
-            [] => explain::map(chain, receipt, now_ms),
-            earlier => explain::code_history(chain, receipt, earlier, now_ms),
+            [] => explain::map(chain, receipt, time),
+            earlier => explain::code_history(chain, receipt, earlier, time),
         },
-        (None, None, Some(proof), None) => explain::applicant(chain, proof, opening, now_ms),
+        (None, None, Some(proof), None) => explain::applicant(chain, proof, opening, time.now_ms()),
         (None, None, None, Some(proof)) => explain::kv(chain, proof),
         _ => {
             let message = "does not contain exactly one proof";

@@ -33,8 +33,8 @@ pub struct Export {
     /// another ledger, REGION/CHAIN_ID/ORDER; repeat the flag. Needed only where no member's index finds it
     #[arg(long = "rejection", value_name = "REGION/[CHAIN/]ORDER", value_parser = parse_rejection)]
     rejections: Vec<RejectedOrder>,
-    /// Accept passes of a ledger of --with only while this region recognises it, and as far as it does;
-    /// repeat the flag. Exports to the same file, updates and renewals keep this
+    /// A region's recognition of a ledger of --with; repeat the flag. Needed only where no member's index
+    /// finds it. Gates without a region in their policy follow it, also after later exports and updates
     #[arg(long = "recognition", value_name = "REGION/CHAIN_ID", value_parser = parse_recognition)]
     recognitions: Vec<(String, Hash)>,
 }

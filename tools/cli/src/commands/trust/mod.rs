@@ -28,7 +28,8 @@ Examples:
 
 The file proves all rejections of orders and recognitions of ledgers that the members' indexes have.
 --with adds the ledger of another city, from a trust file that its institutions made. The gate's policy
-decides whether passes of that ledger are accepted, and which regions' rejections of orders apply.")]
+decides whether passes of that ledger are accepted, and its region says whose recognitions and rejections
+apply.")]
     Export(export::Export),
     /// Verify a trust file and show its content
     #[command(after_help = "\

@@ -127,12 +127,18 @@ impl Cities {
         self.update("daily")
     }
 
-    /// Whether the gate admits the two red codes, and the guest.
+    /// Whether a gate that follows its region's rejections admits the two red codes, and the guest.
     fn admits(&self, more_policy: &str) -> [bool; 3] {
-        let (ledger, id) = (self.node.ledger(), self.guest.chain.id);
-        let policy = format!(
-            "{more_policy}\nrejections_of = ['{OWN}']\n[[recognised]]\nchain_id = '{id}'\nuntil = 2200-01-01T00:00:00Z"
-        );
+        let verdicts = self.verdicts(&format!("{more_policy}\nrejections_of = ['{OWN}']"));
+        verdicts.map(|verdict| verdict == "accepted")
+    }
+
+    /// "accepted" or the reason, for the two red codes and the guest. The policy also lists the guest's ledger.
+    fn verdicts(&self, policy: &str) -> [String; 3] {
+        let ledger = self.node.ledger();
+        let id = self.guest.chain.id;
+        let policy =
+            format!("{policy}\n[[recognised]]\nchain_id = '{id}'\nuntil = 2200-01-01T00:00:00Z");
         let (policy, trust) = (
             self.scene.write("gate.toml", policy),
             self.scene.path("gate"),
@@ -146,9 +152,11 @@ impl Cities {
                 .write_stdin(passes.map(|it| it.to_text() + "\n").concat())
                 .assert(),
         );
-        let verdicts = printed
-            .lines()
-            .map(|line| line.parse::<Value>().unwrap()["verdict"] == "accepted");
+        let verdicts = printed.lines().map(|line| {
+            let judged: Value = line.parse().unwrap();
+            let word = judged["reason"].as_str().or(judged["verdict"].as_str());
+            word.unwrap().to_owned()
+        });
         verdicts.collect::<Vec<_>>().try_into().unwrap()
     }
 }
@@ -185,36 +193,97 @@ fn a_revocation_survives_plain_exports_and_the_recognition_of_another_region() {
     assert!(!cities.admits("")[2]);
     assert_eq!(reasons(&shown), ["ENDED"]);
     cities.export_naming("theirs", REGION);
-    assert_eq!(reasons(&cities.update("theirs")), ["NOT_FOLLOWED"]);
+    cities.update("theirs");
     assert!(!cities.admits("")[2]);
     assert!(cities.admits(&format!("recognitions_of = ['{REGION}']"))[2]);
+}
 
-    // A gate that never named a region stops when the last one revokes.
-    fs::remove_file(cities.scene.path("gate")).unwrap();
+#[test]
+fn a_brought_file_does_not_make_the_gate_follow_another_region() {
+    let mut cities = Cities::new();
+    cities.toggle_recognition(OWN);
     cities.export("gate", &[]);
-    assert!(cities.admits("")[2]);
+    cities.toggle_recognition(OWN);
     cities.toggle_recognition(REGION);
-    assert_eq!(reasons(&cities.daily_update()), ["ENDED"]);
+    cities.export_naming("theirs", REGION);
+    assert_eq!(reasons(&cities.update("theirs")), ["ENDED"]);
     assert!(!cities.admits("")[2]);
 }
 
 #[test]
-fn the_revocation_of_an_unrelated_region_closes_no_gate_that_names_its_regions() {
+fn a_gate_follows_only_the_recognition_of_its_region() {
     let mut cities = Cities::new();
+    let policy = format!("region = '{OWN}'");
+    cities.toggle_recognition(REGION);
     cities.export("gate", &[]);
-    cities.toggle_recognition(REGION);
-    cities.toggle_recognition(REGION);
-    let warned = cities.daily_update()["notices"].to_string();
-    assert!(warned.contains("set recognitions_of"), "{warned}");
-    let admits =
-        |cities: &Cities, regions: &[&str]| cities.admits(&format!("regions = {regions:?}"))[2];
-    assert!(admits(&cities, &[OWN]));
-    assert!(!admits(&cities, &[]) && !admits(&cities, &[OWN, REGION]));
+    assert_eq!(cities.verdicts(&policy)[2], "OTHER_LEDGER");
 
+    cities.toggle_recognition(OWN);
+    cities.toggle_recognition(REGION);
+    cities.daily_update();
+    assert_eq!(cities.verdicts(&policy)[2], "accepted");
+
+    cities.toggle_recognition(OWN);
+    cities.toggle_recognition(REGION);
+    cities.daily_update();
+    assert_eq!(cities.verdicts(&policy)[2], "RECOGNITION_ENDED");
+}
+
+#[test]
+fn a_gate_follows_the_rejections_of_a_named_region_but_not_of_an_inferred_one() {
+    let mut cities = Cities::new();
+    cities.toggle_rejection(0);
+    cities.toggle_recognition(OWN);
+    cities.export("gate", &[]);
+    let named = cities.verdicts(&format!("region = '{OWN}'"));
+    assert_eq!(named, ["accepted", "STATUS", "accepted"]);
+    assert_eq!(
+        cities.verdicts(""),
+        ["ORDER_REJECTED", "STATUS", "accepted"]
+    );
+}
+
+#[test]
+fn a_gate_infers_its_region_from_its_policy() {
+    let mut cities = Cities::new();
+    let policies = [
+        format!("regions = ['{OWN}']"),
+        format!("rejections_of = ['{OWN}']"),
+        format!("regions = ['{OWN}', '{REGION}']\nrejections_of = ['{OWN}']"),
+    ];
+    cities.toggle_recognition(REGION);
+    cities.toggle_recognition(REGION);
+    cities.export("gate", &[]);
+    for policy in &policies {
+        assert_eq!(cities.verdicts(policy)[2], "accepted", "{policy}");
+    }
+
+    cities.toggle_recognition(REGION);
     cities.toggle_recognition(OWN);
     cities.toggle_recognition(OWN);
     cities.daily_update();
-    assert!(!admits(&cities, &[OWN]));
+    for policy in &policies {
+        assert_eq!(cities.verdicts(policy)[2], "RECOGNITION_ENDED", "{policy}");
+    }
+}
+
+#[test]
+fn a_gate_infers_its_region_from_the_only_recognition_and_asks_if_there_are_two() {
+    let mut cities = Cities::new();
+    let accepts_red = "accept = ['green', 'red']";
+    cities.export("gate", &[]);
+    assert_eq!(cities.verdicts(accepts_red), ["accepted"; 3]);
+    cities.toggle_recognition(OWN);
+    cities.daily_update();
+    assert_eq!(cities.verdicts(accepts_red), ["accepted"; 3]);
+    cities.toggle_recognition(OWN);
+    cities.daily_update();
+    assert_eq!(cities.verdicts(accepts_red)[2], "RECOGNITION_ENDED");
+
+    cities.toggle_recognition(REGION);
+    cities.export("gate", &[]);
+    let verdicts = cities.verdicts(accepts_red);
+    assert_eq!(verdicts, ["accepted", "accepted", "REGION_NEEDED"]);
 }
 
 #[test]
@@ -347,10 +416,7 @@ proptest! {
 fn play(steps: &[Step]) {
     let mut cities = Cities::new();
     cities.export("gate", &[]);
-    let (gate, policy) = (
-        cities.scene.path("gate"),
-        format!("recognitions_of = ['{OWN}']"),
-    );
+    let (gate, policy) = (cities.scene.path("gate"), format!("region = '{OWN}'"));
     let (mut files, mut before) = (Vec::new(), [false; 3]);
     for (at, step) in steps.iter().enumerate() {
         files.push(fs::read(&gate).unwrap());

@@ -5,6 +5,7 @@
 //! checked first, then the policy. A gate cannot know whether the person is the holder, unless an ID
 //! card is checked, or what changed after the time of the pass.
 
+mod region;
 mod scanned;
 mod upkeep;
 
@@ -20,7 +21,7 @@ use crate::crypto::hash::Hash;
 use crate::data::chain::{ChainTag, chain_tag};
 use crate::data::map;
 use crate::encoding::canonical;
-use crate::verifier::health_codes::trust::{ProvenRecognition, Trust, TrustedLedger};
+use crate::verifier::health_codes::trust::{Trust, TrustedLedger};
 use scanned::Seen;
 #[doc(hidden)]
 pub use scanned::{Conflict, Scan};
@@ -43,10 +44,12 @@ pub struct GatePolicy {
     pub id_card: bool,
     /// The rule for passes on paper, or `None` to treat them like others.
     pub paper: Option<PaperRule>,
+    /// The region in which the gate stands. The gate follows its recognitions and rejections.
+    pub region: Option<String>,
     /// Regions of the own ledger whose rejections of orders count here: a status set by a rejected
-    /// order does not stop anybody.
+    /// order does not stop anybody. Empty: `region`.
     pub rejections_of: Vec<String>,
-    /// Regions of the own ledger, one of which has to recognise another ledger. Empty: the trust file decides.
+    /// Regions of the own ledger, one of which has to recognise another ledger. Empty: `region`.
     pub recognitions_of: Vec<String>,
 }
 
@@ -82,6 +85,7 @@ impl Default for GatePolicy {
             recognised: Vec::new(),
             id_card: false,
             paper: None,
+            region: None,
             rejections_of: Vec::new(),
             recognitions_of: Vec::new(),
         }
@@ -272,11 +276,8 @@ impl Gate {
             return Ok(());
         }
         let rejected_by = &proven.rejected_by;
-        if policy
-            .rejections_of
-            .iter()
-            .any(|region| rejected_by.contains(region))
-        {
+        let followed = policy.followed_rejections();
+        if followed.iter().any(|region| rejected_by.contains(region)) {
             return Ok(());
         }
         if !rejected_by.is_empty() {
@@ -306,72 +307,13 @@ impl Gate {
             if self.is_over(until_ms, now_ms) {
                 return Err(Rejection::RecognitionEnded { chain_id, until_ms });
             }
-            self.check_recognitions(proven, now_ms)?;
+            self.check_recognition(proven, now_ms)?;
             &named.regions
         };
         match regions.is_empty() || regions.contains(region) {
             true => Ok(()),
             false => Err(Rejection::Region(region.clone())),
         }
-    }
-
-    /// The recognitions of a ledger, one of which has to hold. None: the policy alone decides.
-    fn required_recognitions(
-        &self,
-        chain_id: Hash,
-        now_ms: u64,
-    ) -> Option<Vec<&ProvenRecognition>> {
-        let lists = [self.trust.recognitions(), self.trust.other_recognitions()];
-        let is_about = |it: &&ProvenRecognition| it.recognition.genesis_hash == chain_id.0[..];
-        let [named, others] = lists.map(|list| list.iter().filter(is_about).collect::<Vec<_>>());
-        let regions = &self.policy.recognitions_of;
-        if !regions.is_empty() {
-            let all = named.into_iter().chain(others);
-            return Some(
-                all.filter(|it| regions.contains(&it.recognition.region))
-                    .collect(),
-            );
-        }
-        if !named.is_empty() {
-            return Some(named);
-        }
-        // The gate does not know its own region, so the limits of any one recognition do not bind it.
-        let has_ended = |it: &&ProvenRecognition| {
-            it.is_revoked || self.is_over(it.recognition.not_after_ms, now_ms)
-        };
-        // A policy that accepts only some regions' codes is not concerned by the revocation of any other region.
-        let accepted = &self.policy.regions;
-        let concerns = |it: &&ProvenRecognition| {
-            it.is_revoked && (accepted.is_empty() || accepted.contains(&it.recognition.region))
-        };
-        (others.iter().any(concerns) && others.iter().all(has_ended)).then_some(others)
-    }
-
-    /// Checks that one of the required recognitions holds, and covers the code.
-    fn check_recognitions(&self, proven: &Proven, now_ms: u64) -> Result<(), Rejection> {
-        let chain_id = proven.chain_id;
-        let Some(required) = self.required_recognitions(chain_id, now_ms) else {
-            return Ok(());
-        };
-        // A status that is not accepted has a reason of its own.
-        let accepted = proven
-            .effective
-            .filter(|it| self.policy.accept.contains(it));
-        let mut why = None;
-        for known in required {
-            let given = &known.recognition;
-            let until_ms = known.ended_ms.unwrap_or(given.not_after_ms);
-            if known.ended_ms.is_some() || self.is_over(until_ms, now_ms) {
-                why = why.or(Some(Rejection::RecognitionEnded { chain_id, until_ms }));
-            } else if !given.regions.contains(&proven.state.region) {
-                why = Some(Rejection::Region(proven.state.region.clone()));
-            } else if accepted.is_some_and(|it| !given.statuses.contains(&it.into())) {
-                why = Some(Rejection::OtherLedger(chain_tag(&chain_id)));
-            } else {
-                return Ok(());
-            }
-        }
-        Err(why.unwrap_or(Rejection::OtherLedger(chain_tag(&chain_id))))
     }
 }
 
