@@ -2,6 +2,7 @@
 //!
 //! | module | content |
 //! |---|---|
+//! | `address` | decides whether the address of a node means TLS |
 //! | `certificates` | reads a certificate and its chain from a file |
 //! | `http` | the HTTP client for beacons, witnesses and webhooks |
 //! | `proxy` | chooses its proxy |
@@ -9,6 +10,7 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+pub mod address;
 pub mod certificates;
 #[cfg(feature = "http")]
 pub mod http;

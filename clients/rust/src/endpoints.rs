@@ -1,9 +1,10 @@
 //! Turns the addresses and certificates in the settings into endpoints.
 //!
-//! A node named with `https://` is only contacted over TLS.
+//! `cairn_net::address` decides whether an address means TLS. A connection never falls back to clear text.
 
 use std::time::Duration;
 
+use cairn_net::address::with_scheme;
 use cairn_net::certificates::{self, Unusable};
 use cairn_platform::text_file;
 use tokio_rustls::rustls::crypto::ring;
@@ -114,8 +115,11 @@ fn over_tls(
     };
     endpoint.tls_config(tls).map_err(|error| {
         let error = error_message(&Status::from_error(error.into()));
-        Failure::Failed(format!("{named}: TLS cannot be set up: {error}"))
-            .because(Cause::NoAuthority)
+        let address = named.rsplit("://").next().unwrap_or(named);
+        Failure::Failed(format!(
+            "{named}: TLS cannot be set up: {error}; if the node serves without TLS, write http://{address}"
+        ))
+        .because(Cause::NoAuthority)
     })
 }
 
@@ -142,7 +146,8 @@ fn url_of(named: &str) -> Result<String, Failure> {
         }
         return Ok(named.to_owned());
     }
-    let (scheme, address) = named.split_once("://").unwrap_or(("http", named));
+    let complete = with_scheme(named);
+    let (scheme, address) = complete.split_once("://").ok_or_else(|| no_address(named))?;
     let scheme = scheme.to_lowercase();
     let url = format!("{scheme}://{}", address.trim_end_matches('/'));
     let uri: tonic::codegen::http::Uri = url.parse().map_err(|_| no_address(named))?;
@@ -169,11 +174,12 @@ mod tests {
     fn nodes_are_named_as_people_name_hosts() {
         for (named, url) in [
             ("127.0.0.1:7401", "http://127.0.0.1:7401"),
-            ("notary.example:7401", "http://notary.example:7401"),
+            ("notary.example:7401", "https://notary.example:7401"),
+            ("http://notary.example:7401", "http://notary.example:7401"),
             ("[::1]:7401", "http://[::1]:7401"),
             ("HTTP://a:1/", "http://a:1"),
             ("https://a:1", "https://a:1"),
-            ("a:1/ledger/", "http://a:1/ledger"),
+            ("a:1/ledger/", "https://a:1/ledger"),
             ("unix:/run/cairn/admin.sock", "unix:/run/cairn/admin.sock"),
             ("HTTPS://notary.example", "https://notary.example"),
         ] {

@@ -26,6 +26,9 @@ use crate::settings::{REPLICA, Settings};
 use crate::{endpoints, failed_nodes, faults, path_prefix, system};
 
 #[doc(hidden)]
+pub use cairn_net::address::implies_tls;
+
+#[doc(hidden)]
 pub use crate::failed_nodes::failed_lately;
 pub use crate::failed_nodes::show_failed;
 
@@ -575,7 +578,7 @@ mod tests {
                 &[hosts::of(&found)],
             )
         };
-        let nodes = of(&["a:1", "b:1"]);
+        let nodes = of(&["http://a:1", "http://b:1"]);
         assert_eq!(
             nodes.labels,
             [
@@ -586,7 +589,7 @@ mod tests {
         );
         assert!(nodes.confirms(Link(0), Link(1)) && nodes.confirms(Link(1), Link(2)));
         assert!(!nodes.confirms(Link(0), Link(2)));
-        let nodes = of(&["a:1"]);
+        let nodes = of(&["http://a:1"]);
         assert!(nodes.confirms(Link(0), Link(1)) && !nodes.confirms(Link(0), Link(2)));
     }
 

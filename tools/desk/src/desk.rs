@@ -123,11 +123,11 @@ impl Desk {
         }
         if !options.nodes.is_empty() {
             settings.nodes.clone_from(&options.nodes);
-            folder.save_settings(&settings)?;
+            folder.save_settings(&mut settings)?;
         }
         if !options.replicas.is_empty() {
             settings.replicas.clone_from(&options.replicas);
-            folder.save_settings(&settings)?;
+            folder.save_settings(&mut settings)?;
         }
         Ok(Desk {
             outbox: Arc::new(Outbox::open(&folder)),
@@ -169,7 +169,7 @@ impl Desk {
             let mut known = lock(&self.settings);
             let mut settings = known.clone();
             change(&mut settings);
-            self.folder.save_settings(&settings)?;
+            self.folder.save_settings(&mut settings)?;
             *known = settings;
         }
         *self.session.lock().await = None;

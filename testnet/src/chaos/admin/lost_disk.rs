@@ -41,7 +41,7 @@ pub(super) fn lose(rig: &mut Operator) {
     let named = rig.any_running();
     let from = if rig.one_in(2) {
         eprintln!("      its operator names node {named}");
-        format!("--node {}", rig.ports(named).grpc)
+        format!("--node http://{}", rig.ports(named).grpc)
     } else if rig.needs_backup() || rig.one_in(3) {
         eprintln!("      its operator has a backup");
         rig.backup(rig.any_running());

@@ -140,7 +140,7 @@ impl Outage {
 
     fn serves_reads(&self, rig: &Operator, machine: u64) {
         let (node, receipt) = (rig.ports(machine).grpc, rig.new_name("receipt"));
-        let ask = |line: &str| rig.json(&format!("{line} --node {node}"));
+        let ask = |line: &str| rig.json(&format!("{line} --node http://{node}"));
         let (had, began) = (
             self.heights.get(&machine).copied().unwrap_or(0),
             self.began_ms,

@@ -95,7 +95,8 @@ impl Operator {
             // The default address would be somebody else's node.
             machines.push(1);
         }
-        let nodes = Vec::from_iter(machines.iter().map(|it| self.ports(*it).grpc.to_string()));
+        let url = |machine: &u64| format!("http://{}", self.ports(*machine).grpc);
+        let nodes = Vec::from_iter(machines.iter().map(url));
         let mut command = self.program(&self.programs.cairn, line);
         command.env("CAIRN_NODE", nodes.join(","));
         if self.layout.genesis().exists() {

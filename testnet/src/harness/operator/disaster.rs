@@ -25,9 +25,9 @@ impl Operator {
         let (draft, node) = (self.new_name("recovery"), self.ports(machine).grpc);
         let office = &successors[0].office;
         let review = self.ok(&format!(
-            "member recover{cards} --key {office} --out {draft} --node {node} {flags}"
+            "member recover{cards} --key {office} --out {draft} --node http://{node} {flags}"
         ));
-        let shown = self.json(&format!("member diff {draft} --node {node}"));
+        let shown = self.json(&format!("member diff {draft} --node http://{node}"));
         for (index, member) in successors.iter_mut().enumerate() {
             member.keys.raft_id = shown["next"]["members"][index]["raft_id"].as_u64().unwrap();
             member.cards.drain(..member.cards.len() - 1);

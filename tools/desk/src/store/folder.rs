@@ -22,6 +22,7 @@ use std::sync::{Arc, OnceLock};
 use cairn_client::failure::Failure;
 use cairn_client::file::text_file::parse_toml;
 use cairn_client::file::{read_toml, sync_folder};
+use cairn_client::nodes::implies_tls;
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
 use cairn_office::table::{ListSource, Reading};
@@ -138,11 +139,16 @@ impl Folder {
         if path.try_exists().is_ok_and(|exists| !exists) {
             return Ok(Settings::default());
         }
-        parse_toml(&read_toml(&path)?).map_err(|error| file_error(&path, &error))
+        let mut settings: Settings =
+            parse_toml(&read_toml(&path)?).map_err(|error| file_error(&path, &error))?;
+        // Only a desk of release 0.1.4 or earlier stores such addresses, and it used them without TLS.
+        settings.add_scheme_to_remote_addresses("http");
+        Ok(settings)
     }
 
-    /// Writes the settings.
-    pub fn save_settings(&self, settings: &Settings) -> Result<(), Failure> {
+    /// Writes the settings. An address that implies TLS gets its `https://`, so that it is read with that meaning.
+    pub fn save_settings(&self, settings: &mut Settings) -> Result<(), Failure> {
+        settings.add_scheme_to_remote_addresses("https");
         let path = self.0.join("desk.toml");
         let text = toml::to_string(settings).map_err(|error| file_error(&path, &error))?;
         write(&path, text.as_bytes())
@@ -210,6 +216,16 @@ pub struct Settings {
     pub telephones: BTreeMap<String, String>,
 }
 
+impl Settings {
+    /// Completes each bare `HOST:PORT` that is not loopback.
+    fn add_scheme_to_remote_addresses(&mut self, scheme: &str) {
+        let addresses = self.nodes.iter_mut().chain(&mut self.replicas);
+        for address in addresses.filter(|address| implies_tls(address)) {
+            *address = format!("{scheme}://{address}");
+        }
+    }
+}
+
 /// Writes a file that only this user can read.
 pub fn write(path: &Path, content: &[u8]) -> Result<(), Failure> {
     #[expect(clippy::disallowed_methods, reason = "the desk's folder is locked")]
@@ -250,6 +266,26 @@ mod tests {
     #[test]
     fn a_title_becomes_a_part_of_a_files_name() {
         assert_eq!(file_name("城南/夜市: \"摊位\""), "城南夜市 摊位");
+    }
+
+    #[test]
+    fn stored_bare_addresses_stay_clear_text_and_new_ones_mean_tls() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = Folder::open(home.path()).unwrap();
+        let stored = "nodes = ['one.example:7401', '127.0.0.1:7401']\nreplicas = ['192.0.2.1:7401']\n";
+        fs::write(home.path().join("desk.toml"), stored).unwrap();
+        let mut settings = folder.settings().unwrap();
+        settings.nodes.push("two.example:7401".to_owned());
+        folder.save_settings(&mut settings).unwrap();
+
+        let settings = folder.settings().unwrap();
+        let expected = [
+            "http://one.example:7401",
+            "127.0.0.1:7401",
+            "https://two.example:7401",
+        ];
+        assert_eq!(settings.nodes, expected);
+        assert_eq!(settings.replicas, ["http://192.0.2.1:7401"]);
     }
 
     #[test]
