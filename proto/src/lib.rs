@@ -11,6 +11,7 @@
 //! | [`http`] | HTTP addresses of the methods, and their OpenAPI description |
 //! | [`chinese`] | reasons of rejections in Chinese |
 //! | `status` | which errors of a node leave the outcome unknown, for Cairn's clients |
+//! | `submission` | what a submission waits for, and the error for a rejected entry |
 //! | `deprecated` | what only programs of the first release use |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -21,6 +22,9 @@ pub mod http;
 pub mod schema;
 #[doc(hidden)]
 pub mod status;
+#[cfg(feature = "grpc")]
+#[doc(hidden)]
+pub mod submission;
 
 /// Package `cairn.v1`.
 #[allow(missing_docs, clippy::all)]

@@ -51,6 +51,7 @@ export const cause = {
   "no-tls": ["对方的应答不是加密连接。如果服务器没有启用加密，它的地址应以 http:// 开头。", "The answer is not TLS. If the node serves without it, its address begins with http://."],
   "no-token": ["令牌没有插好或没有回应。没有签名。请插好令牌，再试一次。", "The token is not plugged in, or does not answer. Nothing was signed. Plug it in, and try again."],
   "node-behind": ["服务器的数据落后了，现在的情况不明。请再试一次，或改用其他服务器。", "The node is behind, so the present state is unknown. Try again, or use another node."],
+  "node-removed": ["成员机构已移除这个服务器，它的数据不再更新。请改用其他服务器。", "The members have removed this node, so its data are out of date. Use another node."],
   "node-stopped": ["这个服务器已停止工作。请改用其他服务器，并联系运维人员。", "The node has stopped taking part. Use another one, and tell your operator."],
   "node-stopping": ["这个服务器正在关闭。请再试一次，或改用其他服务器。", "The node shuts down. Try again, or use another one."],
   "not-a-draft": ["这是表格，不是草稿。", "This is a form, not a draft."],

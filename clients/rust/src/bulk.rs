@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::canonical;
+use cairn_proto::submission::awaited;
 use cairn_proto::v1::{self, EntryState, WaitFor};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
@@ -50,7 +51,7 @@ impl Session {
     where
         I: IntoIterator<Item = v1::SignedEntry>,
     {
-        let queue = Queue::new(entries.into_iter(), wait);
+        let queue = Queue::new(entries.into_iter(), awaited(wait));
         self.submit_queue(queue, accepted, progress).await
     }
 

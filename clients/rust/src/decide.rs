@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
+use cairn_proto::submission::{awaited, reported_status};
 use cairn_proto::v1::{self, EntryState, WaitFor};
 use futures::FutureExt as _;
 use tonic::{Request, Status};
@@ -68,7 +69,9 @@ impl Session {
         if let Some(outbox) = &self.outbox {
             outbox.keep(entry)?;
         }
-        let decided = self.send_until_decided(entry, wait, answered).await;
+        let decided = self
+            .send_until_decided(entry, awaited(wait), answered)
+            .await;
         match (&self.outbox, decided.as_ref().map_err(Failure::kind)) {
             (Some(outbox), Ok(status)) => outbox.decided(status),
             (Some(outbox), Err(Failure::Refused { .. } | Failure::QuorumNotMet(_))) => {
@@ -150,11 +153,11 @@ impl Session {
         request.set_timeout(nodes.answer_timeout(backoff).min(CALL_TIMEOUT));
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
         let call = client.submit_entry(request);
-        let answer = nodes.attempt(backoff, call).await?;
-        Ok(answer.into_inner().status.unwrap_or_default())
+        // A rejection in an error is a claim like any other, and counts only with its proof.
+        reported_status(nodes.attempt(backoff, call).await)
     }
 
-    /// Like [`Session::verdict`], but waits for the certificate of a rejection, which nodes do not.
+    /// Like [`Session::verdict`], but waits for the certificate of a rejection, which a node may report earlier.
     async fn judge(
         &self,
         link: Link,

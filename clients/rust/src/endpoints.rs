@@ -147,7 +147,9 @@ fn url_of(named: &str) -> Result<String, Failure> {
         return Ok(named.to_owned());
     }
     let complete = with_scheme(named);
-    let (scheme, address) = complete.split_once("://").ok_or_else(|| no_address(named))?;
+    let (scheme, address) = complete
+        .split_once("://")
+        .ok_or_else(|| no_address(named))?;
     let scheme = scheme.to_lowercase();
     let url = format!("{scheme}://{}", address.trim_end_matches('/'));
     let uri: tonic::codegen::http::Uri = url.parse().map_err(|_| no_address(named))?;

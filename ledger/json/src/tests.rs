@@ -190,3 +190,25 @@ fn a_choice_is_sent_also_with_its_default_value() {
     assert_eq!(read(json!({"leaf_index": 0})), Some(leaf));
     assert_eq!(read(json!({})), None);
 }
+
+#[test]
+fn only_an_accepted_entry_has_a_leaf_index() {
+    for (reason, expected) in [
+        (v1::RejectReason::Unspecified, Some(&json!(0))),
+        (v1::RejectReason::EvidenceExists, None),
+    ] {
+        let status = v1::EntryStatus {
+            reason: reason.into(),
+            ..Default::default()
+        };
+        let shown = write::message(v1::EntryStatus::schema(), &status.encode_to_vec()).unwrap();
+        assert_eq!(shown.get("leaf_index"), expected);
+
+        let outcome = v1::Outcome {
+            rejected: reason.into(),
+            ..Default::default()
+        };
+        let shown = write::message(v1::Outcome::schema(), &outcome.encode_to_vec()).unwrap();
+        assert_eq!(shown.get("leaf_index"), expected);
+    }
+}

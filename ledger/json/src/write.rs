@@ -129,6 +129,10 @@ impl<'a> Writer<'a> {
         if self.decodes_bodies && std::ptr::eq(schema, v1::SignedEntry::schema()) {
             self.show_body(&mut fields);
         }
+        // A rejected entry has no leaf, and the default of 0 is the leaf of another entry.
+        if is_rejection(schema, &fields) && fields["leaf_index"] == 0 {
+            fields.remove("leaf_index");
+        }
         Some(fields.into())
     }
 
@@ -175,6 +179,18 @@ impl<'a> Writer<'a> {
         let shown = pair.and_then(|(kind, body)| self.embedded((kind.body)(), &body));
         entry.extend(shown.map(|shown| ("body".to_owned(), shown)));
     }
+}
+
+/// Whether these fields are the status or the outcome of an entry that a rule has rejected.
+fn is_rejection(schema: &Schema, fields: &Map<String, Value>) -> bool {
+    let reason = if std::ptr::eq(schema, v1::EntryStatus::schema()) {
+        fields.get("reason")
+    } else if std::ptr::eq(schema, v1::Outcome::schema()) {
+        fields.get("rejected")
+    } else {
+        None
+    };
+    reason.is_some_and(|reason| reason != "")
 }
 
 /// The fields of an empty message. Absent messages are left out.

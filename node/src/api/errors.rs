@@ -1,8 +1,7 @@
 //! Errors for clients: a gRPC code, a message, and `google.rpc.ErrorInfo` with the domain `cairn`
 //! and a stable reason. `RetryInfo` is added if waiting helps.
 //!
-//! Programs may compare reasons; messages may change. An entry that a rule rejected is not an
-//! error, but an answer.
+//! Programs may compare reasons; messages may change.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -55,6 +54,10 @@ pub mod reason {
     pub const NODE_STOPPING: &str = "NODE_STOPPING";
     /// A stream of checkpoints ends because the node gets no new ones.
     pub const NODE_BEHIND: &str = "NODE_BEHIND";
+    /// The members have removed this node, so it does not know the current state.
+    pub const NODE_REMOVED: &str = "NODE_REMOVED";
+    /// The node's certificate is older than an HTTP request allows.
+    pub const OLD_ANSWER: &str = "OLD_ANSWER";
     /// The node has reached its limit of calls or watchers.
     pub const OVERLOADED: &str = "OVERLOADED";
     /// The request did not arrive completely within the timeout.

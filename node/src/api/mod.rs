@@ -14,12 +14,14 @@
 //! - `access`: the groups of callers; `audit_log`: the log of reads of restricted data.
 //! - `limits`: connections, bytes, deadlines and worker threads.
 //! - `readiness`: whether clients should be sent to this node.
+//! - `freshness`: whether this node may answer a read of the current state.
 //! - `errors`: status codes and stable reasons.
 
 mod access;
 mod audit_log;
 mod dispatch;
 pub(crate) mod errors;
+mod freshness;
 mod http;
 mod limits;
 mod listener;

@@ -1,6 +1,7 @@
-//! A rejection is answered before its block is certified. Its details must not wait for that either.
+//! A client that waits only for the commit gets a rejection with its details before the block is certified.
 
 use cairn_ledger::{canonical, hash};
+use cairn_proto::submission::reported_status;
 use cairn_proto::v1;
 use cairn_proto::v1::{EntryKind, EntryState};
 
@@ -21,8 +22,7 @@ async fn commit(
     let mut ledger = cluster.ledger(1).await;
     eventually(async || {
         let answer = ledger.submit_entry(request.clone()).await;
-        let status = answer.map_err(|error| error.to_string())?.into_inner();
-        match status.status.unwrap() {
+        match reported_status(answer).map_err(|error| error.to_string())? {
             status if status.height > 0 => Ok(status),
             status => Err(format!("{status:?}")),
         }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::http::Route;
 use crate::openapi_facts::{added_properties, added_schemas};
-use crate::openapi_requests::{body_example, with_example, with_limits};
+use crate::openapi_requests::{body_example, max_age_header, with_example, with_limits};
 use crate::pins::Pins;
 use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant};
 
@@ -132,7 +132,7 @@ impl<'a> Known<'a> {
             "responses": {
                 "200": { "description": "The answer.", "content": self.content(&route.answer) },
                 "503": {
-                    "description": "This node cannot answer now, or has not reached that size or height. Try again, or ask another.",
+                    "description": "This node cannot answer now, has no recent certificate, or has not reached that size or height. Retry, or use another node.",
                     "content": { "application/json": { "schema": { "$ref": "#/components/schemas/Error" } } },
                 },
                 "default": {
@@ -167,6 +167,7 @@ impl<'a> Known<'a> {
                 }));
             }
         }
+        parameters.extend(max_age_header(&route.name));
         if !parameters.is_empty() {
             operation["parameters"] = parameters.into();
         }
@@ -224,6 +225,7 @@ impl<'a> Known<'a> {
                 "code": { "type": "string", "description": "gRPC's code, such as NOT_FOUND." },
                 "reason": { "type": "string", "description": "The reason, such as ENTRY_NOT_FOUND." },
                 "message": { "type": "string", "description": "What is wrong, for people." },
+                "status": { "$ref": "#/components/schemas/EntryStatus", "description": "The status of an entry that a rule has rejected." },
             },
             "examples": [{ "code": "INVALID_ARGUMENT", "reason": "FIELD_INVALID", "message": "code: must be hex digits" }],
         }));

@@ -1,9 +1,38 @@
-//! Limits and examples of requests in the description of the HTTP interface.
+//! Limits, headers and examples of requests in the description of the HTTP interface.
 
 use serde_json::{Value, json};
 
 /// Stands for an id or a code.
 const ID: &str = "9f03c1a47be15c0f41d23b6a8d29e1074f6b0a5c72d9e8134a60bc5d17f2e907";
+
+/// The methods that read the current state, and therefore need a recent certificate.
+const CURRENT_STATE: [&str; 12] = [
+    "BatchGetStatus",
+    "BatchGetValues",
+    "BatchGetVersions",
+    "GetApplicantProof",
+    "GetLottery",
+    "GetMapProof",
+    "GetStatus",
+    "GetValue",
+    "ListLotteries",
+    "ListOrders",
+    "ListResults",
+    "ListVersions",
+];
+
+/// The header that limits the age of the certificate, if it applies to this method.
+pub fn max_age_header(method: &str) -> Option<Value> {
+    CURRENT_STATE.contains(&method).then(|| {
+        json!({
+            "name": "Cairn-Max-Age",
+            "in": "header",
+            "schema": { "type": "string", "pattern": "^([0-9]+|any)$", "examples": ["300", "any"] },
+            "description": "The maximum age of the node's certificate in seconds, or \"any\". The default is 30. \
+                            A node with an older certificate responds with 503 and the reason OLD_ANSWER.",
+        })
+    })
+}
 
 /// Adds the limits that a field's comment states, as "32 bytes" and "at most 1,000".
 pub fn with_limits(mut schema: Value, doc: &str) -> Value {

@@ -1950,7 +1950,7 @@ pub struct Outcome {
     /// Why the entry was rejected. Absent: it was accepted.
     #[prost(enumeration = "RejectReason", tag = "2")]
     pub rejected: i32,
-    /// Index of the entry's leaf in the log. 0 if it was rejected.
+    /// Index of the entry's leaf in the log. For a rejected entry it is 0, and JSON omits it.
     #[prost(uint64, tag = "3")]
     pub leaf_index: u64,
 }
@@ -6239,7 +6239,7 @@ pub struct EntryStatus {
     /// Height of its block, if it is committed, certified or rejected.
     #[prost(uint64, tag = "3")]
     pub height: u64,
-    /// Index of its leaf in the log, if it is committed or certified.
+    /// Index of its leaf in the log, if it is committed or certified. JSON omits it for a rejected entry.
     #[prost(uint64, tag = "4")]
     pub leaf_index: u64,
     /// Why it was rejected.
@@ -6255,7 +6255,7 @@ pub struct SubmitEntryRequest {
     /// Canonical bytes of a SignedEntry.
     #[prost(bytes = "bytes", tag = "1")]
     pub entry: ::prost::bytes::Bytes,
-    /// When to answer.
+    /// When to respond. Absent: when the entry is certified.
     #[prost(enumeration = "WaitFor", tag = "2")]
     pub wait_for: i32,
 }
@@ -6309,7 +6309,7 @@ pub struct SubmitEntriesRequest {
     /// Canonical bytes of a SignedEntry.
     #[prost(bytes = "bytes", tag = "1")]
     pub entry: ::prost::bytes::Bytes,
-    /// When to answer. Only the value in the first message of the stream counts.
+    /// When to respond. Absent: when the entry is certified. Only the value in the first message of the stream counts.
     #[prost(enumeration = "WaitFor", tag = "2")]
     pub wait_for: i32,
 }
@@ -6647,11 +6647,11 @@ pub struct GetMapProofResponse {
     #[prost(message, optional, tag = "1")]
     pub receipt: ::core::option::Option<MapReceipt>,
 }
-/// What SubmitEntry waits for.
+/// What SubmitEntry and SubmitEntries wait for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum WaitFor {
-    /// The same as WAIT_FOR_COMMITTED.
+    /// The same as WAIT_FOR_CERTIFIED.
     Unspecified = 0,
     /// The entry is in a block that a majority has on disk.
     Committed = 1,
@@ -6819,8 +6819,11 @@ pub mod ledger_service_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Submits an entry and waits as requested. Submitting the same entry again is safe: it is recorded once, and
-        /// the answer is the same.
+        /// Submits an entry and waits until its block is certified, or as wait_for specifies. If a rule rejects the entry,
+        /// the call fails with FAILED_PRECONDITION. That error has the rule's reason, and the EntryStatus among its details.
+        /// If the deadline comes first, the response has the state that the entry has reached, except that a rejection
+        /// without its certificate fails with DEADLINE_EXCEEDED. Submitting the same entry again is safe: it is recorded
+        /// once, and the result is the same.
         /// HTTP: POST /api/v1/entries
         pub async fn submit_entry(
             &mut self,
@@ -6873,7 +6876,8 @@ pub mod ledger_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LedgerService", "CheckEntry"));
             self.inner.unary(req, path, codec).await
         }
-        /// Submits many entries on one stream. There is one answer for each, in the same order.
+        /// Submits many entries on one stream. There is one response for each, in the same order. A rejected entry is
+        /// reported in its status as soon as its block is committed, and does not end the stream.
         pub async fn submit_entries(
             &mut self,
             request: impl tonic::IntoStreamingRequest<
@@ -7312,8 +7316,11 @@ pub mod ledger_service_server {
     /// Generated trait containing gRPC methods that should be implemented for use with LedgerServiceServer.
     #[async_trait]
     pub trait LedgerService: std::marker::Send + std::marker::Sync + 'static {
-        /// Submits an entry and waits as requested. Submitting the same entry again is safe: it is recorded once, and
-        /// the answer is the same.
+        /// Submits an entry and waits until its block is certified, or as wait_for specifies. If a rule rejects the entry,
+        /// the call fails with FAILED_PRECONDITION. That error has the rule's reason, and the EntryStatus among its details.
+        /// If the deadline comes first, the response has the state that the entry has reached, except that a rejection
+        /// without its certificate fails with DEADLINE_EXCEEDED. Submitting the same entry again is safe: it is recorded
+        /// once, and the result is the same.
         /// HTTP: POST /api/v1/entries
         async fn submit_entry(
             &self,
@@ -7342,7 +7349,8 @@ pub mod ledger_service_server {
             >
             + std::marker::Send
             + 'static;
-        /// Submits many entries on one stream. There is one answer for each, in the same order.
+        /// Submits many entries on one stream. There is one response for each, in the same order. A rejected entry is
+        /// reported in its status as soon as its block is committed, and does not end the stream.
         async fn submit_entries(
             &self,
             request: tonic::Request<tonic::Streaming<super::SubmitEntriesRequest>>,

@@ -636,7 +636,7 @@ impl Described for crate::v1::BuiltOn { fn schema() -> &'static Schema { &BUILT_
 pub(crate) static OUTCOME: Schema = Schema { name: "Outcome", doc: doc!("The result of applying one entry."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "entry_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "rejected", doc: doc!("Why the entry was rejected. Absent: it was accepted."), label: NO_LABEL, kind: Kind::Enum(&REJECT_REASON), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "leaf_index", doc: doc!("Index of the entry's leaf in the log. 0 if it was rejected."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "leaf_index", doc: doc!("Index of the entry's leaf in the log. For a rejected entry it is 0, and JSON omits it."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Outcome { fn schema() -> &'static Schema { &OUTCOME } }
 pub(crate) static AUTHOR_HOUR: Schema = Schema { name: "AuthorHour", doc: doc!("The map's value under (\"allowance\", author's id): what counts against the author's hourly quotas."), label: NO_LABEL, fields: &[
@@ -1030,7 +1030,7 @@ pub(crate) static INBOX_EXCHANGE_RESPONSE: Schema = Schema { name: "InboxExchang
 impl Described for crate::v1::InboxExchangeResponse { fn schema() -> &'static Schema { &INBOX_EXCHANGE_RESPONSE } }
 /// `WaitFor`
 pub static WAIT_FOR: Enum = Enum { values: &[
-    Value { number: 0, name: "UNSPECIFIED", doc: doc!("The same as WAIT_FOR_COMMITTED."), label: NO_LABEL, since: 1 },
+    Value { number: 0, name: "UNSPECIFIED", doc: doc!("The same as WAIT_FOR_CERTIFIED."), label: NO_LABEL, since: 1 },
     Value { number: 1, name: "COMMITTED", doc: doc!("The entry is in a block that a majority has on disk."), label: NO_LABEL, since: 1 },
     Value { number: 2, name: "CERTIFIED", doc: doc!("A certified checkpoint covers the entry."), label: NO_LABEL, since: 1 },
 ] };
@@ -1047,14 +1047,14 @@ pub(crate) static ENTRY_STATUS: Schema = Schema { name: "EntryStatus", doc: doc!
     Field { tag: 1, name: "entry_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "state", doc: doc!("The state."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "height", doc: doc!("Height of its block, if it is committed, certified or rejected."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "leaf_index", doc: doc!("Index of its leaf in the log, if it is committed or certified."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "leaf_index", doc: doc!("Index of its leaf in the log, if it is committed or certified. JSON omits it for a rejected entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "reason", doc: doc!("Why it was rejected."), label: NO_LABEL, kind: Kind::Enum(&REJECT_REASON), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 6, name: "detail", doc: doc!("What is wrong with it in detail, if the reason alone does not say it. Only in the answer to a submission."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::EntryStatus { fn schema() -> &'static Schema { &ENTRY_STATUS } }
 pub(crate) static SUBMIT_ENTRY_REQUEST: Schema = Schema { name: "SubmitEntryRequest", doc: doc!("The request of SubmitEntry."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "entry", doc: doc!("Canonical bytes of a SignedEntry."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&SIGNED_ENTRY) },
-    Field { tag: 2, name: "wait_for", doc: doc!("When to answer."), label: NO_LABEL, kind: Kind::Enum(&WAIT_FOR), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "wait_for", doc: doc!("When to respond. Absent: when the entry is certified."), label: NO_LABEL, kind: Kind::Enum(&WAIT_FOR), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::SubmitEntryRequest { fn schema() -> &'static Schema { &SUBMIT_ENTRY_REQUEST } }
 pub(crate) static SUBMIT_ENTRY_RESPONSE: Schema = Schema { name: "SubmitEntryResponse", doc: doc!("The answer of SubmitEntry."), label: NO_LABEL, fields: &[
@@ -1080,7 +1080,7 @@ pub(crate) static CHECK_ENTRY_RESPONSE: Schema = Schema { name: "CheckEntryRespo
 impl Described for crate::v1::CheckEntryResponse { fn schema() -> &'static Schema { &CHECK_ENTRY_RESPONSE } }
 pub(crate) static SUBMIT_ENTRIES_REQUEST: Schema = Schema { name: "SubmitEntriesRequest", doc: doc!("The request of SubmitEntries."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "entry", doc: doc!("Canonical bytes of a SignedEntry."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&SIGNED_ENTRY) },
-    Field { tag: 2, name: "wait_for", doc: doc!("When to answer. Only the value in the first message of the stream counts."), label: NO_LABEL, kind: Kind::Enum(&WAIT_FOR), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "wait_for", doc: doc!("When to respond. Absent: when the entry is certified. Only the value in the first message of the stream counts."), label: NO_LABEL, kind: Kind::Enum(&WAIT_FOR), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::SubmitEntriesRequest { fn schema() -> &'static Schema { &SUBMIT_ENTRIES_REQUEST } }
 pub(crate) static SUBMIT_ENTRIES_RESPONSE: Schema = Schema { name: "SubmitEntriesResponse", doc: doc!("The answer of SubmitEntries."), label: NO_LABEL, fields: &[

@@ -14,6 +14,7 @@ use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kv::Put;
 use cairn_ledger::{canonical, hash};
+use cairn_proto::submission::reported_status;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use ed25519_dalek::SigningKey;
@@ -162,8 +163,9 @@ impl Client {
         let timeout = self.call_timeout;
         request.set_timeout(timeout);
         let mut ledger = self.ledger(raft_id)?;
-        let status = match tokio::time::timeout(timeout, ledger.submit_entry(request)).await {
-            Ok(Ok(answer)) => answer.into_inner().status.unwrap_or_default(),
+        let result = tokio::time::timeout(timeout, ledger.submit_entry(request)).await;
+        let status = match result.map(reported_status) {
+            Ok(Ok(status)) => status,
             Ok(Err(rejected)) => return Ok(Err(describe(&rejected))),
             Err(_) => return Ok(Err(format!("no answer in {timeout:?}"))),
         };

@@ -13,6 +13,7 @@ use super::disk_reads::answer;
 use super::reader::{Reader, hash, page_size, proven};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{invalid, unreadable};
+use crate::api::freshness::check_current;
 use crate::backend::Backend;
 
 /// Codes in one batch: a thousand proofs are about 1.3 MB.
@@ -44,9 +45,9 @@ impl CodeStatusService for CodeApi {
         &self,
         request: Request<v1::GetStatusRequest>,
     ) -> Result<Response<v1::GetStatusResponse>, Status> {
-        let code = request.into_inner().code;
+        let code = request.get_ref().code.clone();
         hash("code", &code)?;
-        let reader = Reader::newest(&self.backend)?;
+        let reader = Reader::current(&self.backend, &request)?;
         answer(move || {
             let receipt = reader.map_receipt(NAMESPACE, code.clone())?;
             Ok(v1::GetStatusResponse {
@@ -61,14 +62,14 @@ impl CodeStatusService for CodeApi {
         &self,
         request: Request<v1::BatchGetStatusRequest>,
     ) -> Result<Response<v1::BatchGetStatusResponse>, Status> {
-        let codes = request.into_inner().codes;
+        let codes = &request.get_ref().codes;
         if codes.len() > MAX_CODES {
             return Err(invalid(
                 "codes",
                 format!("must have at most {MAX_CODES} items"),
             ));
         }
-        let reader = Reader::newest(&self.backend)?;
+        let reader = Reader::current(&self.backend, &request)?;
         let key = |code: &bytes::Bytes| hash("codes", code).map(|_| map_key(NAMESPACE, code));
         let keys: Vec<_> = codes.iter().map(key).collect::<Result<_, _>>()?;
         answer(move || {
@@ -85,11 +86,11 @@ impl CodeStatusService for CodeApi {
         request: Request<v1::GetHistoryRequest>,
     ) -> Result<Response<v1::GetHistoryResponse>, Status> {
         let id = hash("code", &request.get_ref().code)?;
+        let size = page_size(request.get_ref().page_size, 100, MAX_STATES)?;
+        let reader = Reader::current(&self.backend, &request)?;
         self.restricted
             .read(&request, format_args!("the history of code {id}"))?;
         let request = request.into_inner();
-        let size = page_size(request.page_size, 100, MAX_STATES)?;
-        let reader = Reader::newest(&self.backend)?;
         let receipt = reader.map_receipt(NAMESPACE, request.code.clone())?;
         let current: Option<v1::CodeState> = proven(receipt.proof.as_ref())?;
         let sequence = current.map_or(0, |current| current.sequence);
@@ -118,9 +119,14 @@ impl CodeStatusService for CodeApi {
             authority,
             from_ms,
             to_ms,
-        } = request.into_inner();
+        } = request.get_ref().clone();
         hash("authority", &authority)?;
         let reader = Reader::newest(&self.backend)?;
+        let checkpoint = reader.view.checkpoint();
+        let has_ended = to_ms != 0 && to_ms <= checkpoint.latest_as_of_ms();
+        if !has_ended {
+            check_current(&self.backend, checkpoint, &request)?;
+        }
         let to_ms = match to_ms {
             // One past the block's time, to include the acts of the newest block.
             0 => reader.header().timestamp_ms.saturating_add(1),

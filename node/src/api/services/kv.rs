@@ -80,9 +80,10 @@ impl KvApi {
         check_name(name)
             .map_err(|why| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, why))?;
         let key = name_hash(author, name);
+        let reader = Reader::current(&self.backend, request)?;
         self.restricted
             .read(request, format_args!("the values under {key}"))?;
-        let (reader, bodies) = (Reader::newest(&self.backend)?, self.restricted.bodies());
+        let bodies = self.restricted.bodies();
         answer(move || with_source(&reader, bodies, |source| read(source, &key))).await
     }
 }
@@ -149,7 +150,7 @@ impl KvService for KvApi {
         request: Request<v1::BatchGetVersionsRequest>,
     ) -> Result<Response<v1::BatchGetVersionsResponse>, Status> {
         let keys = latest_keys(&request.get_ref().name_hashes)?;
-        let reader = Reader::newest(&self.backend)?;
+        let reader = Reader::current(&self.backend, &request)?;
         answer(move || {
             Ok(v1::BatchGetVersionsResponse {
                 proofs: reader.map_proofs(&keys)?,
@@ -168,9 +169,10 @@ impl KvService for KvApi {
         let named = fmt::from_fn(|f| {
             (names.iter()).try_for_each(|name| write!(f, " {}", hex::encode(name)))
         });
+        let reader = Reader::current(&self.backend, &request)?;
         self.restricted
             .read(&request, format!("the latest values under{named}"))?;
-        let (reader, bodies) = (Reader::newest(&self.backend)?, self.restricted.bodies());
+        let bodies = self.restricted.bodies();
         answer(move || {
             let proofs = reader.map_proofs(&keys)?;
             with_source(&reader, bodies, |source| source.values(proofs))

@@ -11,7 +11,9 @@ use cairn_ledger::apply::{self, Bodies};
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::code::rewrite;
+use cairn_ledger::evidence;
 use cairn_ledger::hash::Hash;
+use cairn_proto::submission::awaited;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_server::LedgerService;
 use futures::StreamExt as _;
@@ -29,6 +31,7 @@ use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader,
 use super::submit::Submission;
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, not_found, reason};
+use crate::api::freshness::check_current;
 use crate::api::limits::address::ADDRESS_REPLAYS;
 use crate::api::limits::connections::Connection;
 use crate::api::readiness::other_nodes_hint;
@@ -274,7 +277,7 @@ impl LedgerService for LedgerApi {
         request: Request<v1::SubmitEntryRequest>,
     ) -> Result<Response<v1::SubmitEntryResponse>, Status> {
         let (metadata, _, request) = request.into_parts();
-        let wait_for = request.wait_for();
+        let wait_for = awaited(request.wait_for());
         let status = self
             .submission()?
             .submit(request.entry, wait_for, &metadata)
@@ -609,9 +612,18 @@ impl LedgerService for LedgerApi {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
         let reader = Reader::newest(&self.backend)?;
-        let (edition, asked) = (reader.header().rules_version, request.get_ref().clone());
+        let freshness = check_current(&self.backend, reader.view.checkpoint(), &request);
+        let edition = reader.header().rules_version;
+        let asked = request.get_ref().clone();
         let receipt = answer(move || reader.map_receipt(&asked.namespace, asked.key.clone()));
         let receipt = receipt.await?.into_inner();
+        // The record of a document never changes, so only its absence can become false.
+        let has_value = |proof: &v1::MapProof| !proof.value.is_empty();
+        let is_recorded_document =
+            namespace == evidence::NAMESPACE && receipt.proof.as_ref().is_some_and(has_value);
+        if !is_recorded_document {
+            freshness?;
+        }
         // A proof of absence has only hashes of its neighbour, so nothing else needs withholding.
         let is_pending =
             |proof: &v1::MapProof| rewrite::is_pending(edition, namespace, &proof.value);

@@ -40,9 +40,9 @@ impl LotteryService for LotteryApi {
         &self,
         request: Request<v1::GetLotteryRequest>,
     ) -> Result<Response<v1::GetLotteryResponse>, Status> {
-        let id = request.into_inner().lottery_id;
+        let id = request.get_ref().lottery_id.clone();
         hash("lottery_id", &id)?;
-        let reader = Reader::newest(&self.backend)?;
+        let reader = Reader::current(&self.backend, &request)?;
         answer(move || {
             let receipt = reader.map_receipt(NAMESPACE, id.clone())?;
             // Unset if the lottery does not exist, which the receipt then proves.
@@ -58,9 +58,9 @@ impl LotteryService for LotteryApi {
         &self,
         request: Request<v1::ListLotteriesRequest>,
     ) -> Result<Response<v1::ListLotteriesResponse>, Status> {
+        let size = page_size(request.get_ref().page_size, 20, MAX_LOTTERIES)?;
+        let reader = Reader::current(&self.backend, &request)?;
         let request = request.into_inner();
-        let size = page_size(request.page_size, 20, MAX_LOTTERIES)?;
-        let reader = Reader::newest(&self.backend)?;
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;
         // Reads one extra lottery to learn where the next page begins.
@@ -91,9 +91,9 @@ impl LotteryService for LotteryApi {
         &self,
         request: Request<v1::GetApplicantProofRequest>,
     ) -> Result<Response<v1::GetApplicantProofResponse>, Status> {
+        let id = hash("lottery_id", &request.get_ref().lottery_id)?;
+        let reader = Reader::current(&self.backend, &request)?;
         let request = request.into_inner();
-        let id = hash("lottery_id", &request.lottery_id)?;
-        let reader = Reader::newest(&self.backend)?;
         answer(move || {
             let in_map = |key: &Hash| reader.view.prove(key);
             let proof = prove::prove_applicant_with(&*reader.view, &in_map, &id, request.serial)
@@ -119,10 +119,10 @@ impl LotteryService for LotteryApi {
         &self,
         request: Request<v1::ListResultsRequest>,
     ) -> Result<Response<v1::ListResultsResponse>, Status> {
+        let id = hash("lottery_id", &request.get_ref().lottery_id)?;
+        let size = page_size(request.get_ref().page_size, 1_000, MAX_SERIALS)?;
+        let reader = Reader::current(&self.backend, &request)?;
         let request = request.into_inner();
-        let id = hash("lottery_id", &request.lottery_id)?;
-        let size = page_size(request.page_size, 1_000, MAX_SERIALS)?;
-        let reader = Reader::newest(&self.backend)?;
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;
         let lottery = prove::lottery(state, &id)

@@ -12,10 +12,11 @@ use cairn_ledger::{canonical, map};
 use cairn_proto::v1;
 use cairn_storage::View;
 use prost::Message as _;
-use tonic::{Code, Status};
+use tonic::{Code, Request, Status};
 
 use crate::api::errors::{self, Failure, invalid, reason};
-use crate::backend::Views;
+use crate::api::freshness::check_current;
+use crate::backend::{Backend, Views};
 
 /// The space for lists in an answer. gRPC clients accept 4 MiB by default.
 pub const MAX_LIST_BYTES: usize = 3 << 20;
@@ -67,6 +68,13 @@ impl Reader {
         // Read after the view, because the members who certified it are known by then.
         let epochs = node.known_epochs();
         Ok(Reader { view, epochs })
+    }
+
+    /// The newest certified view, for a read of the current state. Fails if the view is stale: see `freshness`.
+    pub fn current<T>(backend: &Backend, request: &Request<T>) -> Result<Reader, Status> {
+        let reader = Reader::newest(backend)?;
+        check_current(backend, reader.view.checkpoint(), request)?;
+        Ok(reader)
     }
 
     /// The certified header.

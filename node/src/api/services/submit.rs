@@ -1,7 +1,7 @@
 //! Submitting entries: checks, the leader's queue, and waiting for the outcome.
 //!
-//! A rejection by a rule is a normal response, and so is an entry that is still pending at the
-//! deadline. Errors are for entries that were never queued. Entries of one stream are queued in
+//! A rejection by a rule is an error of a single call, and a status on a stream. An entry that is
+//! still pending at the deadline is a normal response. Entries of one stream are queued in
 //! order, with a limited number and size in progress. What makes an entry valid is defined in
 //! `cairn_ledger::admission` and `apply`.
 
@@ -18,6 +18,7 @@ use cairn_ledger::disclosure::is_in_lottery_record;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
 use cairn_ledger::state::{StateError, StateRead};
+use cairn_proto::submission::{attach_status, awaited};
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;
 use futures::{FutureExt, StreamExt};
@@ -51,6 +52,9 @@ const MAX_WRITERS: usize = 512;
 const MAX_WAITING: usize = 4_096;
 /// Pause before a full queue is tried again for a stream. The client notices it as back-pressure.
 const QUEUE_FULL_DELAY: Duration = Duration::from_millis(20);
+/// The most bytes of a rejection's detail that the error's message repeats. Errors travel in headers, which some
+/// proxies limit to 4 KiB.
+const MAX_MESSAGE_DETAIL: usize = 300;
 
 /// Submits the entries of one listener, within its limits.
 #[derive(Clone)]
@@ -75,7 +79,7 @@ impl Submission {
         }
     }
 
-    /// Admits and queues one entry, and waits for its status.
+    /// Admits and queues one entry, and waits for its status. Fails if a rule rejects the entry.
     pub async fn submit(
         &self,
         entry: Bytes,
@@ -87,7 +91,24 @@ impl Submission {
         let permit = self.waiting.try_acquire();
         let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
         self.queue(&entry, wait_for).await?;
-        self.status_at(&entry, wait_for, deadline).await
+        let status = self.status_at(&entry, wait_for, deadline).await?;
+        if status.state() != v1::EntryState::Rejected {
+            return Ok(status);
+        }
+        let is_awaited_state = wait_for == v1::WaitFor::Committed
+            || self.wait_for_certificate(status.height, deadline).await;
+        Err(rejected_by_rule(&status, is_awaited_state))
+    }
+
+    /// Whether the block at `height` is certified by `deadline`.
+    async fn wait_for_certificate(&self, height: u64, deadline: Instant) -> bool {
+        let mut certified = self.core.certified();
+        let covered = certified.wait_for(|newest| {
+            newest
+                .as_ref()
+                .is_some_and(|newest| newest.header().height >= height)
+        });
+        matches!(timeout_at(deadline, covered).await, Ok(Ok(_)))
     }
 
     /// Dry run: checks an entry against the rules and the current state. This may read much, so it
@@ -204,7 +225,7 @@ impl Submission {
     /// rows, and anybody can submit a rejected entry again, so it runs on another thread, for one
     /// client at a time.
     ///
-    /// A rejection does not wait for its certificate, so the certified view may lack its cause.
+    /// The rejection may not be certified yet, so the certified view may lack its cause.
     async fn detail(
         &self,
         status: &v1::EntryStatus,
@@ -304,7 +325,7 @@ impl Submission {
                 }
                 first = entries.next(), if open && room > 0 && in_flight_bytes < STREAM_BYTES => {
                     let wanted = first.iter().flatten().map(|first| first.wait_for()).next();
-                    let wait_for = *wait_for.get_or_insert(wanted.unwrap_or_default());
+                    let wait_for = *wait_for.get_or_insert(awaited(wanted.unwrap_or_default()));
                     let max_bytes = STREAM_BYTES - in_flight_bytes;
                     let (admitted, end) = self.admit_ready(first, &mut entries, room, max_bytes).await;
                     if permit.is_none() && !admitted.is_empty() {
@@ -455,6 +476,32 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
         rejected if is_retryable(rejected) => failure.retry_in(Duration::from_secs(1)).into(),
         _ => failure.into(),
     }
+}
+
+/// The error for an entry that a block has rejected. Clients treat `FAILED_PRECONDITION` as final, so a rejection
+/// that has not reached the awaited state has another code: a disaster recovery can still drop its block.
+fn rejected_by_rule(status: &v1::EntryStatus, is_awaited_state: bool) -> Status {
+    let id = hex::encode(&status.entry_id);
+    let rule = status.reason().short_name();
+    let rejected = format!(
+        "entry {id} was rejected by the rules in block {}",
+        status.height
+    );
+    let failure = if is_awaited_state {
+        let length = status.detail.floor_char_boundary(MAX_MESSAGE_DETAIL);
+        let message = match &status.detail[..length] {
+            "" => rejected,
+            detail => format!("{rejected}: {detail}"),
+        };
+        Failure::new(Code::FailedPrecondition, rule, message)
+    } else {
+        let message = format!(
+            "{rejected} with {rule}, but that block was not certified before the deadline; submit the same entry \
+             again to learn its final status"
+        );
+        Failure::new(Code::DeadlineExceeded, reason::DEADLINE_EXCEEDED, message)
+    };
+    attach_status(&failure.with("entry_id", id).into(), status)
 }
 
 /// The error for an entry that was queued before the quorum was lost. Its outcome is unknown: it may

@@ -20,7 +20,10 @@ pub(super) fn from_older_backup(rig: &mut Operator, monitor: &Monitor) {
     rig.install(temporary, &keys);
     rig.node_ok(temporary, &format!("restore --from {BACKUPS} --at {base}"));
     rig.serve(temporary);
-    let show = format!("checkpoint show --node http://{}", rig.ports(temporary).grpc);
+    let show = format!(
+        "checkpoint show --node http://{}",
+        rig.ports(temporary).grpc
+    );
     until("exit status: 0", || rig.cairn(&show).status.to_string());
     let present = mem::replace(&mut rig.members, of_base);
     let recovery = rig.draft_disaster_recovery(temporary, "");

@@ -272,7 +272,8 @@ mod tests {
     fn stored_bare_addresses_stay_clear_text_and_new_ones_mean_tls() {
         let home = tempfile::tempdir().unwrap();
         let folder = Folder::open(home.path()).unwrap();
-        let stored = "nodes = ['one.example:7401', '127.0.0.1:7401']\nreplicas = ['192.0.2.1:7401']\n";
+        let stored =
+            "nodes = ['one.example:7401', '127.0.0.1:7401']\nreplicas = ['192.0.2.1:7401']\n";
         fs::write(home.path().join("desk.toml"), stored).unwrap();
         let mut settings = folder.settings().unwrap();
         settings.nodes.push("two.example:7401".to_owned());

@@ -18,6 +18,7 @@ use tonic::{Code, Status};
 use super::accept;
 use super::response::{DESCRIPTION, error_response, response, unknown};
 use crate::api::errors::{Failure, invalid, reason};
+use crate::api::freshness::MaxAge;
 
 /// The common prefix of all paths.
 const ROOT: &str = "/api/";
@@ -41,6 +42,7 @@ pub struct RoutedRequest {
     /// Whether a proof is wanted as a file, and not within JSON.
     pub(super) wants_file: bool,
     timeout: Option<HeaderValue>,
+    max_age: MaxAge,
     /// The message of the call, once the body has been read.
     message: OnceLock<Bytes>,
 }
@@ -80,6 +82,7 @@ impl RoutedRequest {
             fields,
             wants_file: accept::prefers_text(headers),
             timeout: headers.get("grpc-timeout").cloned(),
+            max_age: MaxAge::from_headers(headers).map_err(|status| error_response(&status))?,
             message: OnceLock::new(),
         })
     }
@@ -118,6 +121,7 @@ impl RoutedRequest {
         let mut request = Request::new(Body::new(Full::new(framed)));
         *request.method_mut() = Method::POST;
         *request.uri_mut() = tonic::codegen::http::Uri::from_static(self.route.method);
+        request.extensions_mut().insert(self.max_age);
         let headers = request.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
         if let Some(timeout) = &self.timeout {

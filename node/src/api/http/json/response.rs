@@ -1,6 +1,11 @@
 //! Status codes, headers and errors of answers in JSON.
 
 use bytes::Bytes;
+use cairn_json::write;
+use cairn_proto::schema::Described as _;
+use cairn_proto::submission::attached_status;
+use cairn_proto::v1;
+use prost::Message as _;
 use serde_json::json;
 use tonic::body::Body;
 use tonic::codegen::http::header::{
@@ -23,7 +28,7 @@ pub(super) fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Res
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(kind));
     // Proxies must not cache responses, which would become stale.
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
-    headers.insert(VARY, HeaderValue::from_static("accept"));
+    headers.insert(VARY, HeaderValue::from_static("accept, cairn-max-age"));
     // Any page may read what is public.
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
     let exposed = HeaderValue::from_static("retry-after");
@@ -31,15 +36,18 @@ pub(super) fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Res
     answer
 }
 
-/// An error, with the same reason and message as over gRPC.
+/// An error, with the same reason, message and entry status as over gRPC.
 pub fn error_response(status: &Status) -> Response<Bytes> {
     let details = status.get_error_details();
     let reason = details.error_info().map_or("", |info| info.reason.as_str());
-    let error = json!({
+    let mut error = json!({
         "code": name(status.code()),
         "reason": reason,
         "message": status.message(),
     });
+    if let Some(entry) = attached_status(status) {
+        error["status"] = write::message(v1::EntryStatus::schema(), &entry.encode_to_vec()).into();
+    }
     let mut answer = response(
         http_code(status.code()),
         "application/json",

@@ -83,8 +83,14 @@ impl Backend {
         &mut self,
         request: v1::SubmitEntryRequest,
     ) -> Answer<v1::SubmitEntryResponse> {
-        let status = Some(self.record(&request.entry)?);
-        Ok(v1::SubmitEntryResponse { status })
+        let status = self.record(&request.entry)?;
+        if status.state() == v1::EntryState::Rejected {
+            let error = tonic::Status::failed_precondition("the rules rejected the entry");
+            return Err(cairn_proto::submission::attach_status(&error, &status));
+        }
+        Ok(v1::SubmitEntryResponse {
+            status: Some(status),
+        })
     }
 
     pub fn submit_entries(

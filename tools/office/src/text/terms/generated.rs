@@ -51,6 +51,7 @@ pub static CAUSE: Group = Group(&[
     ("no-tls", Text { zh: "对方的应答不是加密连接。如果服务器没有启用加密，它的地址应以 http:// 开头。", en: "The answer is not TLS. If the node serves without it, its address begins with http://." }),
     ("no-token", Text { zh: "令牌没有插好或没有回应。没有签名。请插好令牌，再试一次。", en: "The token is not plugged in, or does not answer. Nothing was signed. Plug it in, and try again." }),
     ("node-behind", Text { zh: "服务器的数据落后了，现在的情况不明。请再试一次，或改用其他服务器。", en: "The node is behind, so the present state is unknown. Try again, or use another node." }),
+    ("node-removed", Text { zh: "成员机构已移除这个服务器，它的数据不再更新。请改用其他服务器。", en: "The members have removed this node, so its data are out of date. Use another node." }),
     ("node-stopped", Text { zh: "这个服务器已停止工作。请改用其他服务器，并联系运维人员。", en: "The node has stopped taking part. Use another one, and tell your operator." }),
     ("node-stopping", Text { zh: "这个服务器正在关闭。请再试一次，或改用其他服务器。", en: "The node shuts down. Try again, or use another one." }),
     ("not-a-draft", Text { zh: "这是表格，不是草稿。", en: "This is a form, not a draft." }),
