@@ -1,5 +1,6 @@
 // Puts values under names, and proves them, by the rules of the Rust client.
 
+import { confusable, type Refusal } from "./confusable.js";
 import { type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { type Bytes, bytes, id, index } from "./given.js";
@@ -7,7 +8,7 @@ import { type Listing, type ListOptions, list } from "./listing.js";
 import type { Checkpoint } from "./log.js";
 import { type Judge, type Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
 import { ownBodies, type Reading } from "./own.js";
-import { checkName, type Known, putFailure, WantedValue, withPages } from "./program.js";
+import { checkAuthor, checkName, type Known, putFailure, WantedValue, withPages } from "./program.js";
 import { NamedValue, type Proof, verify } from "./proof.js";
 
 /** How often a node is asked for a version that another one has certified already. */
@@ -17,6 +18,7 @@ const CATCH_UP_MS = 1_000;
 /** So many values of a list are under way at once. */
 const IN_FLIGHT = 16;
 const CONFLICT = "VERSION_CONFLICT";
+const CONFUSABLE = "NAME_CONFUSABLE";
 
 export type Putting = {
   /**
@@ -24,8 +26,10 @@ export type Putting = {
    * it can be erased. Names can be guessed, so keep personal data out of them.
    */
   public: boolean;
-  /** The value becomes the version after this one, unless it is that already; 0 for a new name. */
+  /** The version that the value replaces, or 0 for a new name. If that is not the latest version, the call fails, unless the latest version has this value. */
   ifVersion?: number;
+  /** Creates a name even if it looks like an existing one. Otherwise that throws `Refused` with the reason "NAME_CONFUSABLE". */
+  allowConfusable?: boolean;
 };
 
 /** One value of a list. */
@@ -38,7 +42,7 @@ export type Written = {
   leaf_index: number;
   /** False if another call had put the same value. */
   is_new: boolean;
-  /** Whether a later version had replaced it before this call. */
+  /** Always false, because a put whose version has been replaced fails with "VERSION_CONFLICT". */
   is_replaced: boolean;
   /** Whether it is erased, so that nothing was put. Only `ifVersion` puts the value again. */
   is_erased: boolean;
@@ -80,14 +84,16 @@ export class Register {
   async read(author: string, name: string, asked: Asked): Promise<NamedValue> {
     const given = id("the author's id", author);
     checked(Usage, () => checkName(wellFormed("the name", name)));
-    const proof = await this.#read(given, name, asked);
-    return proof.facts["author_name"] === null ? this.#read(await this.#idOf(given), name, asked) : proof;
+    const first = await this.#read(given, name, asked);
+    const proof = first.facts["author_name"] === null ? await this.#read(await this.#idOf(given), name, asked) : first;
+    checked(InvalidProof, () => checkAuthor(proof.authorRevoked, asked.allowRevoked === true));
+    return proof;
   }
 
   async list(author: string, options: ListOptions): Promise<Listing> {
-    const { prefix = "", ownKey, ...others } = options;
+    const { prefix = "", ownKey, allowRevoked, ...others } = options;
     const [unknown] = Object.keys(others);
-    if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix and ownKey`);
+    if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix, ownKey and allowRevoked`);
     const own = await this.#idOf(id("the author's id", author));
     const until = this.#to.nodes.deadline();
     let checkpoint = await this.#to.checkpoint();
@@ -96,7 +102,7 @@ export class Register {
       if (Date.now() >= until) throw await behind();
       await behind();
     }
-    return list({ ...this.#to, checkpoint }, own, { prefix: wellFormed("the prefix", prefix), ownKey });
+    return list({ ...this.#to, checkpoint }, own, { prefix: wellFormed("the prefix", prefix), ownKey, allowRevoked });
   }
 
   /** The id of the author that has or had this key. An id is its author's first key. */
@@ -154,11 +160,11 @@ export class Register {
     return proof;
   }
 
-  async put(items: Item[], key: Key, options: Pick<Putting, "public">): Promise<Written[]> {
+  async put(items: Item[], key: Key, options: Omit<Putting, "ifVersion">): Promise<Written[]> {
     // WebAssembly would read the text "false" as true, and publish the value.
     if (typeof options?.public !== "boolean") throw new Usage("say who may read the value: { public: true } or { public: false }");
-    const { public: _, ...others } = options;
-    none(others, "the options are public, and for a single value ifVersion");
+    const { public: _, allowConfusable, ...others } = options;
+    none(others, "the options are public, allowConfusable, and for a single value ifVersion");
     if (!Array.isArray(items)) throw new Usage("the values must be an array, each with name and value");
     const values = items.map(({ name, value, ifVersion: given, ...others }) => {
       none(others, "a value has name, value and ifVersion");
@@ -168,18 +174,29 @@ export class Register {
       return { name, wanted, ifVersion };
     });
     if (new Set(values.map(({ name }) => name)).size < values.length) throw new Usage("a name is in the list twice, so nothing was put");
+    const nowMs = Date.now();
+    const checkpoint = await this.#to.checkpoint();
     // This machine's clock may be behind.
-    const beganMs = Math.max(Date.now(), (await this.#to.checkpoint()).latestAsOfMs + 1);
+    const beganMs = Math.max(nowMs, checkpoint.latestAsOfMs + 1);
     const { value: signer } = await this.#to.value("author key", key.publicKey);
     if (!signer || signer.ended) throw new Refused(`the key ${key.publicKey} belongs to no author, or was replaced or revoked`, "SIGNER_UNKNOWN");
 
     const jobs = values.map((value): Job => ({ ...value, author: signer.author, beganMs }));
     // A value that would disclose a restricted one stops all others, because the list probably has the wrong readers.
     const planned = await each(jobs, async (job) => this.#decide(job, await this.#latest(job), false));
-    check(jobs, planned, "VALUE_RESTRICTED");
+    check(jobs, indexed(planned), "VALUE_RESTRICTED");
+    if (allowConfusable !== true) {
+      const names = {
+        author: signer.author,
+        all: jobs.map(({ name }) => name),
+        newIndexes: planned.flatMap(({ outcome }, at) => (outcome === "new" ? [at] : [])),
+        minTreeSize: Math.max(checkpoint.size, this.#written),
+      };
+      const advice = "; if that is intended, pass { allowConfusable: true }";
+      check(jobs, await confusable(this.#to.nodes, this.#to.known, names), CONFUSABLE, advice);
+    }
     const decisions = await each(jobs, (job, at) => this.#finish(job, planned[at] as Decision));
-    for (const { isWritten, remark } of decisions) if (isWritten && remark) console.warn(`cairn: ${remark}`);
-    check(jobs, decisions, CONFLICT);
+    check(jobs, indexed(decisions), CONFLICT);
     return decisions.map(({ written }) => written as Written);
   }
 
@@ -201,7 +218,7 @@ export class Register {
     const decision: Decision = JSON.parse(checked(Usage, () => wanted.decide(this.#to.known, JSON.stringify(latest.facts), earlier?.commitment ?? "", isNew, hasLost)));
     const { version, outcome } = decision;
     const { entry_id, leaf_index } = version === latest.version ? latest.facts : (earlier ?? {});
-    return { ...decision, written: { version, entry_id, leaf_index, is_new: false, is_replaced: outcome === "superseded", is_erased: outcome === "erased" } };
+    return { ...decision, written: { version, entry_id, leaf_index, is_new: false, is_replaced: false, is_erased: outcome === "erased" } };
   }
 
   /** Submits the value if that is the decision, and decides again until the outcome is final. */
@@ -250,12 +267,17 @@ async function each<T, R>(items: T[], work: (item: T, at: number) => Promise<R>)
   return results;
 }
 
+function indexed(decisions: Decision[]): Refusal[] {
+  return decisions.map(({ refusal, remark }, index) => ({ index, refusal, remark }));
+}
+
 /** Throws if values were refused for this reason. */
-function check(jobs: Job[], decisions: Decision[], reason: string): void {
-  const remarks = decisions.filter(({ refusal }) => refusal === reason).map(({ remark }) => remark ?? "");
-  if (remarks.length === 0) return;
-  const error = new Refused(`${putFailure(reason, remarks, jobs.length)} (${reason})`, reason);
-  error.names = jobs.filter((_, at) => decisions[at]?.refusal === reason).map(({ name }) => name);
+function check(jobs: Job[], refusals: Refusal[], reason: string, advice = ""): void {
+  const refused = refusals.filter(({ refusal }) => refusal === reason);
+  if (refused.length === 0) return;
+  const remarks = refused.map(({ remark }) => remark ?? "");
+  const error = new Refused(`${putFailure(reason, remarks, jobs.length)} (${reason})${advice}`, reason);
+  error.names = refused.map(({ index }) => (jobs[index] as Job).name);
   throw error;
 }
 

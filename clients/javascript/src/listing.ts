@@ -5,7 +5,7 @@ import { checked, InvalidProof, Unknown } from "./errors.js";
 import { type Checkpoint, entriesAt, proven } from "./log.js";
 import type { Judge, Nodes } from "./nodes.js";
 import { ownBodies, type Reading } from "./own.js";
-import { type Known, NextListing } from "./program.js";
+import { checkAuthor, type Known, NextListing } from "./program.js";
 import { type Entry, type Proof, type Version, withBytes } from "./proof.js";
 
 /** The most leaves in an answer of an index, and the most names that a node proves at once. */
@@ -44,10 +44,11 @@ export type Listing = {
 export type Source = { nodes: Nodes; known: Known; checkpoint: Checkpoint; value(namespace: string, key: string): Promise<Proof> };
 
 /** `author` is an id. @internal */
-export async function list(from: Source, author: string, { prefix = "", ownKey }: ListOptions): Promise<Listing> {
+export async function list(from: Source, author: string, { prefix = "", ownKey, allowRevoked }: ListOptions): Promise<Listing> {
   const { nodes, known } = from;
   const record = JSON.stringify((await from.value("author", author)).value);
   const next = checked(InvalidProof, () => new NextListing(known, from.checkpoint.answer, author, record, prefix));
+  checked(InvalidProof, () => checkAuthor(JSON.parse(next.facts()).author_revoked, allowRevoked === true));
   const hashes = await nameHashes(from, next, author);
   for (let done = 0; done < hashes.length; ) {
     const names = hashes.slice(done, done + PAGE);

@@ -13,6 +13,8 @@ const BATCH = 1_000;
 export type Reading = {
   /** The author's present key, which reads its restricted values. The node needs TLS, or is on this machine. */
   ownKey?: Key;
+  /** Reads the values even if the author's key is revoked. Otherwise that throws `Refused` with the reason "AUTHOR_REVOKED". */
+  allowRevoked?: boolean;
 };
 
 /** The bodies at these leaves, in hex, by leaf. `more` asks one node. They are verified with the proof that they belong to. @internal */

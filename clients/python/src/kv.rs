@@ -33,6 +33,7 @@ pub fn put(
     session: &Session,
     values: Vec<(String, Vec<u8>, Option<u64>)>,
     is_public: bool,
+    allow_confusable: bool,
     author: &Key,
 ) -> PyResult<Vec<Written>> {
     let write = |(name, value, if_version): (String, Vec<u8>, Option<u64>)| {
@@ -47,13 +48,11 @@ pub fn put(
     // A long list has the timeout once for each thousand values.
     let timeout = (session.timeout()).saturating_mul(1 + (writes.len() / 1_000) as u32);
     let work = async {
-        Call::begin(session, &writes, &author.0, &())
-            .await?
-            .run()
-            .await
+        let mut call = Call::begin(session, &writes, &author.0, &()).await?;
+        call.options.allow_confusable = allow_confusable;
+        call.run().await
     };
     let rows = wait(py, timeout, work)?;
-    kv::warnings(&rows).for_each(log_warning);
     if let Err(failure) = kv::check_rows(&rows) {
         let refused = writes.iter().zip(&rows);
         let refused =
@@ -96,9 +95,11 @@ pub fn prove(
     name: &str,
     is_history: bool,
     own_key: Option<&Key>,
+    allow_revoked: bool,
 ) -> PyResult<(Vec<u8>, String)> {
     let (author, mut options) = (id(py, "the author's id", author)?, ReadOptions::default());
     options.with_history = is_history;
+    options.allow_revoked = allow_revoked;
     options.own_key = own_key.map(|key| &key.0 as &dyn Signer);
     let proven = wait(
         py,
@@ -115,9 +116,11 @@ pub fn list(
     author: &str,
     prefix: &str,
     own_key: Option<&Key>,
+    allow_revoked: bool,
 ) -> PyResult<String> {
     let (author, mut options) = (id(py, "the author's id", author)?, ListOptions::default());
     options.prefix = prefix;
+    options.allow_revoked = allow_revoked;
     options.own_key = own_key.map(|key| &key.0 as &dyn Signer);
     // The length of the register is not known, and each of its calls has the timeout.
     let limit = Duration::from_secs(86_400);

@@ -218,9 +218,17 @@ impl Session {
         py: Python<'_>,
         values: Vec<(String, Vec<u8>, Option<u64>)>,
         is_public: bool,
+        allow_confusable: bool,
         author: &Key,
     ) -> PyResult<Vec<kv::Written>> {
-        kv::put(py, &self.session, values, is_public, author)
+        kv::put(
+            py,
+            &self.session,
+            values,
+            is_public,
+            allow_confusable,
+            author,
+        )
     }
 
     /// The verified proof of the latest version under a name, or of all.
@@ -231,8 +239,17 @@ impl Session {
         name: &str,
         is_history: bool,
         own_key: Option<&Key>,
+        allow_revoked: bool,
     ) -> PyResult<(Vec<u8>, String)> {
-        kv::prove(py, &self.session, author, name, is_history, own_key)
+        kv::prove(
+            py,
+            &self.session,
+            author,
+            name,
+            is_history,
+            own_key,
+            allow_revoked,
+        )
     }
 
     /// An author's present values, as JSON.
@@ -242,8 +259,9 @@ impl Session {
         author: &str,
         prefix: &str,
         own_key: Option<&Key>,
+        allow_revoked: bool,
     ) -> PyResult<String> {
-        kv::list(py, &self.session, author, prefix, own_key)
+        kv::list(py, &self.session, author, prefix, own_key, allow_revoked)
     }
 
     /// The number of entries under the newest certificate, and until when nothing newer was certified.

@@ -126,12 +126,9 @@ impl WantedValue {
 /// The message of a call with `total` values, of which those with these remarks were refused for this reason.
 #[wasm_bindgen(js_name = putFailure)]
 pub fn put_failure(reason: &str, remarks: Vec<String>, total: usize) -> String {
-    let is_restricted = Outcome::Restricted.refusal() == Some(reason);
-    let outcome = if is_restricted {
-        Outcome::Restricted
-    } else {
-        Outcome::Conflicting
-    };
+    let mut refused = Outcome::REFUSED.into_iter();
+    let outcome = refused.find(|outcome| outcome.refusal() == Some(reason));
+    let outcome = outcome.unwrap_or(Outcome::Conflicting);
     outcome.failure(&remarks, total)
 }
 
@@ -139,6 +136,14 @@ pub fn put_failure(reason: &str, remarks: Vec<String>, total: usize) -> String {
 #[wasm_bindgen(js_name = checkName)]
 pub fn check_name(name: &str) -> Result<(), JsError> {
     kv::check_name(name).map_err(|why| JsError::new(&why))
+}
+
+/// Checks that an author's values may be returned as the present ones.
+#[wasm_bindgen(js_name = checkAuthor)]
+pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), JsError> {
+    kv::check_author(is_revoked, allow_revoked).map_err(|(reason, message)| {
+        refused((reason, format!("{message}: pass {{ allowRevoked: true }}")))
+    })
 }
 
 /// The proof file with the pages in these answers of `ListVersions`, and with `bodies`. Nothing is verified here.

@@ -5,13 +5,14 @@
 //! all calls to nodes, are in `clients/javascript/src`.
 //!
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
-//! - `kv`: values under names. `listing`: all of one author.
+//! - `kv`: values under names. `listing`: all of one author. `confusable`: new names that look like existing ones.
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: makes passes, and verifies them as a gate does.
 //! - `trust`: the next trust file of a gate.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod confusable;
 mod kv;
 mod ledger;
 mod listing;

@@ -48,7 +48,7 @@ class Written:
     leaf_index: int
     #: Whether this call recorded it. False: another call had put the same value.
     is_new: bool
-    #: Whether a later version had replaced it before this call.
+    #: Always false, because a put whose version has been replaced fails with "VERSION_CONFLICT".
     is_replaced: bool = False
     #: Whether it is erased, so that nothing was put. Only `if_version` puts the value again.
     is_erased: bool = False
@@ -204,21 +204,40 @@ class Ledger:
         """Proves that an entry is recorded, by its id or its leaf index."""
         return _proof(self._session.prove_entry(str(entry)))
 
-    def put(self, name: str, value: str | bytes, key: Key, *, public: bool, if_version: int | None = None) -> Written:
+    def put(
+        self,
+        name: str,
+        value: str | bytes,
+        key: Key,
+        *,
+        public: bool,
+        if_version: int | None = None,
+        allow_confusable: bool = False,
+    ) -> Written:
         """Puts a value under one of the author's own names, and waits until it is certified.
 
         With `public=True`, everybody can read name and value for ever. Otherwise only auditors and the nodes' operators can
         read the value, and it can be erased. Names can be guessed, so keep personal data out of them.
 
-        If the latest version has this value, nothing is recorded; it takes up to 3 s to be sure of that. With `if_version`, the
-        value becomes the version after that one, unless it is that already; 0 is for a new name. Raises `Refused` with the reason
-        "VERSION_CONFLICT" if another value came first, and "VALUE_RESTRICTED" if it would publish the restricted latest value.
+        If the latest version has this value, nothing is recorded. Without `if_version`, it takes up to 3 s to be sure of that.
+        `if_version` is the version that the value replaces, or 0 for a new name.
+
+        Raises `Refused` with one of these reasons:
+        - "VERSION_CONFLICT": `if_version` is not the latest version, or another value took the next version first.
+        - "VALUE_RESTRICTED": the value is public, the latest version is restricted, and there is no `if_version`.
+        - "NAME_CONFUSABLE": the name is new, and looks like an existing one. `allow_confusable=True` creates it anyway.
         """
         if_versions = {} if if_version is None else {name: if_version}
-        return self.put_many({name: value}, key, public=public, if_versions=if_versions)[name]
+        return self.put_many({name: value}, key, public=public, if_versions=if_versions, allow_confusable=allow_confusable)[name]
 
     def put_many(
-        self, values: Mapping[str, str | bytes], key: Key, *, public: bool, if_versions: Mapping[str, int] | None = None
+        self,
+        values: Mapping[str, str | bytes],
+        key: Key,
+        *,
+        public: bool,
+        if_versions: Mapping[str, int] | None = None,
+        allow_confusable: bool = False,
     ) -> dict[str, Written]:
         """Like `put` for many names. After a conflict, the others are recorded, and the error has the `names` that were not."""
         if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
@@ -229,27 +248,29 @@ class Ledger:
         if expected.keys() - values.keys():
             raise Usage("if_versions has a name that is not among the values")
         puts = [(name, value_of(name, value), expected.get(name)) for name, value in values.items()]
-        return {name: Written(*written) for name, written in zip(values, self._session.put(puts, public, key))}
+        results = self._session.put(puts, public, allow_confusable, key)
+        return {name: Written(*written) for name, written in zip(values, results)}
 
-    def get(self, author: str, name: str, *, own_key: Key | None = None) -> NamedValue:
+    def get(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:
         """Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys.
 
         With its present key as `own_key`, an author reads its restricted values. The node needs TLS, or is on this machine.
+        If the author's key is revoked, raises `Refused` with the reason "AUTHOR_REVOKED", unless `allow_revoked` is true.
         """
-        return self._named(author, name, False, own_key)
+        return self._named(author, name, False, own_key, allow_revoked)
 
-    def history(self, author: str, name: str, *, own_key: Key | None = None) -> NamedValue:
+    def history(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:
         """Like `get`, with all earlier versions and the proof that none is missing."""
-        return self._named(author, name, True, own_key)
+        return self._named(author, name, True, own_key, allow_revoked)
 
-    def list_values(self, author: str, prefix: str = "", *, own_key: Key | None = None) -> Listing:
+    def list_values(self, author: str, prefix: str = "", *, own_key: Key | None = None, allow_revoked: bool = False) -> Listing:
         """Lists the latest values of an author whose names begin with `prefix`. `rests_on` says why no name is missing."""
         # The age is checked first, because a long register takes longer than `max_age`.
         self.size()
-        return listing_of(json.loads(self._session.list_values(author, prefix, own_key)))
+        return listing_of(json.loads(self._session.list_values(author, prefix, own_key, allow_revoked)))
 
-    def _named(self, author: str, name: str, is_history: bool, own_key: Key | None) -> NamedValue:
-        proof = self._recent(self._session.prove_name(author, name, is_history, own_key))
+    def _named(self, author: str, name: str, is_history: bool, own_key: Key | None, allow_revoked: bool) -> NamedValue:
+        proof = self._recent(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
         return NamedValue(proof.file, proof.facts)
 
     def code(self, code: str) -> Proof:

@@ -13,7 +13,7 @@ use cairn_ledger::signers::{KEY_NAMESPACE, NAMESPACE};
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
 
-use super::{id_of, latest};
+use super::{id_of, latest, refusals};
 use crate::entries;
 use crate::failure::Failure;
 use crate::index::{self, IndexSearch, Needs};
@@ -30,6 +30,8 @@ pub struct ListOptions<'a> {
     pub own_key: Option<&'a dyn Signer>,
     /// Reads the whole log instead of the indexes, which proves that no name is missing.
     pub without_index: bool,
+    /// Lists the values even if the author's key is revoked. Otherwise that fails with `AUTHOR_REVOKED`.
+    pub allow_revoked: bool,
 }
 
 /// Lists the latest values of an author, which is named by its id or by any key that it has signed with.
@@ -42,6 +44,7 @@ pub async fn list(
     let id = id_of(session, author).await?.to_bytes();
     let record = session.map_message(NAMESPACE, &id).await?;
     let mut listing = Listing::new(id, record.unwrap_or_default(), options.prefix);
+    refusals::check_author(listing.author_revoked, options.allow_revoked)?;
     let checkpoint = session.checkpoint_without_going_back().await?;
     let mut names = Names {
         session,

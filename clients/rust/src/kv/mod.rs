@@ -7,6 +7,7 @@ mod link;
 mod list;
 mod own;
 mod put;
+mod refusals;
 
 use cairn_json::proof;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -32,8 +33,10 @@ pub use latest::latest;
 pub use link::link;
 pub use list::{ListOptions, list};
 #[doc(hidden)]
-pub use put::{Call, Row, check_rows, warnings};
-pub use put::{Written, put, put_all};
+pub use put::{Call, Row};
+pub use put::{PutOptions, Written, put, put_all};
+#[doc(hidden)]
+pub use refusals::check_rows;
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
 use crate::choice::Dated;
@@ -69,13 +72,15 @@ pub struct ReadOptions<'a> {
     pub with_history: bool,
     /// The author's present key, which reads its restricted values. The node needs TLS, or is on this machine.
     pub own_key: Option<&'a dyn Signer>,
+    /// Reads the values even if the author's key is revoked. Otherwise that fails with `AUTHOR_REVOKED`.
+    pub allow_revoked: bool,
     /// If an answer is from before this time, the other nodes are asked for a newer one.
     #[doc(hidden)]
     pub since_ms: u64,
 }
 
 /// Proves the latest version under a name, or that there is none. `author` is an author's id, or any key that it has
-/// signed with.
+/// signed with. Fails with `AUTHOR_REVOKED` if the author's key is revoked; [`read`] can allow that.
 pub async fn get(session: &Session, author: &Hash, name: &str) -> Result<Proven, Failure> {
     read(session, author, name, ReadOptions::default()).await
 }
@@ -96,7 +101,9 @@ pub async fn read(
     name: &str,
     options: ReadOptions<'_>,
 ) -> Result<Proven, Failure> {
-    read_version(session, author, name, options, 0).await
+    let proven = read_version(session, author, name, options, 0).await?;
+    refusals::check_author(proven.name.author_revoked, options.allow_revoked)?;
+    Ok(proven)
 }
 
 /// Like [`read`]. If a node lacks this version, the others are asked, too.

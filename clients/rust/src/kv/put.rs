@@ -11,16 +11,17 @@ use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::again::lifetime_ms;
 use cairn_ledger::entry::{self, Draft, Signer};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::kv::confusable::Search;
 use cairn_ledger::kv::decide::{Decision, Outcome, Seen, Write, Writer};
 use cairn_ledger::kv::{NAMESPACE, Put, earlier_key, name_hash};
 use cairn_ledger::verify::Version;
 use cairn_ledger::visible;
 use cairn_proto::v1::{self, EntryState, RejectReason};
-use futures::future::{BoxFuture, try_join_all};
+use futures::future::BoxFuture;
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 
-use super::latest::{self, BATCH, Batch};
-use super::{METHOD_UNKNOWN, ReadOptions};
+use super::latest::{self, BATCH, Batch, number};
+use super::refusals::{check_rows, refused};
 use crate::age::is_old;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
@@ -31,8 +32,14 @@ use crate::{authors, clock, system};
 
 /// Batches under way: while one waits for its certificate, the others fill the blocks.
 const IN_FLIGHT: usize = 4;
-/// Names of each batch that are read at once from a node without `BatchGetValues`.
-const SINGLE_READS: usize = 16;
+
+/// What [`put_all`] may do.
+#[derive(Debug, Clone, Copy, Default)]
+#[non_exhaustive]
+pub struct PutOptions {
+    /// Creates a name even if it looks like an existing one.
+    pub allow_confusable: bool,
+}
 
 /// A certified version.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,7 +53,7 @@ pub struct Written {
     pub leaf_index: u64,
     /// Whether this call recorded it. Otherwise another call had put the same value.
     pub is_new: bool,
-    /// Whether a later version had replaced it before this call.
+    /// Whether a later version has replaced it. That is possible only for an unchanged row of an imported file.
     pub is_replaced: bool,
     /// Whether it is erased, so that nothing was put. Only `if_version` puts the value again.
     pub is_erased: bool,
@@ -67,52 +74,34 @@ pub struct Row {
 
 /// Puts a value under a name of the author that signs with `key`, and waits until it is certified.
 ///
-/// If the latest version has this value, nothing is recorded. To be sure of that, the call waits for a certificate from
-/// after its start, which takes up to 3 s on an idle ledger. With `if_version`, the version after that one is compared
-/// instead, whatever was put since. Fails with `VERSION_CONFLICT` if another value has taken the version, and with
-/// `VALUE_RESTRICTED` if it would publish the restricted value of the latest version without `if_version`.
+/// If the latest version has this value, nothing is recorded. Without `if_version`, the call waits for a certificate
+/// from after its start to be sure of that, which takes up to 3 s on an idle ledger.
+///
+/// | the call fails with | if |
+/// |---|---|
+/// | `VERSION_CONFLICT` | `if_version` is not the latest version, or another value takes the next version first |
+/// | `VALUE_RESTRICTED` | the value is public, the latest version is restricted, and there is no `if_version` |
+/// | `NAME_CONFUSABLE` | the name is new, and looks like an existing one. [`put_all`] can allow that |
 pub async fn put(session: &Session, put: &Put, key: &dyn Signer) -> Result<Written, Failure> {
-    let mut all = put_all(session, std::slice::from_ref(put), key, &()).await?;
+    let puts = std::slice::from_ref(put);
+    let mut all = put_all(session, puts, key, PutOptions::default(), &()).await?;
     Ok(all.swap_remove(0))
 }
 
-/// Like [`put`] for many different names. After a conflict, the others are recorded. `progress` gets a warning for
-/// each restricted name that gets a public value.
+/// Like [`put`] for many different names. After a conflict, the other values are recorded.
 pub async fn put_all(
     session: &Session,
     puts: &[Put],
     key: &dyn Signer,
+    options: PutOptions,
     progress: &dyn Progress,
 ) -> Result<Vec<Written>, Failure> {
     let writes = Vec::from_iter(puts.iter().cloned().map(Write::from));
-    let call = Call::begin(session, &writes, key, progress).await?;
+    let mut call = Call::begin(session, &writes, key, progress).await?;
+    call.options = options;
     let rows = call.run().await?;
-    warnings(&rows).for_each(|remark| progress.note(&format!("warning: {remark}")));
     check_rows(&rows)?;
     Ok(rows.into_iter().filter_map(|row| row.written).collect())
-}
-
-/// The warnings about values that a call has recorded.
-pub fn warnings(rows: &[Row]) -> impl Iterator<Item = &str> {
-    let is_recorded = |row: &&Row| row.written.as_ref().is_some_and(|written| written.is_new);
-    (rows.iter().filter(is_recorded)).filter_map(|row| row.decision.remark.as_deref())
-}
-
-/// Fails if a row was refused.
-pub fn check_rows(rows: &[Row]) -> Result<(), Failure> {
-    check_outcome(rows, Outcome::Restricted)?;
-    check_outcome(rows, Outcome::Conflicting)
-}
-
-fn check_outcome(rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
-    let found = rows.iter().filter(|row| row.decision.outcome == outcome);
-    let remarks = Vec::from_iter(found.filter_map(|row| row.decision.remark.clone()));
-    match outcome.refusal() {
-        Some(key) if !remarks.is_empty() => {
-            Err(refused(key, outcome.failure(&remarks, rows.len())))
-        }
-        _ => Ok(()),
-    }
 }
 
 /// Of two values under one name, a repeated call could not tell which was put.
@@ -131,11 +120,6 @@ fn check(writes: &[Write]) -> Result<(), Failure> {
     Ok(())
 }
 
-fn refused(key: &str, message: String) -> Failure {
-    let reason = key.to_owned();
-    Failure::Refused { reason, message }.with_key(key)
-}
-
 /// One call that puts values.
 pub struct Call<'a> {
     session: &'a Session,
@@ -146,6 +130,8 @@ pub struct Call<'a> {
     pub author: Hash,
     /// Whether the author reads its restricted values to compare them.
     pub reads_own: bool,
+    /// What the call may do.
+    pub options: PutOptions,
     began_ms: u64,
 }
 
@@ -178,6 +164,7 @@ impl<'a> Call<'a> {
             progress,
             author: Hash::from_slice(&author.id).unwrap_or_default(),
             reads_own: false,
+            options: PutOptions::default(),
             // This machine's clock may be behind.
             began_ms: now_ms.max(checkpoint.latest_as_of_ms() + 1),
         })
@@ -187,17 +174,39 @@ impl<'a> Call<'a> {
     pub async fn plan(&self) -> Result<Vec<Row>, Failure> {
         let all = (0..self.writes.len()).map(|at| (at, 0)).collect();
         let rows = self.decide(all, 0).await?;
-        Ok(rows.into_iter().map(|(_, row)| row).collect())
+        let mut rows = Vec::from_iter(rows.into_iter().map(|(_, row)| row));
+        if !self.options.allow_confusable {
+            self.refuse_confusable(&mut rows).await?;
+        }
+        Ok(rows)
     }
 
-    /// Puts the values; [`check_rows`] says whether the call has failed. If one would disclose a restricted value, the
-    /// list probably has the wrong readers, so nothing is submitted, and the rows are those of the plan.
+    /// Refuses each new name that looks like a name of the register or of this call.
+    async fn refuse_confusable(&self, rows: &mut [Row]) -> Result<(), Failure> {
+        let names = Vec::from_iter(self.writes.iter().map(|write| write.put.name.clone()));
+        let new = BTreeSet::from_iter(
+            (0..rows.len()).filter(|at| rows[*at].decision.outcome == Outcome::New),
+        );
+        let mut search = Search::new(names, &new);
+        loop {
+            let names = Vec::from_iter(search.next_batch().into_iter().map(|name| (name, 0)));
+            if names.is_empty() {
+                break;
+            }
+            let batch = latest::of_names(self.session, &self.author, &names, None, 0).await?;
+            search.advance(batch.versions.iter().map(Option::is_some));
+        }
+        for (at, decision) in search.refusals() {
+            rows[at].decision = decision;
+        }
+        Ok(())
+    }
+
+    /// Puts the values; [`check_rows`] says whether the call has failed. If an outcome stops the call, nothing is
+    /// submitted, and the rows are those of the plan.
     pub async fn run(&self) -> Result<Vec<Row>, Failure> {
         let rows = self.plan().await?;
-        if rows
-            .iter()
-            .any(|row| row.decision.outcome == Outcome::Restricted)
-        {
+        if rows.iter().any(|row| row.decision.outcome.stops_call()) {
             return Ok(rows);
         }
         // An error is about one entry, and may say that nothing is recorded.
@@ -309,44 +318,14 @@ impl<'a> Call<'a> {
 
     /// The latest versions of the first of these values' names.
     async fn latest(&self, open: &[(usize, u64)], since_ms: u64) -> Result<Batch, Failure> {
-        let (session, author) = (self.session, &self.author);
-        let put = |(at, _): &(usize, u64)| &self.writes[*at].put;
-        let names = Vec::from_iter(open.iter().map(|one| name_hash(&author.0, &put(one).name)));
-        let own_key = self.reads_own.then_some(self.key);
         // A node that lacks the version which the writer knows of may be behind.
-        let known = |(at, lost): &(usize, u64)| {
-            let expected = self.writes[*at].expected_version();
-            expected.unwrap_or(0).max(*lost)
-        };
-        let is_preferred = |batch: &Batch| {
-            let mut pairs = open.iter().zip(&batch.versions);
-            batch.checkpoint.latest_as_of_ms() >= since_ms
-                && pairs.all(|(one, latest)| known(one) <= number(latest.as_ref()))
-        };
-        match latest::batch(session, &names, own_key, is_preferred).await {
-            // A node of 0.1.3 proves values only one by one.
-            Err(failure) if failure.cause_key() == METHOD_UNKNOWN => {
-                let read = |one: &(usize, u64)| {
-                    let options = ReadOptions {
-                        with_history: false,
-                        own_key,
-                        since_ms,
-                    };
-                    super::read_version(session, author, &put(one).name, options, known(one))
-                        .boxed()
-                };
-                let reads = Vec::from_iter(open.iter().take(SINGLE_READS).map(read));
-                let names = try_join_all(reads).await?.into_iter().map(|it| it.name);
-                let (versions, checkpoints): (Vec<_>, Vec<_>) =
-                    (names.map(|mut name| (name.versions.pop(), name.checkpoint))).unzip();
-                let oldest = (checkpoints.into_iter()).min_by_key(|it| it.latest_as_of_ms());
-                Ok(Batch {
-                    versions,
-                    checkpoint: oldest.ok_or_else(|| behind(session))?,
-                })
-            }
-            batch => batch,
-        }
+        let names = Vec::from_iter(open.iter().take(BATCH).map(|(at, lost)| {
+            let write = &self.writes[*at];
+            let known = write.expected_version().unwrap_or(0).max(*lost);
+            (write.put.name.clone(), known)
+        }));
+        let own_key = self.reads_own.then_some(self.key);
+        latest::of_names(self.session, &self.author, &names, own_key, since_ms).await
     }
 
     async fn row(
@@ -468,11 +447,6 @@ impl Row {
         });
         Ok(())
     }
-}
-
-/// The number of a version, or 0 for none.
-fn number(version: Option<&Version>) -> u64 {
-    version.map_or(0, |version| version.state.version)
 }
 
 fn behind(session: &Session) -> Failure {

@@ -1,5 +1,7 @@
 //! Decides what a write does, from the proven latest version of its name. All clients ask [`Write::decide`].
 
+use std::cmp::Ordering;
+
 use bytes::Bytes;
 
 use super::Put;
@@ -24,6 +26,8 @@ pub struct Write {
 pub enum Basis {
     /// Whatever is the latest version.
     Any,
+    /// Nothing: the value is a row of a file, which may be older than the register. It can only create its name.
+    Unstated,
     /// This version, which a listing of the register has shown. 0: the listing did not have the name.
     Listed(u64),
     /// This value of the previous list. `None`: that list did not have the name.
@@ -80,19 +84,28 @@ pub enum Outcome {
     Changed,
     /// The latest version has it.
     Unchanged,
-    /// It is no news, and somebody has put another value since, which stays.
+    /// It is an unchanged row of a list, and somebody has put another value since, which stays.
     Superseded,
-    /// The latest version is erased, and may have had it.
+    /// The latest version is erased. It had this value, or the row of a list gives no sign of a change.
     Erased,
     /// It is as in the previous list, and the latest version cannot be compared with it.
     Skipped,
     /// It would replace a value that its writer did not know.
     Conflicting,
-    /// It would publish what is restricted, or what cannot be told from that.
+    /// It would be public, and the latest version is restricted.
     Restricted,
+    /// It would create a name that looks like another name.
+    Confusable,
 }
 
 impl Outcome {
+    /// The outcomes with which a call fails. The first one that occurs is reported.
+    pub const REFUSED: [Outcome; 3] = [
+        Outcome::Restricted,
+        Outcome::Confusable,
+        Outcome::Conflicting,
+    ];
+
     /// The name for programs.
     pub fn key(self) -> &'static str {
         match self {
@@ -104,6 +117,7 @@ impl Outcome {
             Outcome::Skipped => "skipped",
             Outcome::Conflicting => "conflicting",
             Outcome::Restricted => "restricted",
+            Outcome::Confusable => "confusable",
         }
     }
 
@@ -112,11 +126,17 @@ impl Outcome {
         matches!(self, Outcome::New | Outcome::Changed)
     }
 
+    /// Whether no value of the call is submitted, because the other values may have the same mistake.
+    pub fn stops_call(self) -> bool {
+        matches!(self, Outcome::Restricted | Outcome::Confusable)
+    }
+
     /// The reason with which a call fails, if it does.
     pub fn refusal(self) -> Option<&'static str> {
         match self {
             Outcome::Conflicting => Some("VERSION_CONFLICT"),
             Outcome::Restricted => Some("VALUE_RESTRICTED"),
+            Outcome::Confusable => Some("NAME_CONFUSABLE"),
             _ => None,
         }
     }
@@ -130,8 +150,13 @@ impl Outcome {
         };
         if self == Outcome::Restricted {
             return format!(
-                "nothing was put, because a public value can never be erased: {named}{more}; to publish such a \
-                 value, name its latest version as if_version"
+                "nothing was put, because a public value can never be erased: {named}{more}; to publish a value under \
+                 such a name, pass its latest version as if_version (for one name in the CLI: --if-version)"
+            );
+        }
+        if self == Outcome::Confusable {
+            return format!(
+                "nothing was put: {named}{more}; correct the spelling, or the register would have both names"
             );
         }
         let which = match (remarks.len(), total) {
@@ -154,7 +179,7 @@ pub struct Decision {
     pub version: u64,
     /// If false, it has to be decided again, with a proof from after the call began.
     pub is_final: bool,
-    /// Why the value is not put, or a warning if it is.
+    /// Why the value is not put.
     pub remark: Option<String>,
 }
 
@@ -209,7 +234,7 @@ impl Write {
             outcome,
             version,
             is_final: !is_dropped || self.put.if_version.is_some() || seen.is_from_after_start,
-            remark: self.remark(outcome, number, seen.latest),
+            remark: self.remark(outcome, seen.latest, earlier),
         })
     }
 
@@ -219,6 +244,11 @@ impl Write {
             Basis::Listed(version) => self.put.if_version.or(Some(version)),
             _ => self.put.if_version,
         }
+    }
+
+    /// Whether the previous list has the same value under this name.
+    fn is_as_in_previous_list(&self) -> bool {
+        matches!(&self.basis, Basis::Previous(Some(value)) if *value == self.put.value)
     }
 
     /// The outcome for a name that has a version. `was_put`: the earlier version has this value.
@@ -232,81 +262,114 @@ impl Write {
         let is_same = writer.is_value_of(latest, &put.name, &put.value)?;
         let is_there = is_same == Some(true) && latest.is_public == put.is_public;
         if let Some(before) = put.if_version {
-            return Ok(match latest.version.checked_sub(before) {
-                Some(0) => Outcome::Changed,
-                Some(1) if is_there && latest.is_erased => Outcome::Erased,
-                Some(1) if is_there => Outcome::Unchanged,
-                _ if was_put => Outcome::Superseded,
+            return Ok(match latest.version.cmp(&before) {
+                Ordering::Equal => Outcome::Changed,
+                Ordering::Greater if is_there && latest.is_erased => Outcome::Erased,
+                Ordering::Greater if is_there => Outcome::Unchanged,
+                Ordering::Greater if was_put && self.is_as_in_previous_list() => {
+                    Outcome::Superseded
+                }
                 _ => Outcome::Conflicting,
             });
         }
-        if latest.is_erased && is_same != Some(false) {
-            return Ok(Outcome::Erased);
+        let outcome = if is_there && latest.is_erased {
+            Outcome::Erased
+        } else if is_there {
+            Outcome::Unchanged
+        } else if latest.is_erased && is_same.is_none() {
+            self.after_unknown_erased_value()
+        } else {
+            self.by_basis(writer, latest, is_same, was_put)?
+        };
+        // An equal value shows that the whole list has the wrong readers, also if this row would be skipped.
+        // Any other value may differ from the restricted one only by a full stop.
+        let is_meant_to_replace = outcome.is_written() || self.basis == Basis::Unstated;
+        let discloses = put.is_public && !latest.is_public;
+        if discloses && (is_same == Some(true) || is_meant_to_replace) {
+            return Ok(Outcome::Restricted);
         }
-        if is_there {
-            return Ok(Outcome::Unchanged);
+        Ok(outcome)
+    }
+
+    /// Nothing is put, because it could bring the erased value back. That is a success only if the row may be
+    /// unchanged.
+    fn after_unknown_erased_value(&self) -> Outcome {
+        if self.is_as_in_previous_list() || matches!(self.basis, Basis::Listed(1..)) {
+            Outcome::Erased
+        } else {
+            Outcome::Conflicting
         }
-        let outcome = match &self.basis {
+    }
+
+    /// The outcome for a value that the latest version is not known to have.
+    fn by_basis(
+        &self,
+        writer: Writer<'_>,
+        latest: &Latest<'_>,
+        is_same: Option<bool>,
+        was_put: bool,
+    ) -> Result<Outcome, NotSigned> {
+        if self.is_as_in_previous_list() {
+            return Ok(match is_same {
+                None => Outcome::Skipped,
+                // No version has had the value, so that list was not put.
+                Some(false) if latest.version == 1 => Outcome::Conflicting,
+                Some(_) => Outcome::Superseded,
+            });
+        }
+        Ok(match &self.basis {
             Basis::Any => Outcome::Changed,
             Basis::Listed(version) if *version == latest.version => Outcome::Changed,
             Basis::Listed(_) if was_put => Outcome::Superseded,
-            Basis::Previous(Some(value)) if *value == put.value && is_same.is_none() => {
-                Outcome::Skipped
-            }
-            // No version has had the value, so that list was not put.
             Basis::Previous(Some(value))
-                if *value == put.value && latest.version == 1 && is_same == Some(false) =>
-            {
-                Outcome::Conflicting
-            }
-            Basis::Previous(Some(value)) if *value == put.value => Outcome::Superseded,
-            Basis::Previous(Some(value))
-                if writer.is_value_of(latest, &put.name, value)? == Some(true) =>
+                if writer.is_value_of(latest, &self.put.name, value)? == Some(true) =>
             {
                 Outcome::Changed
             }
             _ => Outcome::Conflicting,
-        };
-        // An equal value shows that the whole list has the wrong readers, also if this row would be skipped.
-        let discloses = put.is_public && !latest.is_public;
-        Ok(match is_same {
-            Some(true) if discloses => Outcome::Restricted,
-            None if discloses && outcome.is_written() => Outcome::Restricted,
-            _ => outcome,
         })
     }
 
-    fn remark(&self, outcome: Outcome, number: u64, latest: Option<Latest<'_>>) -> Option<String> {
-        let was_restricted = latest.is_some_and(|latest| !latest.is_public);
+    /// `earlier` is the replaced version that has this value, if one is known.
+    fn remark(
+        &self,
+        outcome: Outcome,
+        latest: Option<Latest<'_>>,
+        earlier: Option<u64>,
+    ) -> Option<String> {
+        let number = latest.map_or(0, |latest| latest.version);
+        let is_erased = latest.is_some_and(|latest| latest.is_erased);
         let remark = match (outcome, self.expected_version()) {
-            (Outcome::Changed, _) if was_restricted && self.put.is_public => {
-                format!("was restricted in version {number}, and its next value is public for ever")
-            }
-            (Outcome::Superseded, _) if latest.is_some_and(|latest| latest.is_erased) => {
+            (Outcome::Superseded, _) if is_erased => {
                 format!("is at the later version {number}, which is erased")
             }
             (Outcome::Superseded, None) => {
                 format!("is as in the previous list, and keeps the other value of version {number}")
             }
             (Outcome::Superseded, _) => format!("keeps the later value of version {number}"),
-            (Outcome::Erased, _) => {
-                format!("was erased in version {number}; to put a value, name that as if_version")
-            }
             (Outcome::Skipped, _) => format!(
                 "is as in the previous list; version {number} is restricted, and an earlier key signed it"
             ),
-            (Outcome::Restricted, _) => {
-                format!("is restricted in version {number}, which has or may have this value")
+            (Outcome::Restricted, _) => format!("is restricted in version {number}"),
+            (Outcome::Conflicting, Some(expected)) => match earlier {
+                Some(earlier) => format!(
+                    "is at version {number}, not at {expected} (version {earlier} had the same value, and has been \
+                     replaced)"
+                ),
+                None => format!("is at version {number}, not at {expected}"),
+            },
+            (Outcome::Erased | Outcome::Conflicting, _) if is_erased => {
+                format!("was erased in version {number}; to put a value, pass that as if_version")
             }
-            (Outcome::Conflicting, Some(expected)) => {
-                format!("is at version {number}, not at {expected}")
-            }
-            (Outcome::Conflicting, None) if self.basis == Basis::Any => {
-                format!("got another value meanwhile, and is at version {number}")
-            }
-            (Outcome::Conflicting, None) => {
-                format!("is at version {number}, which is not known to be as in the previous list")
-            }
+            (Outcome::Conflicting, None) => match self.basis {
+                Basis::Any => format!("got another value meanwhile, and is at version {number}"),
+                Basis::Unstated => {
+                    format!("is at version {number}, which this row would replace")
+                }
+                _ => format!(
+                    "is at version {number}, which is not known to be as in the previous list"
+                ),
+            },
             _ => return None,
         };
         Some(format!("\"{}\" {remark}", visible::escape(&self.put.name)))

@@ -7,9 +7,11 @@
 //! An index could not be proven, and a tree for each name would be a third kind of proof. The cost is a key for each
 //! version, and that a history is read from the latest version back.
 //!
-//! `decide` says what a write does, `put` makes the bodies, `prove` makes the proofs, and [`crate::verify::kv`]
-//! verifies them.
+//! `decide` says what a write does, `confusable` finds new names that look like existing ones, `put` makes the
+//! bodies, `prove` makes the proofs, and [`crate::verify::kv`] verifies them.
 
+#[doc(hidden)]
+pub mod confusable;
 #[doc(hidden)]
 pub mod decide;
 #[doc(hidden)]
@@ -70,6 +72,18 @@ pub fn check_name(name: &str) -> Result<(), String> {
         let wanted =
             "name: no blank at either end, and no control characters or others that are not seen";
         return Err(wanted.to_owned());
+    }
+    Ok(())
+}
+
+/// Checks that a client may return an author's values as the present ones. An error has the reason and the message
+/// for the caller.
+#[doc(hidden)]
+pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), (RejectReason, String)> {
+    if is_revoked && !allow_revoked {
+        let message = "the author's key is revoked, so its values may be out of date, or put by a thief. They are \
+                       read only on request";
+        return Err((RejectReason::AuthorRevoked, message.to_owned()));
     }
     Ok(())
 }

@@ -80,9 +80,11 @@ impl Columns {
             || self.values.iter().any(|(_, place)| *place == at)
     }
 
-    /// The text of a field that a listing has marked. It counts exactly, and is not checked.
+    /// The text of a field that a listing has marked. It counts exactly, and is not checked. Blanks before the mark
+    /// are not part of it.
     pub fn marked<'r>(&self, row: &'r StringRecord, at: usize) -> Option<&'r str> {
-        self.listed_version.and(row.get(at))?.strip_prefix(MARK)
+        let field = self.listed_version.and(row.get(at))?;
+        field.trim_start().strip_prefix(MARK)
     }
 
     /// The text of a field. Blanks around it count only if it is marked.

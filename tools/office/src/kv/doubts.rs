@@ -29,6 +29,11 @@ pub(super) fn described(nobody: Nobody) -> &'static str {
 /// What a spreadsheet program seems to have done to the name or the value in the `row` that was read last.
 pub(super) fn damage(rows: &Rows<'_>, row: &StringRecord, columns: &Columns) -> Option<String> {
     let is_checked = |at: usize| columns.marked(row, at).is_none();
+    if (0..row.len()).any(|at| columns.uses(at) && has_blank_before_quote(&row[at])) {
+        let what =
+            "a blank stands before a quotation mark, so the marks would become part of the text";
+        return Some(what.to_owned());
+    }
     let name = Cell {
         text: columns.text(row, columns.name),
         ..rows.cell(row, columns.name)
@@ -43,6 +48,11 @@ pub(super) fn damage(rows: &Rows<'_>, row: &StringRecord, columns: &Columns) -> 
     })
 }
 
+/// In a CSV file, a quotation mark opens a field only directly after the separator.
+fn has_blank_before_quote(field: &str) -> bool {
+    field.starts_with(' ') && field.trim_start().starts_with('"')
+}
+
 /// Unlike an identity, a name can be any word.
 pub(super) fn damage_of_name(name: Cell<'_>) -> Option<String> {
     match Instead::of(name) {
@@ -52,22 +62,4 @@ pub(super) fn damage_of_name(name: Cell<'_>) -> Option<String> {
             what.map(|what| what.en.to_owned())
         }
     }
-}
-
-/// What makes a name differ from one that looks the same, and that a reader would type.
-pub(super) fn look_alike(name: &str) -> Option<String> {
-    let found = name.chars().find_map(|character| {
-        let what = match character {
-            '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}' => "a variation selector",
-            '\u{ff01}'..='\u{ff5e}' => "a full-width form",
-            '\u{300}'..='\u{36f}' => "an accent as a character of its own",
-            _ if character.is_whitespace() && character != ' ' => "an unusual space",
-            _ => return None,
-        };
-        Some(format!("{what} (U+{:04X})", u32::from(character)))
-    });
-    found.or_else(|| {
-        name.contains("  ")
-            .then(|| "two spaces in a row".to_owned())
-    })
 }

@@ -5,6 +5,9 @@
 
 use std::io;
 
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+
 use super::columns::{LISTED_VERSION, NAME, RESTRICTED_VALUE, VALUE};
 use super::doubts::damage_of_name;
 use crate::files::csv_writer::CsvWriter;
@@ -27,6 +30,28 @@ pub fn why_unlisted(value: &[u8]) -> Option<&'static str> {
     }
     (text.encode_utf16().count() >= MAX_CELL)
         .then_some("it is too long for a cell of a spreadsheet")
+}
+
+/// A value that is not in the file.
+#[derive(Debug)]
+pub struct Unlisted {
+    /// Its name.
+    pub name: String,
+    /// The result of [`why_unlisted`].
+    pub why: &'static str,
+}
+
+/// Fails if a file lacks any values, and lists them.
+pub fn check_complete(unlisted: &[Unlisted]) -> Result<(), Failure> {
+    if unlisted.is_empty() {
+        return Ok(());
+    }
+    let lines = unlisted
+        .iter()
+        .map(|Unlisted { name, why }| format!("\n  \"{name}\" is left out, because {why}"));
+    let lines = String::from_iter(lines);
+    let message = format!("the file lacks these values; read each with cairn kv get:{lines}");
+    Err(Failure::Failed(message).because(Cause::Incomplete))
 }
 
 /// The content of such a file.

@@ -11,5 +11,5 @@ mod listing;
 mod read;
 
 pub use columns::Headings;
-pub use listing::{ListingFile, why_unlisted};
+pub use listing::{ListingFile, Unlisted, check_complete, why_unlisted};
 pub use read::{List, Previous};

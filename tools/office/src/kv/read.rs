@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::kv::{Basis, Put, Write};
+use cairn_client::intent::Intent;
+use cairn_client::kv::{Basis, Outcome, Put, Row, Write};
 use cairn_ledger::kv::check_name;
 use csv::StringRecord;
 
@@ -18,6 +19,12 @@ use crate::lottery::receipts;
 
 /// So many bad lines are shown, and offered for skipping. A ministry's register has dozens of section titles.
 const MAX_SHOWN: usize = 100;
+
+/// Replacing values with rows that do not say what they replace.
+const OVERWRITE: Intent = Intent {
+    key: "VERSION_CONFLICT",
+    option: "overwrite",
+};
 
 /// A list that can be put.
 #[derive(Debug)]
@@ -63,13 +70,41 @@ impl List {
         let notes = table.notes().into_iter();
         let notes = notes.map(|note| format!("note: {file}: {}", note.en));
         let warnings = table.confirmed().map(|confirmed| confirmed.en);
-        let warnings = warnings.into_iter().chain(reader.warnings());
+        let warnings = warnings.into_iter().chain(reader.warning());
         let warnings = warnings.map(|warning| format!("warning: {file}: {warning}"));
         Ok(List {
             notes: notes.chain(warnings).collect(),
             writes: reader.writes,
             left_out,
         })
+    }
+
+    /// Lets the rows without another basis replace whatever value is the latest.
+    pub fn overwrite(&mut self) {
+        for write in &mut self.writes {
+            if write.basis == Basis::Unstated {
+                write.basis = Basis::Any;
+            }
+        }
+    }
+
+    /// Adds the remedies to the `failure` of these `rows`, if a row was refused only for lack of a basis.
+    pub fn with_remedies(&self, failure: Failure, rows: &[Row]) -> Failure {
+        let lacks_basis = self.writes.iter().zip(rows).any(|(write, row)| {
+            write.basis == Basis::Unstated
+                && write.put.if_version.is_none()
+                && row.decision.outcome == Outcome::Conflicting
+        });
+        if !lacks_basis || failure.refused_for() != Outcome::Conflicting.refusal() {
+            return failure;
+        }
+        let explained = failure.map(|message| {
+            format!(
+                "{message}. To put only what has changed since your last list, pass that list with --previous. \
+                 Without it, a row could undo a later change, such as a revocation"
+            )
+        });
+        explained.because(Cause::NeedsIntent(OVERWRITE))
     }
 }
 
@@ -176,7 +211,6 @@ struct Reader<'a> {
     to_confirm: Vec<u64>,
     to_skip: BTreeSet<u64>,
     confirmed: Problems,
-    look_alikes: Problems,
 }
 
 impl<'a> Reader<'a> {
@@ -191,7 +225,6 @@ impl<'a> Reader<'a> {
             to_confirm: Vec::new(),
             to_skip: BTreeSet::new(),
             confirmed: Problems::default(),
-            look_alikes: Problems::default(),
         }
     }
 
@@ -226,10 +259,6 @@ impl<'a> Reader<'a> {
             }
             None => {}
         }
-        if let Some(what) = doubts::look_alike(name) {
-            self.look_alikes
-                .add(line, format_args!("\"{name}\" has {what}"));
-        }
         self.writes.push(write);
     }
 
@@ -257,7 +286,7 @@ impl<'a> Reader<'a> {
         }
         put.check()?;
         let basis = match columns.listed_version {
-            None => Basis::Any,
+            None => Basis::Unstated,
             place => Basis::Listed(version(LISTED_VERSION, place)?.unwrap_or(0)),
         };
         Ok(Write { put, basis })
@@ -280,15 +309,10 @@ impl<'a> Reader<'a> {
         problems
     }
 
-    fn warnings(&self) -> impl Iterator<Item = String> {
-        let confirmed = "these lines are read as they stand because they were confirmed";
-        let look_alikes =
-            "these names look like others, and readers find them only in this exact spelling";
-        let all = [
-            (confirmed, &self.confirmed),
-            (look_alikes, &self.look_alikes),
-        ];
-        let found = all.into_iter().filter(|(_, lines)| !lines.is_empty());
-        found.map(|(what, lines)| format!("{what}:{}", lines.lines().en))
+    fn warning(&self) -> Option<String> {
+        (!self.confirmed.is_empty()).then(|| {
+            let lines = self.confirmed.lines().en;
+            format!("these lines are read as they stand because they were confirmed:{lines}")
+        })
     }
 }

@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 
 use cairn_client::author_search::AuthorKey;
-use cairn_client::{kv, session};
+use cairn_client::kv::{self, ReadOptions};
+use cairn_client::session;
 use cairn_ledger::facts::AUTHOR_REVOKED;
 use cairn_office::lottery::announce::sms::page_address;
 use cairn_office::qr::Qr;
@@ -41,7 +42,11 @@ impl Args {
         let page = page_address(&self.page)?;
         let session = session::connect(&global.settings()?).await?;
         let author = id_of(global, &session, &self.author).await;
-        let proven = kv::get(&session, &author.map_err(never_absent)?, &self.name).await;
+        let author = author.map_err(never_absent)?;
+        // The link contains no value, and the web UI reports the revocation.
+        let mut options = ReadOptions::default();
+        options.allow_revoked = true;
+        let proven = kv::read(&session, &author, &self.name, options).await;
         let name = proven.map_err(never_absent)?.name;
         if name.latest().is_none() {
             // The paper may be printed first.

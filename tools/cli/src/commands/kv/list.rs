@@ -9,9 +9,9 @@ use cairn_client::session::{self, Session};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::facts::AUTHOR_REVOKED;
-use cairn_office::kv::{ListingFile, why_unlisted};
+use cairn_office::kv::{ListingFile, Unlisted, check_complete, why_unlisted};
 use cairn_office::lottery::announce::sms::page_address;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::whose::{Whose, never_absent};
 use crate::age::{OTHER_NODE, as_of};
@@ -89,7 +89,7 @@ impl Args {
             if is_stdout(path) {
                 output::note_table(&lines);
                 output::bytes(&content);
-                return Ok(());
+                return check_complete(&left_out);
             }
             result_file::write(path, &content, false)?;
             lines.push(line("file", path.display()));
@@ -97,7 +97,10 @@ impl Args {
 
         let mut view = cairn_client::json::kv::listing(&listing);
         view["restricted"] = restricted.len().into();
-        view["left_out"] = left_out.into();
+        view["left_out"] = left_out
+            .iter()
+            .map(|value| json!({ "name": value.name, "why": value.why }))
+            .collect();
         if let Some((link, values)) = link.zip(view["values"].as_array_mut()) {
             for (value, name) in values.iter_mut().zip(listing.values.keys()) {
                 value["link"] = link(name).into();
@@ -107,7 +110,7 @@ impl Args {
         if global.output == Format::Table && self.out.is_none() && !listing.values.is_empty() {
             print_values(global, &listing.values, link);
         }
-        Ok(())
+        check_complete(&left_out)
     }
 
     async fn list(&self, global: &Global, session: &Session) -> Result<Listing, Failure> {
@@ -115,6 +118,7 @@ impl Args {
         let mut options = ListOptions::default();
         options.prefix = self.prefix.as_deref().unwrap_or_default();
         options.without_index = self.no_index;
+        options.allow_revoked = self.whose.allow_revoked;
         options.own_key = key.as_ref().map(|key| key as &dyn Signer);
         let author = self.whose.author(global, session, options.own_key).await?;
 
@@ -182,22 +186,20 @@ fn is_stdout(path: &Path) -> bool {
     path == Path::new("-")
 }
 
-/// The content of a file. Values that would not come back from it are named, and added to `left_out`.
+/// The content of a file. Values that would not come back from it are added to `left_out`.
 fn csv(
     values: &Values,
     is_public: bool,
     link: Link<'_>,
-    left_out: &mut Vec<Value>,
+    left_out: &mut Vec<Unlisted>,
 ) -> Result<Vec<u8>, Failure> {
     let failed = |error: io::Error| Failure::Failed(format!("the list was not written: {error}"));
     let mut file = ListingFile::new(is_public, link.is_some()).map_err(failed)?;
     for (name, latest) in values {
         let value = latest.content.value().map_or(&[][..], |value| value);
         if let Some(why) = why_unlisted(value) {
-            output::note(format_args!(
-                "warning: the value of \"{name}\" is left out of the file, because {why}; read it with cairn kv get"
-            ));
-            left_out.push(json!({ "name": name, "why": why }));
+            let name = name.clone();
+            left_out.push(Unlisted { name, why });
             continue;
         }
         let link = link.map(|link| link(name));

@@ -18,11 +18,11 @@ use crate::global::Global;
 pub enum Command {
     /// Put a value, or a list of values, under your own names
     #[command(after_help = "\
-A command can be repeated: nothing is recorded if the latest version, or the one after --if-version, has this value
-already. If another value takes the version first, the command fails with VERSION_CONFLICT. A name has up to 200
-bytes, and a value 65,536. Names can be guessed, so keep personal data out of them.
+Nothing is recorded if the latest version has this value already. If --if-version is out of date, or another value takes
+the next version first, the command fails with VERSION_CONFLICT. A name has up to 200 bytes, and a value 65,536. Names
+can be guessed, so keep personal data out of them.
 
-Look at a list with --dry-run first. Give its next edition --previous, or it undoes what was put in between.
+A row of a list changes an existing value only with --previous, --overwrite, or a column if_version or listed_version.
 
 Examples:
   cairn kv put licence/17 valid --public --key office.key

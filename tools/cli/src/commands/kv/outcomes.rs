@@ -12,7 +12,7 @@ use crate::output::{self, count, line, many};
 use crate::versions;
 
 /// Each outcome, and how many of its rows a table names. A few new ones show whether the columns are right.
-const OUTCOMES: [(Outcome, usize); 8] = [
+const OUTCOMES: [(Outcome, usize); 9] = [
     (Outcome::New, 5),
     (Outcome::Changed, MAX_NAMED),
     (Outcome::Unchanged, 0),
@@ -21,6 +21,7 @@ const OUTCOMES: [(Outcome, usize); 8] = [
     (Outcome::Skipped, MAX_NAMED),
     (Outcome::Conflicting, MAX_NAMED),
     (Outcome::Restricted, MAX_NAMED),
+    (Outcome::Confusable, MAX_NAMED),
 ];
 const MAX_NAMED: usize = 50;
 
@@ -131,13 +132,11 @@ impl<'a> Outcomes<'a> {
         };
         let (outcome, remark) = match row.decision.outcome {
             Outcome::Erased => ("not recorded", ", which is erased"),
-            Outcome::Superseded => ("recorded before", ", which a later one has replaced"),
             Outcome::Unchanged => ("recorded before", ""),
             _ => ("recorded", ""),
         };
         let mut lines = vec![line(outcome, &write.put.name)];
-        let warning = row.decision.remark.as_ref().filter(|_| !written.is_new);
-        lines.extend(warning.map(|warning| line("warning", warning)));
+        lines.extend(row.decision.remark.as_ref().map(|note| line("note", note)));
         lines.extend([
             line("version", format!("{}{remark}", written.version)),
             line("entry", written.entry_id),
@@ -151,22 +150,17 @@ impl<'a> Outcomes<'a> {
         let Err(failure) = kv::check_rows(self.rows) else {
             return Ok(());
         };
-        if !self.is_dry_run {
-            return Err(failure);
-        }
-        // The real run's message would say that the other values are recorded.
-        let key = failure.cause_key();
-        let message = if self.with(Outcome::Restricted).next().is_some() {
-            "the real run would put nothing, because it would publish restricted values; put them with --restricted, \
-             or name their latest versions as if_version"
+        let key = failure.cause_key().to_owned();
+        let failure = if !self.is_dry_run {
+            failure
+        } else if self.is_stopped() {
+            failure.during("the real run would fail in the same way")
         } else {
-            "the real run would not put the conflicting values; read their latest values, and decide again"
+            // The real run's message would say that the other values are recorded.
+            let message = "the real run would not put the conflicting values; read their latest values, and decide again";
+            failure.map(|_| message.to_owned()).with_key(&key)
         };
-        let refused = Failure::Refused {
-            reason: key.to_owned(),
-            message: message.to_owned(),
-        };
-        Err(refused.with_key(key))
+        Err(self.list.with_remedies(failure, self.rows))
     }
 
     fn all(&self) -> impl Iterator<Item = (&'a Write, &'a Row)> + use<'a> {
@@ -179,7 +173,13 @@ impl<'a> Outcomes<'a> {
 
     /// Whether nothing was submitted, whatever the outcomes are.
     fn is_plan(&self) -> bool {
-        self.is_dry_run || self.with(Outcome::Restricted).next().is_some()
+        self.is_dry_run || self.is_stopped()
+    }
+
+    /// Whether a row keeps all others from being submitted.
+    fn is_stopped(&self) -> bool {
+        let mut rows = self.rows.iter();
+        rows.any(|row| row.decision.outcome.stops_call())
     }
 
     fn recorded(&self) -> u64 {
@@ -222,7 +222,7 @@ impl<'a> Outcomes<'a> {
         } else if self.is_plan() {
             line(
                 "recorded",
-                "0, because of the restricted rows; the others would be as follows",
+                "0, because of the restricted or confusable rows; the others would be as follows",
             )
         } else {
             line("recorded", count(self.recorded()))

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use cairn_client::file::text_file::Flaw;
-use cairn_client::kv::{self, Basis, Call, Content, ListOptions, Outcome, Put, Row, Write};
+use cairn_client::kv::{self, Call, Content, ListOptions, Put, Row, Write};
 use cairn_client::session::Session;
 use cairn_client::{file, session};
 use cairn_ledger::entry::Signer;
@@ -52,7 +52,7 @@ pub struct Args {
     /// Only you, auditors and the nodes' operators can read the value, and it can be erased
     #[arg(long)]
     restricted: bool,
-    /// Put it as the version after this one, or fail; 0 for a new name
+    /// Fail unless this is the latest version, or the latest version has this value; 0 for a new name
     #[arg(long, value_name = "N", conflicts_with = "from")]
     if_version: Option<u64>,
     /// Your author key file
@@ -78,6 +78,12 @@ pub struct Args {
     /// The sheet of the previous list (default: that of --sheet)
     #[arg(long, value_name = "NAME", requires = "previous")]
     previous_sheet: Option<String>,
+    /// Let rows without if_version or listed_version replace any value, even one that is newer than the list
+    #[arg(long, conflicts_with_all = ["name", "previous"])]
+    overwrite: bool,
+    /// Create a name even if it looks like an existing one, for example with another kind of space
+    #[arg(long)]
+    allow_confusable: bool,
     /// Character encoding of the CSV file (default: detected)
     #[arg(long, value_name = "NAME")]
     encoding: Option<Encoding>,
@@ -122,10 +128,6 @@ impl Args {
         } else {
             outcomes.print_single(global);
         }
-        kv::warnings(&rows).for_each(|remark| output::note(format_args!("warning: {remark}")));
-        if self.from.is_some() {
-            advise_previous(&list.writes, &rows);
-        }
         if !self.read_own {
             advise_reading(&rows, &key);
         }
@@ -142,6 +144,7 @@ impl Args {
     ) -> Result<(Hash, Vec<Row>), Failure> {
         let mut call = Call::begin(session, writes, key, bar).await?;
         call.reads_own = self.read_own;
+        call.options.allow_confusable = self.allow_confusable;
         let rows = if self.dry_run {
             call.plan().await?
         } else {
@@ -159,6 +162,9 @@ impl Args {
         source.reading = source.reading.skipping(self.skip_lines.clone());
         let encoding = self.encoding.map(Into::into);
         let mut list = List::read(&source, encoding, &headings, self.public)?;
+        if self.overwrite {
+            list.overwrite();
+        }
         let Some(path) = &self.previous else {
             return Ok((list, None));
         };
@@ -176,6 +182,11 @@ impl Args {
 
     /// The one value, as a list.
     fn single(&self) -> Result<List, Failure> {
+        if self.value.as_deref() == Some("-") {
+            let message = "to take the value from standard input, write --file -. To put the text \"-\", pass it \
+                           that way, too";
+            return Err(Failure::Usage(message.to_owned()));
+        }
         let value = match &self.file {
             Some(path) => without_secret(path)?,
             None => self.value.clone().unwrap_or_default().into_bytes(),
@@ -187,13 +198,10 @@ impl Args {
             if_version: self.if_version,
         };
         put.check().map_err(Failure::Usage)?;
-        let hint =
-            "warning: the value is the text \"-\"; to take it from standard input, write --file -";
-        let is_dash = self.value.as_deref() == Some("-");
         Ok(List {
             writes: vec![put.into()],
             left_out: Vec::new(),
-            notes: Vec::from_iter(is_dash.then(|| hint.to_owned())),
+            notes: Vec::new(),
         })
     }
 }
@@ -248,21 +256,6 @@ async fn gone_from_register(
             Gone::Register(names, Box::new(listing))
         }
         Err(failure) => Gone::Unknown(failure.to_string()),
-    }
-}
-
-/// Names `--previous` if a list replaces values that were changed before, perhaps by somebody else.
-fn advise_previous(writes: &[Write], rows: &[Row]) {
-    let is_blind = |(write, row): &(&Write, &Row)| {
-        (write.put.if_version.is_none() && write.basis == Basis::Any)
-            && (row.decision.outcome == Outcome::Changed && row.decision.version > 2)
-    };
-    let changed = writes.iter().zip(rows).filter(is_blind).count() as u64;
-    if changed > 0 {
-        output::note(format_args!(
-            "warning: the list changes {} that had been changed before; without --previous, that can undo a revocation",
-            many(changed, "name")
-        ));
     }
 }
 

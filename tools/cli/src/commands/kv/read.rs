@@ -137,6 +137,7 @@ impl Name {
         let session = session::connect(&global.settings()?).await?;
         let mut options = ReadOptions::default();
         options.with_history = is_history;
+        options.allow_revoked = self.whose.allow_revoked;
         options.own_key = key.as_ref().map(|key| key as &dyn Signer);
         let author = self.whose.author(global, &session, options.own_key).await?;
         options.since_ms = self.whose.since_ms();

@@ -30,6 +30,9 @@ pub struct Whose {
     /// With --read-own: your author key file
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
+    /// Read the values even if the author's key is revoked, so that nobody keeps them up to date
+    #[arg(long)]
+    pub allow_revoked: bool,
     /// Fail if the answer is older than this. Members renew their certificate every 3 seconds
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     max_age: Option<Duration>,

@@ -113,8 +113,10 @@ impl Table {
             count += 1;
             if is_listing {
                 let fields = row.iter();
-                let checked =
-                    fields.map(|field| if field.starts_with(MARK) { MARK } else { field });
+                let checked = fields.map(|field| {
+                    let is_marked = field.trim_start().starts_with(MARK);
+                    if is_marked { MARK } else { field }
+                });
                 row = checked.collect();
             }
             // A header or a note can swallow people, too.

@@ -1,0 +1,53 @@
+//! The failures with which a client refuses to put or to read values. `cairn-ledger` decides and words them.
+
+use cairn_ledger::kv::{self, decide::Outcome};
+
+use super::Row;
+use crate::cause::Cause;
+use crate::failure::Failure;
+use crate::intent::Intent;
+use crate::submit::reject_reason;
+
+/// Creating a name that looks like an existing one.
+const CONFUSABLE: Intent = Intent {
+    key: "NAME_CONFUSABLE",
+    option: "allow-confusable",
+};
+
+/// Reading the values of an author whose key is revoked.
+const REVOKED: Intent = Intent {
+    key: "AUTHOR_REVOKED",
+    option: "allow-revoked",
+};
+
+/// Fails if a row was refused.
+pub fn check_rows(rows: &[Row]) -> Result<(), Failure> {
+    Outcome::REFUSED
+        .into_iter()
+        .try_for_each(|outcome| check_outcome(rows, outcome))
+}
+
+fn check_outcome(rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
+    let found = rows.iter().filter(|row| row.decision.outcome == outcome);
+    let remarks = Vec::from_iter(found.filter_map(|row| row.decision.remark.clone()));
+    let Some(key) = outcome.refusal().filter(|_| !remarks.is_empty()) else {
+        return Ok(());
+    };
+    let failure = refused(key, outcome.failure(&remarks, rows.len()));
+    if outcome == Outcome::Confusable {
+        return Err(failure.because(Cause::NeedsIntent(CONFUSABLE)));
+    }
+    Err(failure)
+}
+
+/// Fails if the author's key is revoked, unless the caller has asked for such values.
+pub(super) fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), Failure> {
+    kv::check_author(is_revoked, allow_revoked).map_err(|(reason, message)| {
+        refused(reject_reason(reason), message).because(Cause::NeedsIntent(REVOKED))
+    })
+}
+
+pub(super) fn refused(key: &str, message: String) -> Failure {
+    let reason = key.to_owned();
+    Failure::Refused { reason, message }.with_key(key)
+}
