@@ -15,7 +15,8 @@ class Monitor(LedgerTest):
     def test_members_whose_nodes_are_not_compared_are_named(self):
         last = json.loads((self.data / "local/cluster.json").read_text())["nodes"][-1]
         for nodes, is_named in [(self.nodes, False), (self.nodes[:-1], True)]:
-            done = subprocess.run(self.follow(nodes, "--once"), capture_output=True, text=True, check=True, timeout=120)
+            done = subprocess.run(self.follow(nodes, "--once"), capture_output=True, text=True, check=False, timeout=120)
+            self.assertEqual(done.returncode, 1 if is_named else 0, done.stderr)
             self.assertEqual(last["institution"] in done.stderr, is_named, done.stderr)
 
         with subprocess.Popen(self.follow(self.nodes[:-1]), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as monitor:

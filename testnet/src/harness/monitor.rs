@@ -80,7 +80,8 @@ impl Monitor {
         );
         self.child.kill()?;
         self.child.wait()?;
-        let once = [self.follow.clone(), args!["--once"]].concat();
+        // The members may have changed since the monitor was given its nodes.
+        let once = [self.follow.clone(), args!["--once", "--some-members"]].concat();
         self.cairn.run(once).await?;
         // By id, because an event may come twice.
         let mut kinds = BTreeMap::new();

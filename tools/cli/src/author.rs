@@ -7,13 +7,8 @@ use cairn_office::audit::namesakes;
 use cairn_proto::v1::Role;
 
 use crate::exit::Failure;
-use crate::output;
 
-/// The id of the author, which has this role if a name is given. Warns if the name has namesakes.
+/// The id of the author, which has this role if a name is given. Fails if several such authors have the name.
 pub async fn id(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
-    let (id, warning) = namesakes::choose(session, author, role).await?;
-    if let Some(warning) = warning {
-        output::note(format_args!("warning: {warning}"));
-    }
-    Ok(id)
+    namesakes::choose(session, author, role).await
 }

@@ -31,8 +31,8 @@ pub struct Config {
     pub(crate) order_codes: u32,
     pub(crate) order_statuses: Vec<CodeStatus>,
     pub(crate) unusual: Unusual,
-    /// After this time, an appeal is overdue. Without it, appeals cause no events.
-    pub(crate) appeal_overdue_ms: Option<u64>,
+    /// After this time, an appeal is overdue.
+    pub(crate) appeal_overdue_ms: u64,
     /// The console comes first.
     pub(crate) outputs: Vec<Output>,
 }
@@ -67,7 +67,7 @@ struct ConfigFile {
     watch_keys: Vec<String>,
     orders: Orders,
     unusual_days: UnusualDays,
-    appeals: Option<Appeals>,
+    appeals: Appeals,
     file: Vec<FileOutput>,
     hook: Vec<HookOutput>,
     webhook: Vec<WebhookOutput>,
@@ -84,7 +84,9 @@ impl Default for Orders {
     fn default() -> Orders {
         Orders {
             min_codes: 1_000,
-            statuses: vec![status_word(CodeStatus::Red)],
+            statuses: [CodeStatus::Yellow, CodeStatus::Red]
+                .map(status_word)
+                .into(),
         }
     }
 }
@@ -106,9 +108,15 @@ impl Default for UnusualDays {
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(default, deny_unknown_fields)]
 struct Appeals {
     overdue_days: u16,
+}
+
+impl Default for Appeals {
+    fn default() -> Appeals {
+        Appeals { overdue_days: 15 }
+    }
 }
 
 #[derive(Deserialize)]
@@ -180,10 +188,7 @@ impl Config {
                 times: given.unusual_days.times.into(),
                 least: given.unusual_days.least,
             },
-            appeal_overdue_ms: given
-                .appeals
-                .as_ref()
-                .map(|it| u64::from(it.overdue_days) * DAY_MS),
+            appeal_overdue_ms: u64::from(given.appeals.overdue_days) * DAY_MS,
             outputs: outputs(given, folder)?,
         })
     }

@@ -26,7 +26,7 @@ const DRAWS_EVERY: Duration = Duration::from_secs(10);
 const RESUME_EVERY: Duration = Duration::from_secs(600);
 /// The shortest time between two rewrites of the copy, so that many erasures share one.
 const VACUUM_EVERY: Duration = Duration::from_secs(1_800);
-pub(crate) const ERASED_IN_USE: &str = "erased bodies stay in the copy's files while a query is open; they are removed after it has ended";
+const ERASED_IN_USE: &str = "erased bodies stay in the copy's files while a query is open; they are removed after it has ended";
 
 pub(crate) async fn keep_polling(context: &Context<'_>, peer: &Peer) -> Result<(), Failure> {
     let mut list_at = Instant::now();
@@ -109,7 +109,7 @@ pub(crate) async fn keep_purging(context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Returns whether there was something to do. A failure, such as too little space, does not end the monitor.
-pub(crate) async fn vacuum(context: &Context<'_>) -> bool {
+async fn vacuum(context: &Context<'_>) -> bool {
     let done = context.copy.with(erased::vacuum).await;
     done.unwrap_or_else(|failure| {
         let text = format!(

@@ -231,18 +231,14 @@ async fn members(context: &Context<'_>, is_final: bool) -> Result<(), Failure> {
         };
         context.resolve((MemberNotCompared, ended), message).await?;
     }
-    if numbers.is_empty() {
+    // A single run reports missing members in its result.
+    if numbers.is_empty() || is_final {
         return Ok(());
     }
     let message = format!(
         "no node of these members is compared, so a fork there would not show: {}. Add them to --node",
         names.join(", ")
     );
-    // Scripts that run the monitor once, often with one node, expect only events about the ledger.
-    if is_final {
-        context.console.note(&format!("warning: {message}"));
-        return Ok(());
-    }
     let details = json!({ "members": numbers, "institutions": names });
     context
         .raise((MemberNotCompared, &about), None, message, details)

@@ -38,6 +38,7 @@
 //! | | `source` | whose turn it is to send blocks |
 //! | | `resume` | resumes a replay after a missing body |
 //! | | `compare` | forks and lost history |
+//! | | `coverage` | which members a single run has compared |
 //! | | `rollback` | a lower block that was cosigned after a higher one |
 //! | | `draws` | draws lotteries again if the copy is not replayed |
 //! | | `unreplayed` | signers, approvals and mandates if the copy is not replayed |
@@ -62,6 +63,7 @@ mod compare;
 mod config;
 mod context;
 mod copy;
+mod coverage;
 mod deadline;
 mod deliver;
 mod draws;

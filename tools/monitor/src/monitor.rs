@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Instant;
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session;
 use cairn_client::settings::Settings;
@@ -21,12 +22,12 @@ use crate::copy::gaps::Gap;
 use crate::copy::{LedgerCopy, erased, gaps, outbox, public_check};
 use crate::event::EventType;
 use crate::feed::Tolerated;
-use crate::follow::{self, ERASED_IN_USE, POLL_EVERY};
+use crate::follow::{self, POLL_EVERY};
 use crate::health::Health;
 use crate::metrics::Metrics;
-use crate::peer::{Peer, View};
+use crate::peer::Peer;
 use crate::worker::Worker;
-use crate::{compare, deliver, draws, overdue, resume, sync, unreplayed};
+use crate::{compare, coverage, deliver, draws, overdue, resume, sync, unreplayed};
 
 /// The longest wait for one step of a node's turn, in timeouts of a call. With the usual timeout, it is enough for the
 /// 64 MiB that may lie between two certificates, at 2 Mbit/s.
@@ -47,6 +48,8 @@ pub struct Options {
     pub replays: bool,
     /// Whether all of an existing copy is verified again, whatever its size.
     pub checks_all: bool,
+    /// Whether a single run fails unless it has compared a node of every member.
+    pub needs_all_members: bool,
 }
 
 impl Options {
@@ -58,6 +61,7 @@ impl Options {
             bodies: None,
             replays: true,
             checks_all: false,
+            needs_all_members: true,
         }
     }
 }
@@ -91,6 +95,7 @@ pub struct Summary {
 /// A monitor with its open copy.
 pub struct Monitor<'a> {
     context: Context<'a>,
+    needs_all_members: bool,
 }
 
 impl<'a> Monitor<'a> {
@@ -176,16 +181,16 @@ impl<'a> Monitor<'a> {
             recorded: Notify::new(),
         };
         resume::check_earlier_state(&context).await?;
-        Ok(Monitor { context })
+        Ok(Monitor {
+            context,
+            needs_all_members: options.needs_all_members,
+        })
     }
 
     /// What the copy contains now.
     pub fn summary(&self) -> Summary {
         let (context, tip) = (&self.context, self.context.tip.borrow());
-        let agrees = |view: &View<'_>| {
-            view.peer.compared.get() == Some((view.checkpoint.header_hash(), true))
-        };
-        let agreeing = context.peers.iter().filter_map(Peer::view).filter(agrees);
+        let agreeing = coverage::agreeing(context).into_iter();
         Summary {
             height: tip.height(),
             tree_size: tip.cursor.header().tree_size,
@@ -195,7 +200,7 @@ impl<'a> Monitor<'a> {
             replay_stopped: tip.replay_stopped.clone(),
             gaps: context.gaps.borrow().clone(),
             latest_as_of_ms: context.verified_ms.get(),
-            agreeing_nodes: agreeing.map(|view| view.peer.address.clone()).collect(),
+            agreeing_nodes: agreeing.map(|peer| peer.address.clone()).collect(),
             members: tip.epochs.newest().members.len(),
         }
     }
@@ -271,10 +276,7 @@ impl<'a> Monitor<'a> {
         let undrawn = draws::check_all(context, &reach).await?;
         unreplayed::check(context).await?;
         overdue::check(context).await?;
-        follow::vacuum(context).await;
-        if !context.copy.with(erased::replace_pages).await? {
-            context.console.note(ERASED_IN_USE);
-        }
+        let unpurged = purge(context).await?;
         let views: Vec<_> = context.peers.iter().filter_map(Peer::view).collect();
         try_join_all(views.iter().map(|it| compare::equivocations(context, it))).await?;
         Health::new(true).check(context).await?;
@@ -290,8 +292,11 @@ impl<'a> Monitor<'a> {
             .or(context.trouble.take().filter(|_| is_behind))
             .or(undrawn)
             .or(self.unchecked(unresumed));
+        let uncompared = coverage::shortfall(context).filter(|_| self.needs_all_members);
         Ok(failure
             .or(undelivered.into_iter().flatten().next())
+            .or(unpurged)
+            .or(uncompared)
             .map_or(Ok(()), Err))
     }
 
@@ -312,6 +317,21 @@ impl<'a> Monitor<'a> {
             context.tip.borrow().replayed_height
         )))
     }
+}
+
+/// Removes erased bodies from the copy's files. Returns a failure if some may be left.
+async fn purge(context: &Context<'_>) -> Result<Option<Failure>, Failure> {
+    let vacuumed = context.copy.with(erased::vacuum).await;
+    let is_replaced = context.copy.with(erased::replace_pages).await?;
+    let why = match vacuumed {
+        Err(failure) => failure.to_string(),
+        Ok(_) if is_replaced => return Ok(None),
+        Ok(_) => "another program has a query open".to_owned(),
+    };
+    let message = format!(
+        "erased bodies may still be in the copy's files: {why}. Remove that cause, and run the monitor again"
+    );
+    Ok(Some(Failure::Failed(message).because(Cause::Incomplete)))
 }
 
 async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure> {

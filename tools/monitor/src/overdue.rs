@@ -6,9 +6,6 @@ use crate::context::Context;
 use crate::copy::report_overdue;
 
 pub(crate) async fn check(context: &Context<'_>) -> Result<(), Failure> {
-    if context.config.appeal_overdue_ms.is_none() {
-        return Ok(());
-    }
     let (chain, config) = (context.copy.chain.clone(), context.config.clone());
     let as_of_ms = context.tip.borrow().latest_as_of_ms;
     let report = move |db: &_| report_overdue(db, &chain, &config, as_of_ms);

@@ -50,7 +50,7 @@ pub async fn with_register(
         // Its error suggests similar names.
         [] => {
             let name = AuthorKey::Name(name.to_owned());
-            unwarned(session, &name, Role::Unspecified).await
+            first_match(session, &name, Role::Unspecified).await
         }
         [only] => Ok(id(only)),
         several @ [first, ..] => {
@@ -96,54 +96,40 @@ async fn writer(
     }
 }
 
-/// The id of an author with this role, and a warning if it was chosen by a name that other authors have, too.
-pub async fn choose(
-    session: &Session,
-    author: &AuthorKey,
-    role: Role,
-) -> Result<(Hash, Option<String>), Failure> {
-    let id = unwarned(session, author, role).await?;
-    let AuthorKey::Name(name) = author else {
-        return Ok((id, None));
-    };
-    let warning = match others(session, name, role, &id).await {
-        Ok(others) if others.is_empty() => None,
-        Ok(others) => Some(format!(
-            "\"{name}\" was taken to mean {id}, but other authors have this name, too; to mean one of them, use its \
-             id:\n  {}",
-            others.join("\n  ")
-        )),
-        // The choice does not depend on this search.
-        Err(failure) => Some(format!(
-            "\"{name}\" was taken to mean {id}; whether other authors have this name is unknown: {failure}"
-        )),
-    };
-    Ok((id, warning))
+/// The id of an author with this role. Fails with a list of ids if the name belongs to several such authors.
+pub async fn choose(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
+    if let AuthorKey::Name(name) = author
+        && let several @ [_, _, ..] = &candidates(session, name, role).await?[..]
+    {
+        let listed = Vec::from_iter(several.iter().map(describe)).join("\n  ");
+        return Err(Failure::Failed(format!(
+            "several authors are called \"{name}\"; specify one of them by its id:\n  {listed}"
+        )));
+    }
+    first_match(session, author, role).await
 }
 
 #[expect(clippy::disallowed_methods, reason = "the callers look for namesakes")]
-async fn unwarned(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
+async fn first_match(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
     author.id(session, role).await
 }
 
-/// One index is enough here, because no warning does not claim that there is no namesake.
-/// Authors of another role cannot be meant: an institution's authors all have its name.
-async fn others(
-    session: &Session,
-    name: &str,
-    role: Role,
-    id: &Hash,
-) -> Result<Vec<String>, Failure> {
+/// The authors that this name may mean, by one index or else by the log.
+///
+/// Authors of another role cannot be meant: an institution's authors all have its name. A revoked author can be,
+/// because its acts are still audited. A revoked shop cannot, because it redeems no prize.
+async fn candidates(session: &Session, name: &str, role: Role) -> Result<Vec<Registered>, Failure> {
     let newest = session.checkpoint().await?;
     let all = match authors::in_indexes(session, &newest, Needs::One, &()).await? {
         Some(all) => all,
         None => authors::list(session, &()).await?,
     };
-    let is_other = |one: &&Registered| {
+    let is_candidate = |one: &Registered| {
         let has_role = [Role::Unspecified, one.author.role()].contains(&role);
-        one.id != id.0[..] && has_role && is_same_name(&one.author.name, name)
+        let is_revoked_shop = role == Role::PointOfSale && one.author.public_key.is_empty();
+        has_role && !is_revoked_shop && is_same_name(&one.author.name, name)
     };
-    Ok(all.authors.iter().filter(is_other).map(describe).collect())
+    Ok(all.authors.into_iter().filter(is_candidate).collect())
 }
 
 fn describe(one: &Registered) -> String {

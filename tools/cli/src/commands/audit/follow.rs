@@ -38,9 +38,12 @@ pub struct Follow {
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// Stop when the copy is up to date; exit code 12 if history was changed, 10 if rules were broken or a node lied,
-    /// 1 if something is not checked
+    /// 1 if something is not checked, such as a member's node
     #[arg(long)]
     once: bool,
+    /// With --once, succeed although the nodes of some members were not compared
+    #[arg(long, requires = "once")]
+    some_members: bool,
     /// Serve Prometheus metrics at this address, such as 127.0.0.1:7790
     #[arg(long, value_name = "IP:PORT", conflicts_with = "once")]
     metrics: Option<SocketAddr>,
@@ -67,6 +70,7 @@ impl Follow {
         options.bodies = self.bodies;
         options.replays = !self.no_replay;
         options.checks_all = self.check;
+        options.needs_all_members = !self.some_members;
         let bar = progress::bar(global, 0, "copying entries");
         let notes = (!self.once).then(|| {
             let (notes, waiting) = sync_channel::<String>(MAX_WAITING_NOTES);

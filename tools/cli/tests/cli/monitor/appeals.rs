@@ -24,7 +24,7 @@ fn about_appeals(run: &Run) -> String {
 }
 
 #[test]
-fn a_setting_turns_on_the_events_and_an_appeal_is_overdue_once_for_each_step() {
+fn appeals_are_reported_and_are_overdue_once_for_each_step() {
     for follow in [replayed, unreplayed] {
         let Case {
             mut ledger,
@@ -32,8 +32,14 @@ fn a_setting_turns_on_the_events_and_an_appeal_is_overdue_once_for_each_step() {
             appeals,
             ..
         } = Case::in_edition(8);
-        let [silent, patient, auditor] = [(); 3].map(|()| Auditor::of(&ledger));
-        assert_eq!(about_appeals(&follow(&silent, &ledger)), "");
+        let [unconfigured, patient, auditor] = [(); 3].map(|()| Auditor::of(&ledger));
+        assert_eq!(
+            about_appeals(&follow(&unconfigured, &ledger)),
+            "filed decided filed"
+        );
+        let mut later = ledger.clone();
+        later.advance_to(later.now + 15 * DAY);
+        assert_eq!(about_appeals(&follow(&unconfigured, &later)), "overdue");
         patient.configure("[appeals]\noverdue_days = 11");
         assert_eq!(
             about_appeals(&follow(&patient, &ledger)),

@@ -257,6 +257,14 @@ fn an_erased_body_leaves_the_files_after_the_query_that_was_open_meanwhile() {
 
         erase(&mut ledger, &entry);
         let node = Node::for_auditors(&ledger);
+        if restarts {
+            let run = auditor.once(&[&node.url], &[], 1);
+            assert!(
+                run.stderr.contains("erased bodies may still be"),
+                "{}",
+                run.stderr
+            );
+        }
         let mut running = auditor.start(&[&node.url], &[]);
         wait_until(|| auditor.read("stderr").contains("while a query is open"));
         assert!(is_stored());

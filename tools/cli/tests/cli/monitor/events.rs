@@ -61,7 +61,9 @@ fn orders_that_only_an_earlier_edition_accepts_are_reported() {
     };
     let replayed = Auditor::of(&ledger).once(&[&Node::for_auditors(&ledger).url], &[], 0);
     assert_eq!(whys(&replayed), [1, 1]);
-    let public = Auditor::of(&ledger).once(&[&Node::start(&ledger).url], &[], 0);
+    let auditor = Auditor::of(&ledger);
+    auditor.configure("orders.statuses = ['red']");
+    let public = auditor.once(&[&Node::start(&ledger).url], &[], 0);
     assert_eq!(whys(&public), [1, 0]);
     let orders = messages(&public, "order");
     assert!(
@@ -148,6 +150,18 @@ fn changes_of_members_rules_authors_and_mandates_are_reported() {
 }
 
 #[test]
+fn every_order_that_is_not_green_is_reported_by_default() {
+    let mut ledger = city();
+    order(&mut ledger, CodeStatus::Red, [1]);
+    order(&mut ledger, CodeStatus::Yellow, [2]);
+    order(&mut ledger, CodeStatus::Green, [3]);
+    let run = Auditor::of(&ledger).once(&[&Node::start(&ledger).url], &[], 0);
+    let orders = run.all("order").into_iter();
+    let statuses = Vec::from_iter(orders.map(|event| &event["details"]["status"]));
+    assert_eq!(statuses, ["red", "yellow"]);
+}
+
+#[test]
 fn orders_are_selected_by_size_status_and_time_and_unusual_days_are_found() {
     let mut ledger = city();
     order(&mut ledger, CodeStatus::Red, [1]);
@@ -161,7 +175,7 @@ fn orders_are_selected_by_size_status_and_time_and_unusual_days_are_found() {
     let [health, notary] = [HEALTH, OFFICES[0]].map(|n| hex::encode(public(n)));
     auditor.configure(&format!(
         "since = 2023-11-16\nwatch_keys = ['{health}', '{notary}']\n\
-         orders.min_codes = 10\nunusual_days.least = 21"
+         orders.min_codes = 10\norders.statuses = ['red']\nunusual_days.least = 21"
     ));
     let run = auditor.once(&[&node.url], &[], 0);
     let sizes: Vec<_> = run

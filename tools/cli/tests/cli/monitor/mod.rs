@@ -2,6 +2,7 @@
 //!
 //! - `copies`: tables, erasure, the public listener, and files that are refused.
 //! - `events`: what entries cause, and its delivery, also across kills.
+//! - `members`: a single run that has not compared all members.
 //! - `model`: random histories, compared with the ledger's state.
 //! - `findings`: forks, lost history, altered blocks, broken rules and silence.
 //! - `dishonest`: one node that stalls, never ends, or answers from the past.
@@ -18,6 +19,7 @@ mod dishonest;
 mod events;
 mod findings;
 mod gaps;
+mod members;
 mod model;
 pub mod stories;
 mod winners;

@@ -127,14 +127,8 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
         }
         _ => return Ok(()),
     };
-    match act.reporter.config.appeal_overdue_ms {
-        Some(_) => act.report(
-            event_type,
-            format!("{} {what}", act.name_of(author)?),
-            details,
-        ),
-        None => Ok(()),
-    }
+    let message = format!("{} {what}", act.name_of(author)?);
+    act.report(event_type, message, details)
 }
 
 /// Notes that the order of this chunk has taken effect. Its row has the number of its changes.
@@ -156,9 +150,6 @@ pub(crate) fn report_overdue(
     config: &Config,
     as_of_ms: u64,
 ) -> Result<bool> {
-    let Some(overdue_ms) = config.appeal_overdue_ms else {
-        return Ok(false);
-    };
     let appeals = TABLE.name_in(db)?;
     let mut select = db.prepare_cached(&format!(
         "SELECT a.id, a.leaf, order_id, coalesce(o.authority, ''), iif(decided_at NOT NULL, 'correction', 'decision') AS awaited,
@@ -171,7 +162,7 @@ pub(crate) fn report_overdue(
     ))?;
     let times = [
         config.since_ms,
-        as_of_ms.saturating_sub(overdue_ms),
+        as_of_ms.saturating_sub(config.appeal_overdue_ms),
         as_of_ms,
     ]
     .map(timestamp);
