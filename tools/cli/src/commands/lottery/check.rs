@@ -1,9 +1,9 @@
 //! `cairn lottery check`: proves and explains one applicant's result.
 //!
 //! The applicant's salt opens the row's commitment, and the row is in the frozen roster. Ticket,
-//! cut-off, rank and the state of the prize must agree, all under one certified checkpoint. A
-//! receipt that contains a proof can be checked offline, with the genesis. The explanations are in
-//! `standing`.
+//! cut-off, rank and the state of the prize must agree, all under one certified checkpoint. Only a
+//! node knows the present state, so the proof in a receipt is used only if no node is specified or none responds.
+//! The explanations are in `standing`.
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -44,9 +44,9 @@ pub struct Check {
     /// The applicant's number on the office's list
     #[arg(long, value_name = "N", requires = "receipts", group = "row")]
     number: Option<u64>,
-    /// Ask a node for the present state, even if the receipt contains a proof
-    #[arg(long)]
-    online: bool,
+    /// Ask no node, and show the result as of the proof in the receipt; needs --genesis
+    #[arg(long, conflicts_with = "receipts")]
+    offline: bool,
 }
 
 /// Proves and explains an applicant's result.
@@ -54,33 +54,78 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
     let started = Instant::now();
     let mut session = None;
     let applicant = find_applicant(global, &args, &mut session).await?;
-    let (proven, facts) = match offline_chain(global, &applicant, args.online)? {
-        Some((chain, proof)) => verify(&applicant, &chain, proof, None)?,
-        None => {
-            if applicant.proof.is_some() && global.genesis.is_none() && !args.online {
-                output::note(format_args!(
-                    "note: the receipt contains its proof; with --genesis FILE it can be checked \
-                     without a node"
-                ));
-            }
-            let session = match session {
-                Some(session) => session,
-                None => session::connect(&global.settings()?).await?,
-            };
-            let proof = applicant.fetch(&session).await?;
-            let node = session.node().to_owned();
-            let verified = verify(&applicant, &session.chain, &proof, Some(node))?;
-            if may_omit_exposed(&verified.0.checked.lottery) {
-                assurance::warn_of_exposed(&session, &applicant.lottery_id).await;
-            }
-            verified
-        }
+    let print = |(proven, facts): Verified| {
+        let standing = Standing::of(
+            &applicant,
+            &proven,
+            &facts,
+            started.elapsed(),
+            system::now_ms(),
+        );
+        let standing = WithFacts::new(standing, json::lottery::facts(&facts.lottery));
+        output::print(global, &standing, |standing| standing.table());
     };
-    let (took, now_ms) = (started.elapsed(), system::now_ms());
-    let standing = Standing::of(&applicant, &proven, &facts, took, now_ms);
-    let standing = WithFacts::new(standing, json::lottery::facts(&facts.lottery));
-    output::print(global, &standing, |standing| standing.table());
-    Ok(())
+    if args.offline || !global.has_nodes {
+        if let Some(verified) = verify_receipt(global, &applicant)? {
+            print(verified);
+            return Ok(());
+        }
+        if args.offline {
+            return Err(Failure::Usage(
+                "--offline needs --genesis FILE, and a receipt that was written with --with-proof"
+                    .to_owned(),
+            ));
+        }
+    }
+    match ask_node(global, &applicant, session).await {
+        Ok(verified) => {
+            print(verified);
+            Ok(())
+        }
+        Err(failure) if check::is_unanswered(&failure) => {
+            let Some(verified) = verify_receipt(global, &applicant)? else {
+                return Err(failure);
+            };
+            print(verified);
+            Err(check::only_as_of_receipt(&failure))
+        }
+        Err(failure) => Err(failure),
+    }
+}
+
+/// A verified proof with its facts.
+type Verified = (check::Proven, ApplicantFacts);
+
+/// Verifies the present proof from a node. `session` is an existing connection, if there is one.
+async fn ask_node(
+    global: &Global,
+    applicant: &Asked,
+    session: Option<Session>,
+) -> Result<Verified, Failure> {
+    let session = match session {
+        Some(session) => session,
+        None => session::connect(&global.settings()?).await?,
+    };
+    let proof = applicant.fetch(&session).await?;
+    let node = session.node().to_owned();
+    let (proven, facts) = verify(applicant, &session.chain, &proof, Some(node))?;
+    if may_omit_exposed(&proven.checked.lottery) {
+        assurance::warn_of_exposed(&session, &applicant.lottery_id).await;
+    }
+    Ok((proven, facts))
+}
+
+/// Verifies the proof in the receipt. None if the receipt has no proof, or no genesis file is specified.
+fn verify_receipt(global: &Global, applicant: &Asked) -> Result<Option<Verified>, Failure> {
+    let (Some(proof), Some(path)) = (&applicant.proof, &global.genesis) else {
+        return Ok(None);
+    };
+    let chain = read_genesis(path)?;
+    if global.chain_id.is_some() {
+        pinned_chain_id(global)?;
+    }
+    applicant.expect_chain(&chain.id)?;
+    verify(applicant, &chain, proof, None).map(Some)
 }
 
 /// Verifies a proof, and returns it with its facts.
@@ -89,7 +134,7 @@ fn verify(
     chain: &Chain,
     proof: &v1::ApplicantProof,
     node: Option<String>,
-) -> Result<(check::Proven, ApplicantFacts), Failure> {
+) -> Result<Verified, Failure> {
     let proven = applicant.verify(chain, proof, node)?;
     let facts = ApplicantFacts::of(chain, proof, &proven.checked);
     Ok((proven, facts))
@@ -122,22 +167,4 @@ async fn find_applicant(
         }
     };
     Asked::listed(id, receipts, serial)
-}
-
-/// The chain for an offline check, if the genesis and a proof are available and no node was
-/// requested.
-fn offline_chain<'a>(
-    global: &Global,
-    applicant: &'a Asked,
-    online: bool,
-) -> Result<Option<(Chain, &'a v1::ApplicantProof)>, Failure> {
-    let (Some(proof), Some(path), false) = (&applicant.proof, &global.genesis, online) else {
-        return Ok(None);
-    };
-    let chain = read_genesis(path)?;
-    if global.chain_id.is_some() {
-        pinned_chain_id(global)?;
-    }
-    applicant.expect_chain(&chain.id)?;
-    Ok(Some((chain, proof)))
 }

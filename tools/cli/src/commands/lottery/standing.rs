@@ -91,6 +91,11 @@ impl Standing {
     ) -> Standing {
         let checked = &proven.checked;
         let prize = PrizeFacts::of(checked, &proven.checkpoint, now_ms);
+        let mut label = verdict::label(checked, prize, now_ms);
+        if proven.node.is_none() {
+            let proven_at = timestamp(proven.checkpoint.latest_as_of_ms());
+            label = format!("as of {proven_at}: {label}");
+        }
         // A proof from a receipt may be old, and does not show what happened since.
         let shown_ms = now_ms.min(proven.checkpoint.latest_as_of_ms());
         let shown_ms = Moment::of(&proven.checkpoint, shown_ms).next_block_ms();
@@ -108,7 +113,7 @@ impl Standing {
         let since = checked.place.contested_since_ms;
         Standing {
             verdict: verdict::name(checked),
-            label: verdict::label(checked, prize, now_ms),
+            label,
             lottery_id: applicant.lottery_id.to_string(),
             attempt: checked.lottery.attempt,
             row: RowView::of(&checked.lottery, applicant.receipt.serial),
@@ -145,18 +150,17 @@ impl Standing {
     pub fn table(&self) -> Vec<(String, String)> {
         let source = match &self.node {
             Some(node) => format!("{node}, and verified here"),
-            None => "the receipt; no node was asked. For the present state add --online".to_owned(),
+            None => "the receipt; only a node can show what has happened since".to_owned(),
         };
         let drawn_by = match &self.beacon {
             Some(beacon) => beacon.label(),
             None => "all contributors together, without a beacon".to_owned(),
         };
         let mut lines = vec![line("verdict", &self.label)];
-        let advice = match self.node {
-            Some(_) => OTHER_NODE,
-            None => "ask a node with --online",
-        };
-        lines.extend(as_of(self.certificate.latest_as_of_ms, advice));
+        // The verdict from a receipt begins with its time.
+        if self.node.is_some() {
+            lines.extend(as_of(self.certificate.latest_as_of_ms, OTHER_NODE));
+        }
         let name = self.row.name();
         lines.extend([
             self.attempt_line.clone(),
@@ -198,7 +202,11 @@ fn what_is_proven(checked: &Checked, proven: &Proven) -> Vec<String> {
         facts.push("a correction removed the row".to_owned());
     } else if !checked.lottery.seed.is_empty() {
         facts.push("the ticket was computed again from the certified seed".to_owned());
-        facts.push("the present state of the prize".to_owned());
+        let prize = match proven.node {
+            Some(_) => "the present state of the prize",
+            None => "the state of the prize when the receipt was written",
+        };
+        facts.push(prize.to_owned());
     }
     let height = count(proven.checkpoint.header().height);
     facts.push(format!(

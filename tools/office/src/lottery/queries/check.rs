@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::time::Instant;
 
+use cairn_client::cause::Cause;
+use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
@@ -105,6 +107,20 @@ impl Asked {
             verified_ms: started.elapsed().as_secs_f64() * 1_000.0,
         })
     }
+}
+
+/// Whether a failure means that no node gave a recent response. The proof in a receipt is then the best result that is
+/// available, and the check ends with [`only_as_of_receipt`].
+pub fn is_unanswered(failure: &Failure) -> bool {
+    failure.is_retryable() || failure.cause_key() == OLD_ANSWER
+}
+
+/// The failure of a check that shows a receipt's result, because the nodes failed with `unanswered`.
+pub fn only_as_of_receipt(unanswered: &Failure) -> Failure {
+    let message = format!(
+        "the result is from the receipt, and may have changed since; check again when a node responds: {unanswered}"
+    );
+    Failure::Failed(message).because(Cause::Incomplete)
 }
 
 /// The failure for a receipt of another ledger than the pinned one.
