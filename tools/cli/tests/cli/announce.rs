@@ -141,7 +141,9 @@ fn a_message_goes_to_its_own_person_and_has_no_secret() {
         n => mobile(n),
     };
     office.write("list.csv", families(landline));
-    let done = run(&office, "sms", &sms_flags("all"));
+    let all = flags(&office, &sms_flags("all"));
+    let (done, error) = office.incomplete("sms", &Vec::from_iter(all.iter().map(String::as_str)));
+    assert!(error.contains("for these applicants: 4;"), "{error}");
     assert_eq!(done["unreachable_numbers"], json!([4]));
     let (chain, id) = (lottery.ledger.chain.id.to_string(), lottery.id.to_string());
     let lines = written(&office, "链接");

@@ -75,13 +75,10 @@ pub async fn run(global: &Global, args: Choose) -> Result<(), Failure> {
     let drafted = propose(&session, &notary, &what, &out, &bar).await?;
     bar.finish();
     let file = out.display();
-    let mut next = format!(
+    let next = format!(
         "the second institution signs with: cairn entry sign {file} --key KEY, and submits with: \
          cairn entry submit {file}"
     );
-    if drafted.left > 0 {
-        next += ". Then run this command again for the other choices";
-    }
     let facts = Facts::default()
         .with("lottery_id", id.to_string())
         .with("attempt", drafted.lottery.state.attempt)
@@ -97,7 +94,7 @@ pub async fn run(global: &Global, args: Choose) -> Result<(), Failure> {
         .with("awaits", drafted.awaited.join("; "))
         .with("what_comes_next", next)
         .print(global);
-    Ok(())
+    drafted.expect_complete()
 }
 
 impl Choose {

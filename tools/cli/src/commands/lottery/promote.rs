@@ -33,8 +33,8 @@ pub struct Promote {
     /// The same by the numbers that people see
     #[arg(long, value_name = "N,N", value_parser = list::numbers, group = "free")]
     vacate_numbers: Vec<List<RowName>>,
-    /// Find all free prizes; if there are more than 1,000, run the command again. If all were passed on
-    /// before, show the last promotion
+    /// Find all free prizes; if there are more than 1,000, the command exits with 1 and has to be run again. If
+    /// all were passed on before, show the last promotion
     #[arg(long, group = "free")]
     all_free: bool,
     /// The tier, by name or number; required if the rules have several waiting lists
@@ -65,6 +65,7 @@ pub async fn run(global: &Global, args: Promote) -> Result<(), Failure> {
         );
         output::note_age("this is", session.ledger_time_ms().await);
     }
+    let outcome = promoted.expect_complete();
     let left = promoted.vacated.len() - promoted.promoted.len();
     let lottery = &promoted.recorded.lottery.state;
     recorded(&session, &promoted.recorded)
@@ -75,5 +76,5 @@ pub async fn run(global: &Global, args: Promote) -> Result<(), Failure> {
         .with_rows("promoted", RowsView::of(lottery, promoted.promoted))
         .with("places_left_empty", left)
         .print(global);
-    Ok(())
+    outcome
 }

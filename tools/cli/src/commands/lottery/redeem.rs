@@ -9,7 +9,7 @@ use cairn_ledger::kinds::chosen_visibility;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::key_file;
-use cairn_office::lottery::redeem::{Redeemed, Till, open_till, redeem};
+use cairn_office::lottery::redeem::{Redeemed, Tally, Till, open_till, redeem};
 use cairn_office::scanner::{self, Scans, redemption_code};
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
@@ -34,8 +34,8 @@ pub struct Redeem {
     /// The text of the winner's QR code
     #[arg(long, value_name = "TEXT", group = "shown")]
     code: Option<String>,
-    /// File with scanned codes, one per line; - is the standard input. A rejected code does not end
-    /// the command
+    /// File with scanned codes, one per line; - is the standard input. The command continues after a
+    /// rejected code, and then exits with 1
     #[arg(long, value_name = "FILE", group = "shown")]
     scan: Option<PathBuf>,
     /// Show the winner's holder key and signature to everybody, not only to auditors and operators
@@ -65,15 +65,18 @@ pub async fn run(global: &Global, args: Redeem) -> Result<(), Failure> {
 async fn scan(global: &Global, till: &Till, path: &Path) -> Result<(), Failure> {
     let failed = |error: std::io::Error| Failure::Failed(format!("{}: {error}", path.display()));
     let mut scans = Scans::new(scanner::open(path).map_err(failed)?);
+    let mut tally = Tally::default();
     while let Some(typed) = scans.next_text().map_err(failed)? {
         let code = redemption_code(&typed);
-        let view = match redeem(till, &code).await {
+        let result = redeem(till, &code).await;
+        tally.add(&result);
+        let view = match result {
             Ok(done) => RedemptionView::from(done),
             Err(failure) => RedemptionView::rejected(&code, &failure),
         };
         output::event(global, &view, RedemptionView::label);
     }
-    Ok(())
+    tally.expect_complete()
 }
 
 /// The result for one code, as it is printed.

@@ -16,9 +16,6 @@ use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::{output, progress};
 
-/// Number of people without a mobile number that a note names. JSON has all.
-const MAX_NAMED: usize = 50;
-
 /// Arguments of `cairn lottery sms`.
 #[derive(Debug, Args)]
 pub struct Sms {
@@ -73,28 +70,19 @@ pub async fn run(global: &Global, args: Sms) -> Result<(), Failure> {
     let bar = progress::bar(global, 0, "prizes");
     let written = sms::write(&session, &lottery, &mailing, &args.out, &bar).await?;
     bar.finish();
-    let unreachable = written.unreachable;
-    if !unreachable.is_empty() {
-        let named = unreachable.iter().take(MAX_NAMED).map(u64::to_string);
-        let more = (unreachable.len() > MAX_NAMED).then(|| "… (-o json lists all)".to_owned());
-        output::note(format_args!(
-            "warning: the list has no valid mobile number for these numbers; tell them in another way: {}",
-            named.chain(more).collect::<Vec<_>>().join(", ")
-        ));
-    }
     assurance::warn_about(&session, &args.id).await?;
     output::note_age("these results are", session.ledger_time_ms().await);
     let facts = Facts::about_test(lottery.rules()?.test_draw)
         .with("lottery_id", args.id.to_string())
         .with("messages", written.messages)
-        .with("unreachable", unreachable.len());
+        .with("unreachable", written.unreachable.len());
     let facts = match global.output {
-        Format::Json => facts.with("unreachable_numbers", unreachable),
+        Format::Json => facts.with("unreachable_numbers", written.unreachable.clone()),
         _ => facts,
     };
     facts
-        .with("first_text", written.example)
+        .with("first_text", written.example.clone())
         .with("file", args.out.display().to_string())
         .print(global);
-    Ok(())
+    written.expect_complete()
 }

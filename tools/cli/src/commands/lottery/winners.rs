@@ -63,11 +63,5 @@ pub async fn run(global: &Global, args: Winners) -> Result<(), Failure> {
         .with("missing", listed.missing.len())
         .with("file", out.display().to_string())
         .print(global);
-    match listed.missing.len() {
-        0 => Ok(()),
-        missing => Err(Failure::NotFound(format!(
-            "{missing} winners are not in {}; use the list that was registered",
-            args.list.csv.display()
-        ))),
-    }
+    listed.expect_complete()
 }

@@ -7,6 +7,7 @@
 use std::collections::HashMap;
 use std::path::Path;
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
@@ -30,6 +31,8 @@ use crate::text::language::{Both, Language};
 /// it; whole ids would more than double the price of a message.
 const CHAIN_DIGITS: usize = 8;
 const LOTTERY_DIGITS: usize = 16;
+/// Number of unreachable recipients that an error lists.
+const MAX_LISTED: usize = 50;
 
 /// Who gets a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -93,6 +96,25 @@ pub struct Written {
     /// The numbers of recipients without a line or a mobile number in the list, ascending. The office has to
     /// tell them in another way.
     pub unreachable: Vec<u64>,
+}
+
+impl Written {
+    /// Fails if a recipient gets no message.
+    pub fn expect_complete(&self) -> Result<(), Failure> {
+        if self.unreachable.is_empty() {
+            return Ok(());
+        }
+        let listed = self.unreachable.iter().take(MAX_LISTED);
+        let mut numbers = Vec::from_iter(listed.map(u64::to_string)).join(", ");
+        if self.unreachable.len() > MAX_LISTED {
+            numbers += &format!(" and {} more", self.unreachable.len() - MAX_LISTED);
+        }
+        let message = format!(
+            "the file was written, but the list has no valid mobile number for these applicants: {numbers}; \
+             notify them in another way"
+        );
+        Err(Failure::Failed(message).because(Cause::Incomplete))
+    }
 }
 
 /// Writes the CSV file `out`, which only its owner can read, in the order of the numbers. Fails if no recipient

@@ -6,9 +6,11 @@
 use std::collections::HashMap;
 use std::path::Path;
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::text::many;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::rows::RowName;
@@ -58,6 +60,20 @@ pub struct Listed {
     pub missing: Vec<Winner>,
     /// Whether this is a test draw, in which nobody gets a prize.
     pub test_draw: bool,
+}
+
+impl Listed {
+    /// Fails if a winner is missing from the file.
+    pub fn expect_complete(&self) -> Result<(), Failure> {
+        if self.missing.is_empty() {
+            return Ok(());
+        }
+        let message = format!(
+            "the file was written, but it lacks {} whom the list does not have; use the list that was registered",
+            many(self.missing.len() as u64, "winner")
+        );
+        Err(Failure::Failed(message).because(Cause::Incomplete))
+    }
 }
 
 /// Writes the rows of the list that belong to winners to the CSV file `out`, by tier and rank.

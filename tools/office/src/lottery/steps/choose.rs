@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
@@ -61,6 +62,21 @@ pub struct Drafted {
     pub document_hash: Hash,
     /// Whose signature the draft lacks, in words.
     pub awaited: Vec<String>,
+}
+
+impl Drafted {
+    /// Fails if choices are left for another draft.
+    pub fn expect_complete(&self) -> Result<(), Failure> {
+        if self.left == 0 {
+            return Ok(());
+        }
+        let message = format!(
+            "the draft was written, but it has room for only {MAX_CHOICES} choices; after it is submitted, \
+             run this step again for the other {}",
+            self.left
+        );
+        Err(Failure::Failed(message).because(Cause::Incomplete))
+    }
 }
 
 /// Writes a draft with the next choices, signed by the notary, to the file `out`. The progress

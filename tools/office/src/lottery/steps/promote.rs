@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use cairn_client::cause::Cause;
 use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
@@ -64,6 +65,23 @@ pub struct Promoted {
     /// Whether no prize was free any more. This is the last promotion then, of an earlier run or by
     /// somebody else.
     pub none_was_free: bool,
+    /// Number of free prizes that need another promotion, because an entry has room for [`MAX_PROMOTED`].
+    pub left: usize,
+}
+
+impl Promoted {
+    /// Fails if free prizes are left for another promotion.
+    pub fn expect_complete(&self) -> Result<(), Failure> {
+        if self.left == 0 {
+            return Ok(());
+        }
+        let message = format!(
+            "the promotion is recorded, but it has room for only {MAX_PROMOTED} prizes; run this step again for \
+             the other {}",
+            self.left
+        );
+        Err(Failure::Failed(message).because(Cause::Incomplete))
+    }
 }
 
 /// Promotes as many rows as prizes are free, as any registered author. If that was done before,
@@ -77,10 +95,15 @@ pub async fn promote(
     let id = what.lottery_id;
     let lottery = Proven::read_from(session, &id, LotteryStage::Complete).await?;
     let tier = Tier::of(&lottery, what.tier.as_deref())?;
+    let mut left = 0;
     let mut vacated = match &what.vacate {
         Vacate::Rows(rows) => serials_in(&lottery, rows)?,
         Vacate::All => match free_prizes(session, &lottery, &tier, progress).await? {
-            Free::Rows(rows) => rows,
+            Free::Rows(mut rows) => {
+                left = rows.len().saturating_sub(MAX_PROMOTED);
+                rows.truncate(MAX_PROMOTED);
+                rows
+            }
             Free::PassedOn { leaf } => {
                 let last = read_promotion(session, leaf).await?;
                 return Ok(Promoted {
@@ -127,6 +150,7 @@ pub async fn promote(
         vacated,
         promoted,
         none_was_free: false,
+        left,
     })
 }
 
@@ -167,6 +191,7 @@ async fn recorded(
         vacated: found.vacated,
         promoted: found.serials,
         none_was_free: false,
+        left: 0,
     })
 }
 
@@ -268,7 +293,7 @@ async fn free_prizes(
     let now_ms = Moment::of(&lottery.checkpoint, system::now_ms()).next_block_ms();
     let prizes = holders.into_iter().zip(&places);
     let free = prizes.filter(|(_, place)| is_free(&lottery.state, place, now_ms));
-    let free: Vec<u64> = free.map(|(serial, _)| serial).take(MAX_PROMOTED).collect();
+    let free: Vec<u64> = free.map(|(serial, _)| serial).collect();
     if !free.is_empty() {
         return Ok(Free::Rows(free));
     }

@@ -5,6 +5,7 @@
 //! the certified map contains the redemption by this shop. Who shows the code cannot be verified.
 
 use cairn_client::authors;
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::{EntryKey, Patience, Session, rejected};
 use cairn_client::submit::{entry_id, sign_entry};
@@ -98,6 +99,33 @@ pub async fn redeem(till: &Till, code: &str) -> Result<Redeemed, Failure> {
         rank,
         status,
     })
+}
+
+/// Counts the results of a series of scanned codes.
+#[derive(Debug, Default)]
+pub struct Tally {
+    scanned: u64,
+    rejected: u64,
+}
+
+impl Tally {
+    /// Counts the result of one code.
+    pub fn add(&mut self, result: &Result<Redeemed, Failure>) {
+        self.scanned += 1;
+        self.rejected += u64::from(result.is_err());
+    }
+
+    /// Fails unless there was a code, and every code was redeemed. A till may hand over goods on success alone.
+    pub fn expect_complete(&self) -> Result<(), Failure> {
+        let message = match (self.scanned, self.rejected) {
+            (0, _) => "no code was scanned, so nothing was redeemed".to_owned(),
+            (_, 0) => return Ok(()),
+            (scanned, rejected) => format!(
+                "codes that were not redeemed: {rejected} of {scanned}; hand over no goods for them"
+            ),
+        };
+        Err(Failure::Failed(message).because(Cause::Incomplete))
+    }
 }
 
 /// What has become of a redemption that a till has sent.

@@ -52,6 +52,15 @@ impl Office {
         [stdout_of(&done), stderr_of(&done)]
     }
 
+    /// What a command prints for programs although work is left, and its error output.
+    pub fn incomplete(&self, command: &str, more: &[&str]) -> (Value, String) {
+        let arguments = [more, &["-o", "json"]].concat();
+        let done = cairn(&self.arguments(command, &arguments)).assert().code(1);
+        let error = stderr_of(&done);
+        assert!(error.contains("INCOMPLETE"), "{error}");
+        (serde_json::from_str(&stdout_of(&done)).unwrap(), error)
+    }
+
     /// Why a command fails, with this exit code.
     pub fn fails(&self, command: &str, more: &[&str], code: i32) -> String {
         fails(&self.arguments(command, more), code)
