@@ -189,6 +189,7 @@ test("a lottery is proven, and who asks for a row that is not there learns what 
     notary_tag_key_commitment: hashDocument("another key"),
     identity_rule: "text",
     seed_profile: "closed",
+    notice_ms: 0,
     contribution_window_ms: 1_000,
     max_attempts: 1,
     max_rows: 10,

@@ -235,6 +235,7 @@ class Situations(LedgerTest):
             "rows_per_batch": 100,
             "max_rows": 100,
             "contribution_window_ms": "1 hour",
+            "notice_ms": 0,
             "objection_window_ms": 1,
             "closed": True,
             "tier": [{"name": "all", "quota": 1}],

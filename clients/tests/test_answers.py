@@ -249,7 +249,7 @@ class Answers(Comparisons, Situations):
 
         command = self.asked_command
         (command.folder / "rules.toml").write_text("".join(f"{key} = {toml(self.rules[key])}\n" for key in self.rules))
-        command("lottery open --rules rules.toml --organiser-key @organiser --out open.draft", codes=(0, 11))
+        command("lottery open --rules rules.toml --organiser-key @organiser --short-periods --out open.draft", codes=(0, 11))
         entries = [cairn.Entry.load(command.folder / "open.draft")]
         for package in (self.python, self.javascript):
             entries += package.sign({"lottery-open": self.rules})

@@ -59,6 +59,7 @@ class Http(LedgerTest):
             "rows_per_batch": 10,
             "max_rows": 100,
             "max_attempts": 1,
+            "notice_ms": 0,
             "contribution_window_ms": 60_000,
             "identity_rule": "text",
             "registrar_tag_key_commitment": "01" * 32,

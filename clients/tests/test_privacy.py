@@ -250,6 +250,7 @@ class NewestEdition(Scene):
             "rows_per_batch": 10,
             "max_rows": 100,
             "max_attempts": 1,
+            "notice_ms": 0,
             "contribution_window_ms": 3_600_000,
             "redemption_window_ms": 3_600_000,
             "identity_rule": "resident-id",

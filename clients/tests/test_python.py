@@ -147,6 +147,7 @@ class Package(LedgerTest):
             "registrar_tag_key_commitment": NOTHING,
             "notary_tag_key_commitment": NOTHING,
             "seed_profile": "closed",
+            "notice_ms": 0,
             "contribution_window_ms": 60_000,
             "contributors": [{name: member[name] for name in ("institution", "seed_key")} for member in members],
         }

@@ -69,6 +69,8 @@ async function rules({ world, organiser, notary }) {
   await organiser.act(organiser.page.getByLabel(/^随机数来源/), (field) => field.selectOption("testnet"));
   await organiser.reads("rules-3");
   await organiser.press("起草规则");
+  // Only the periods of minutes need this box, so it does not count as an action of a real draw.
+  await organiser.page.getByLabel("我已读过上面的警告").check();
   await organiser.confirms(`候补名额 ${FLATS.length} 个`, "rules");
   await organiser.sees("已通过服务器送到");
   await organiser.reads("sent");

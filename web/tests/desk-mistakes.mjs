@@ -91,6 +91,7 @@ export function mistakesAndMasks(world) {
     await organiser.type("候补名额", 1);
     for (const _ of [2, 3]) await organiser.press("继续");
     await organiser.press("起草规则");
+    await organiser.tick(/我已读过上面的警告/);
     await organiser.confirms(/共 3 套.*候补名额 1 个|候补名额 1 个.*共 3 套/s);
 
     await notary.open(`开设摇号“${title}”`);
@@ -109,6 +110,7 @@ export function mistakesAndMasks(world) {
     await organiser.type(/^确认开摇的时间/, 600);
     await organiser.press("继续");
     await organiser.press("起草规则");
+    await organiser.tick(/我已读过上面的警告/);
     await organiser.confirms(/2 个名额.*共 3 套/s);
     const path = await open(clerks, title);
 

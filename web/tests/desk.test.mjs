@@ -77,7 +77,9 @@ async function open(title, tiers, minutes, more = async () => undefined) {
   await more(form);
   await organiser.press("继续");
   await form.selectOption("[name=beacon]", "testnet");
-  await organiser.sign("起草规则");
+  await organiser.press("起草规则");
+  if (minutes.notice > 0) await form.getByLabel("我已读过上面的警告").check();
+  await organiser.press("确认并签名");
   await form.waitForURL(/\/draft\//);
   await notary.receive(await saveDraft(organiser));
   assert.equal(await notary.page.textContent("h1"), `您将签名：开设摇号“${title}”`);

@@ -184,10 +184,12 @@ export class Testnet {
     if (all.closed) text = text.replace(/^(beacon|beacon_margin_ms) = .*$/gm, "");
     const file = this.write(`rules-${++this.lotteries}.toml`, text);
     const offices = ["--organiser-key", key("organiser"), "--notary-key", key("author-1")];
-    const { lottery_id: id } = await this.cairn("lottery", "open", "--rules", file, ...offices);
+    const { lottery_id: id } = await this.cairn("lottery", "open", "--rules", file, ...offices, "--short-periods", "--without-units");
     if (through === "open") return id;
     const registrar = ["--registrar-key", key("registrar")];
-    const list = ["--csv", join(this.folder, "lottery/applicants.csv"), "--identity-column", "id_number"];
+    const applicants = join(this.folder, "lottery/applicants.csv");
+    const source = tiers ? [this.inFirstTier(applicants, tiers), "--tier-column", "tier"] : [applicants];
+    const list = ["--csv", ...source, "--identity-column", "id_number"];
     const tags = ["--registrar-tag-key", key("registrar-tag"), "--notary-tag-key", key("notary-tag")];
     const holders = all.redemption_window_ms ? ["--with-holder-keys"] : [];
     await this.cairn("lottery", "register", id, ...list, ...registrar, ...tags, ...holders, "--receipts", this.receipts());
@@ -197,6 +199,14 @@ export class Testnet {
     if (through === "contribute") return id;
     await this.cairn("lottery", "publish", id, "--institute-key", key("author-4"));
     return id;
+  }
+
+  /** A copy of a list, with a column that puts everybody into the first of these tiers. */
+  inFirstTier(list, tiers) {
+    const [, name] = tiers.match(/^name = "(.*)"$/m);
+    const [header, ...lines] = readFileSync(list, "utf8").trimEnd().split("\n");
+    const copy = [`${header},tier`, ...lines.map((line) => `${line},${name}`)];
+    return this.write(`applicants-${this.lotteries}.csv`, `${copy.join("\n")}\n`);
   }
 
   /** The registrar's file of the lottery that was opened last. */

@@ -1,7 +1,8 @@
 //! A lottery's rules as people write them: the keys and defaults of `rules.toml`, which the client packages
 //! accept, too.
 //!
-//! The rules are checked as nodes check them, as far as that is possible without the ledger's state.
+//! The rules are checked as nodes check them, as far as that is possible without the ledger's state. Rules cannot
+//! be changed later, so a key has no default if every default could be unfair.
 
 use std::iter;
 
@@ -10,7 +11,7 @@ use cairn_ledger::edition::FIRST_NUMBER;
 use cairn_ledger::lottery::beacon::chain_hash;
 use cairn_ledger::lottery::rules;
 use cairn_ledger::{canonical, kinds};
-use cairn_proto::schema::Described as _;
+use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::{Map, Value};
@@ -62,6 +63,25 @@ pub enum RulesError {
          nobody loses a flat without being heard; for three days, write 259200000"
     )]
     NoObjectionPeriod,
+    /// A real draw does not state its notice period.
+    #[error(
+        "notice_ms is missing: a real draw must state how long its frozen list is public and can be corrected. \
+         For three days, write notice_ms = 259200000. With notice_ms = 0, no mistake in the list can be corrected"
+    )]
+    NoticeNotStated,
+    /// A tier other than the last one does not state what happens to applicants who are not drawn.
+    #[error(
+        "tier \"{tier}\": then is missing. If its applicants who are not drawn also take part in the next tier, \
+         write then = {next}. Otherwise write then = {none}; their chance can then be worse than in a later tier"
+    )]
+    ThenNotStated {
+        /// The tier's name.
+        tier: String,
+        /// The value of `then` that means the next tier.
+        next: String,
+        /// The value of `then` that means no tier.
+        none: &'static str,
+    },
     /// The list of units cannot be read.
     #[error("units_file: {0}")]
     UnitsFile(String),
@@ -129,7 +149,7 @@ impl RulesFile {
             contact: self.contact,
             order_of_choice: self.order_of_choice,
             representatives: self.representatives,
-            notice_ms: self.notice_ms.0,
+            notice_ms: self.notice_ms.as_ref().map_or(0, |notice| notice.0),
             test_draw: self.test_draw,
             first_number: self.first_number.unwrap_or(default_first_number(edition)),
             units: self.units,
@@ -140,6 +160,12 @@ impl RulesFile {
             return Err(RulesError::NoObjectionPeriod);
         }
         rules::check_rules(&rules)?;
+        let stated = Stated {
+            spelling: Spelling::File,
+            notice: self.notice_ms.is_some(),
+            then: self.tier.iter().map(|tier| tier.then.is_some()).collect(),
+        };
+        stated.check(edition, &rules)?;
         Ok(rules)
     }
 }
@@ -170,7 +196,68 @@ pub fn body(
     {
         *name = hex::encode(beacon_of(beacons, name).map_err(|error| error.to_string())?);
     }
-    read::body(kind, fields)
+    let stated = Stated::in_message(&fields);
+    let body = read::body(kind, fields)?;
+    let rules = canonical::decode(&body).map_err(|error| error.to_string())?;
+    stated
+        .check(edition, &rules)
+        .map_err(|error| error.to_string())?;
+    Ok(body)
+}
+
+/// Which of the keys without a fair default the author has written.
+struct Stated {
+    spelling: Spelling,
+    notice: bool,
+    /// One value for each tier.
+    then: Vec<bool>,
+}
+
+/// A rules file refers to a tier by its name, and the message by its position from 1.
+enum Spelling {
+    File,
+    Message,
+}
+
+impl Stated {
+    fn in_message(fields: &Map<String, Value>) -> Stated {
+        let tiers = fields.get("tiers").and_then(Value::as_array);
+        let tiers = tiers.into_iter().flatten();
+        Stated {
+            spelling: Spelling::Message,
+            notice: fields.contains_key("notice_ms"),
+            then: tiers.map(|tier| !tier["then"].is_null()).collect(),
+        }
+    }
+
+    /// Fails if a key is missing. An edition that does not have the key leaves no choice to state.
+    fn check(&self, edition: u32, rules: &v1::LotteryOpen) -> Result<(), RulesError> {
+        if !self.notice && !rules.test_draw && has_field::<v1::LotteryOpen>(edition, "notice_ms") {
+            return Err(RulesError::NoticeNotStated);
+        }
+        if !has_field::<v1::Tier>(edition, "then") {
+            return Ok(());
+        }
+        let Some(index) = self.then.iter().position(|is_stated| !is_stated) else {
+            return Ok(());
+        };
+        // The last tier has no successor.
+        let Some([tier, next, ..]) = rules.tiers.get(index..) else {
+            return Ok(());
+        };
+        let (next, none) = match self.spelling {
+            Spelling::File => (format!("\"{}\"", next.name), "false"),
+            Spelling::Message => ((index + 2).to_string(), "0"),
+        };
+        let tier = tier.name.clone();
+        Err(RulesError::ThenNotStated { tier, next, none })
+    }
+}
+
+/// Whether the message `M` has this field in this edition of the rules.
+fn has_field<M: Described>(edition: u32, name: &str) -> bool {
+    let mut fields = M::schema().fields.iter();
+    fields.any(|field| field.name == name && field.since <= edition)
 }
 
 /// Offices count applicants from 1.
@@ -262,6 +349,27 @@ impl<'de> Deserialize<'de> for Millis {
     }
 }
 
+/// Where a tier's rows go if they are not drawn.
+#[derive(Debug)]
+enum Then {
+    /// To the later tier with this name.
+    Tier(String),
+    /// Nowhere, which is written as `false`.
+    Nowhere,
+}
+
+impl<'de> Deserialize<'de> for Then {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match Value::deserialize(deserializer)? {
+            Value::String(name) => Ok(Then::Tier(name)),
+            Value::Bool(false) => Ok(Then::Nowhere),
+            _ => Err(de::Error::custom(
+                "must be the name of a later tier, or false",
+            )),
+        }
+    }
+}
+
 /// The rules as people write them.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -304,9 +412,8 @@ pub struct RulesFile {
     /// How many applicants call a digit each, instead of the notary's dice.
     #[serde(default)]
     representatives: u32,
-    /// How long the frozen roster is public before the seed can begin.
-    #[serde(default)]
-    notice_ms: Millis,
+    /// How long the frozen roster is public before the seed can begin. Only a test draw may omit it.
+    notice_ms: Option<Millis>,
     #[serde(default)]
     test_draw: bool,
     /// The number of the first applicant.
@@ -325,8 +432,8 @@ struct TierTable {
     quota: u32,
     #[serde(default)]
     waiting_list: u32,
-    /// The name of the later tier that rows enter if they are not drawn.
-    then: Option<String>,
+    /// Only the last tier may omit it.
+    then: Option<Then>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -343,18 +450,22 @@ fn default_attempts() -> u32 {
 /// The tiers, with positions instead of the names in `then`.
 fn tiers(tables: &[TierTable]) -> Result<Vec<v1::Tier>, RulesError> {
     let tier = |table: &TierTable| {
-        let then = table.then.as_ref().map(|name| {
-            let position = tables.iter().position(|other| other.name == *name);
-            position.ok_or_else(|| RulesError::Then {
-                tier: table.name.clone(),
-                then: name.clone(),
-            })
-        });
+        let then = match &table.then {
+            Some(Then::Tier(name)) => {
+                let position = tables.iter().position(|other| other.name == *name);
+                let position = position.ok_or_else(|| RulesError::Then {
+                    tier: table.name.clone(),
+                    then: name.clone(),
+                })?;
+                position as u32 + 1
+            }
+            Some(Then::Nowhere) | None => 0,
+        };
         Ok(v1::Tier {
             name: table.name.clone(),
             quota: table.quota,
             waiting_list: table.waiting_list,
-            then: then.transpose()?.map_or(0, |position| position as u32 + 1),
+            then,
         })
     };
     tables.iter().map(tier).collect()

@@ -85,7 +85,7 @@ fn tier(name: &str, quota: u32) -> TierRules {
         name: name.to_owned(),
         quota,
         waiting_list: 100,
-        then: None,
+        then: Some(false.into()),
     }
 }
 

@@ -52,7 +52,8 @@ impl Commands {
         ]
     }
 
-    /// Drafts the opening of a lottery: the first of two steps, taken by the organiser.
+    /// Drafts the opening of a lottery: the first of two steps, taken by the organiser. The periods of a
+    /// scenario last only seconds.
     pub fn draft_opening(&self, rules: &Path, draft: &Path) -> Vec<OsString> {
         args![
             "lottery",
@@ -61,6 +62,7 @@ impl Commands {
             rules,
             "--organiser-key",
             self.organiser,
+            "--short-periods",
             "--out",
             draft
         ]
@@ -178,9 +180,9 @@ impl Commands {
         command
     }
 
-    /// The list for the public: `applicants.csv` by number, without identities.
+    /// The list for the public: `applicants.csv` by number, with masked names.
     pub fn public_list(&self, id: &str, out: &Path) -> Vec<OsString> {
-        let mut command = args!["lottery", "roster", id, "--omit", IDENTITY_COLUMN];
+        let mut command = args!["lottery", "roster", id, "--mask", "name"];
         command.extend(self.applicants());
         command.extend(args!["--receipts", self.receipts(), "--out", out]);
         command

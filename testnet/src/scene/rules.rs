@@ -58,9 +58,9 @@ pub struct TierRules {
     pub name: String,
     pub quota: u32,
     pub waiting_list: u32,
-    /// The name of the later tier that rows enter if they are not drawn.
+    /// The name of the later tier that rows enter if they are not drawn, or `false`. The last tier needs neither.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub then: Option<String>,
+    pub then: Option<toml::Value>,
 }
 
 #[derive(Debug, Serialize)]

@@ -100,7 +100,7 @@ async fn rules(scene: &Scene) -> anyhow::Result<LotteryRules> {
             name: NO_HOME.to_owned(),
             quota: FIRST_ROUND as u32,
             waiting_list: 0,
-            then: Some(EVERYBODY.to_owned()),
+            then: Some(EVERYBODY.into()),
         },
         TierRules {
             name: EVERYBODY.to_owned(),
@@ -148,7 +148,7 @@ async fn test_draw(scene: &mut Scene, rules: &LotteryRules) -> anyhow::Result<()
 
 /// What the registrar's file has beside names and identities.
 fn columns() -> Vec<OsString> {
-    args!["--tier-column", "tier"]
+    args!["--tier-column", "tier", "--weight-column", "tickets"]
 }
 
 /// The notary reads the organiser's rules, and then signs them.

@@ -87,6 +87,7 @@ rows_per_batch = 1000
 max_rows = 1000
 contribution_window_ms = 60000
 beacon_margin_ms = 600000
+notice_ms = 0
 objection_window_ms = 0
 notary = "$(field 1 public_key notary)"
 registrar = "$(field 2 public_key registrar)"

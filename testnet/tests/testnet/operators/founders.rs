@@ -228,7 +228,7 @@ fn hold_a_lottery(rig: &Operator) {
     let commitment = |file: &str| rig.json(&format!("key show {file}"))["commitment"].to_string();
     let mut rules = format!(
         "title = 'Vouchers'\nclosed = true\nidentity_rule = 'name'\nrows_per_batch = 10\nmax_rows = 10\n\
-         contribution_window_ms = 3600000\nobjection_window_ms = 0\nnotary = '{}'\nregistrar = '{}'\ninstitute = '{}'\n\
+         contribution_window_ms = 3600000\nnotice_ms = 0\nobjection_window_ms = 0\nnotary = '{}'\nregistrar = '{}'\ninstitute = '{}'\n\
          registrar_tag_key_commitment = {}\nnotary_tag_key_commitment = {}\n[[tier]]\nname = 'everybody'\nquota = 1\n",
         rig.public_key("5/office.key"),
         rig.public_key("4/registrar.key"),

@@ -23,11 +23,12 @@ impl Lottery {
         let live = Live::start();
         let rules = fs::read_to_string(live.lottery_rules("Homes")).unwrap();
         let rules = rules.replace("max_rows = 100", "max_rows = 4");
-        let rules = live.write("rules.toml", format!("notice_ms = {notice_ms}\n{rules}"));
+        let rules = rules.replace("notice_ms = 0", &format!("notice_ms = {notice_ms}"));
+        let rules = live.write("rules.toml", rules);
         let [organiser, notary] = ["organiser", "notary"].map(|name| live.key(name));
         let open = ["lottery", "open", "--rules", &rules];
         let keys = ["--organiser-key", &organiser, "--notary-key", &notary];
-        let id = live.run(&[open, keys].concat())["lottery_id"].clone();
+        let id = live.run(&[&open[..], &keys, &["--short-periods"]].concat())["lottery_id"].clone();
         let id = id.as_str().unwrap().to_owned();
         Lottery { live, id }
     }

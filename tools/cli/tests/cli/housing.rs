@@ -177,21 +177,20 @@ fn the_registrar_publishes_the_corrected_list_by_number() {
     let read = ["--csv", &list, "--identity-column", "id"];
     let without_tier = [read, files].concat();
     let roster = [&without_tier[..], &["--tier-column", "tier"]].concat();
-    let written = office.run("roster", &[&roster[..], &["--omit", "id,tier"]].concat());
+    let written = office.run("roster", &[&roster[..], &["--columns", "name"]].concat());
     assert_eq!(
         (&written["people"], &written["left_out"]),
         (&json!(9), &json!(1))
     );
     let left_out = "number 6 (removed by a correction)";
     assert_eq!(written["who_was_left_out"], left_out);
-    let expected = "number,name,added_by_correction\n1,family 0,\n2,family 1,\n4,family 3,\n\
-                    5,family 4,\n7,family 6,\n8,family 7,\n9,family 2,1\n10,family 8,1\n\
-                    11,family 9,1\n";
+    let expected = "number,name,tier,added_by_correction\n1,family 0,no home yet,\n\
+                    2,family 1,everybody,\n4,family 3,everybody,\n5,family 4,no home yet,\n\
+                    7,family 6,no home yet,\n8,family 7,everybody,\n9,family 2,everybody,1\n\
+                    10,family 8,no home yet,1\n11,family 9,everybody,1\n";
     let text = fs::read_to_string(&out).unwrap();
     assert_eq!(text.trim_start_matches('\u{feff}'), expected);
 
-    let [_, note] = office.text("roster", &roster);
-    assert!(note.contains("add --omit \"id\""), "{note}");
     write(&people[1..]);
     let stderr = office.fails("roster", &roster, 3);
     assert!(

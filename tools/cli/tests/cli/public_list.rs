@@ -28,7 +28,7 @@ fn list() -> String {
 }
 
 #[test]
-fn the_command_warns_of_whole_numbers_and_masks_what_it_is_told_to() {
+fn only_chosen_columns_are_published_and_unexpected_numbers_need_a_flag() {
     let office = Office::of(&frozen());
     let (list, out) = (office.write("list.csv", list()), office.path("public.csv"));
     let receipts = office.path("receipts.csv");
@@ -47,15 +47,16 @@ fn the_command_warns_of_whole_numbers_and_masks_what_it_is_told_to() {
     office.run("roster", &[&read[..], &choice, &["--out", &out]].concat());
     assert!(!fs::exists(&out).unwrap());
 
-    let (line, notes) = written(&["--omit", "id"]);
-    assert_eq!(line, "0,张小0,320502199001015490,13812345670,street 0");
-    for warning in [
-        "full names; to publish it, add --omit \"姓名\"",
-        "identity documents; to publish it, add --omit \"card\"",
-        "telephone numbers; to publish it, add --omit \"contact\"",
-    ] {
-        assert!(notes.contains(warning), "{notes}");
-    }
+    let contact = [&read[..], &["--columns", "contact", "--out", &out]].concat();
+    let error = office.fails("roster", &contact, 1);
+    assert!(error.contains("telephone numbers"), "{error}");
+    assert!(error.contains("add --unmasked-numbers"), "{error}");
+    assert!(!fs::exists(&out).unwrap());
+
+    assert_eq!(written(&[]).0, "0");
+    assert_eq!(written(&["--columns", "姓名,street"]).0, "0,张小0,street 0");
+    let (line, _) = written(&["--columns", "contact", "--unmasked-numbers"]);
+    assert_eq!(line, "0,13812345670");
     let (line, notes) = written(&["--columns", "姓名,card,contact", "--mask-personal"]);
     assert_eq!(line, FIRST_LINE);
     assert!(!notes.contains("warning"), "{notes}");

@@ -37,7 +37,7 @@ pub use queries::{
     ledger_rows, list, listed, pending, public_list, results, units, watch, winners,
 };
 pub use steps::{
-    certify, choose, close, contribute, correct, dice, draw, freeze, issue, objections, open,
-    present, promote, publish, receipt_sheet, redeem, register, rehearsal, round, ruling, step,
-    tag, void,
+    certify, choose, close, contribute, correct, dice, draw, freeze, hazards, issue, objections,
+    open, present, promote, publish, receipt_sheet, redeem, register, rehearsal, round, ruling,
+    step, tag, void,
 };

@@ -72,6 +72,7 @@ rules.toml (keys in hex, as printed by cairn key show):
   with_dice = true
   contribution_window_ms = 60000
   beacon_margin_ms = 600000        # least time from the close of contributions to the beacon's round
+  notice_ms = 259200000            # the frozen list is public for three days, and can be corrected; 0: never
   objection_window_ms = 259200000  # period for objections: three days; 0: none
   redemption_window_ms = 604800000 # period for redemption on the ledger: a week (default: none)
   notary = \"…\"
@@ -88,7 +89,6 @@ rules.toml (keys in hex, as printed by cairn key show):
   seed_key = \"…\"
 
 A housing draw in two rounds has these keys as well, and other tiers (needs edition 4 of the rules):
-  notice_ms = 259200000            # the frozen list is public for three days, and can be corrected
   representatives = 6              # applicants who call a digit each, instead of dice
   order_of_choice = true           # winners choose in an order that is drawn; no redemption_window_ms
   units_file = \"flats.csv\"         # the flats, in a column unit or 房号; needs edition 5 of the rules
@@ -100,6 +100,11 @@ A housing draw in two rounds has these keys as well, and other tiers (needs edit
   name = \"all families\"
   quota = 66
   waiting_list = 200
+
+Each tier but the last must state then. With then = false, its applicants take part in no other tier.
+
+A real draw is refused if a period for the notice, objections or redemption is shorter than a day, or if its
+list of flats is missing, too short or ambiguous. The error names the flag that accepts such rules.
 
 With order_of_choice, objection_window_ms cannot be 0: nobody loses a flat without being heard. The list
 of flats is read from the folder of the rules and recorded with them: only these can be chosen, each once.
@@ -131,7 +136,8 @@ Examples:
     --notary-tag-key notary-tag.key --receipts receipts.csv
 
 outer.tags is the file from the notary: see cairn lottery tag --help. The second example is for
-rehearsals on one machine.
+rehearsals on one machine. A lottery with several tiers needs --tier-column, and a list with a column such as
+tickets or 签数 needs --weight-column.
 
 After a correction of the roster (cairn lottery correct), run the same commands with the corrected list and
 the same receipts: who is registered keeps row and receipt, and only people without a row get new ones.
@@ -177,14 +183,15 @@ lottery correct), and the seed cannot begin.")]
     #[command(after_help = "\
 Examples:
   cairn lottery roster ID --csv applicants.csv --identity-column id --tier-column tier \\
-    --receipts receipts.csv --columns tier --mask name,id --out list.csv
+    --receipts receipts.csv --mask name,id --out list.csv
   cairn lottery roster ID --csv applicants.csv --identity-column id --tier-column tier \\
-    --receipts receipts.csv --columns name --mask name --workbook winners --out winners.xlsx
+    --receipts receipts.csv --mask name --workbook winners --out winners.xlsx
 
 The ledger has no names. This command finds everybody's number on this machine, and sends no names. The
-file has all who take part, in the order of their numbers. If a line says another tier than the ledger, or
-another number of tickets (--weight-column), nothing is written. If the roster was corrected, its last column
-says with which correction a line was added.")]
+file has all who take part, in the order of their numbers. It has only the number and the tier, unless
+--columns or --mask add more. If a line says another tier than the ledger, or another number of tickets
+(--weight-column), nothing is written. If the roster was corrected, the last column says with which correction
+a line was added.")]
     Roster(roster::Roster),
     /// Draft a correction of the roster in its notice period, for a second institution to sign
     #[command(after_help = "\
@@ -314,7 +321,7 @@ with the column unit or 房号: --units flats.csv.
 
 The registrar or the institute signs the draft with cairn entry sign, whichever is of another
 institution than the notary, and submits it with cairn entry submit. A draft has room for 100 choices.
-Choices that are recorded are left out, so run the command again with the same file for the next ones. If
+If more are left, the command exits with 1: submit the draft, and run the command again with the same file. If
 a unit was recorded wrongly, record the right one with --number and --unit. The first one stays visible.
 
 Once another winner has chosen, a flat is replaced or renounced only after a hearing: record an objection
@@ -378,8 +385,8 @@ Example:
     --receipts receipts.csv --page https://notary.example:7401 --out sms.csv
 
 Nothing is sent: give the file to the office's own SMS service, and to nobody else. Each link has only the
-ledger, the lottery and the person's number, and no secret of the receipt. The command names those who have
-no mobile number in the list.")]
+ledger, the lottery and the person's number, and no secret of the receipt. If a recipient has no mobile number
+in the list, the command writes the other messages, lists who is missing, and exits with 1.")]
     Sms(sms::Sms),
     /// List all lotteries, oldest first
     #[command(after_help = "\
@@ -393,8 +400,9 @@ Examples:
   cairn lottery check ID --receipts receipts.csv --serial 17 --genesis genesis.bin
   cairn lottery check ID --receipts receipts.csv --number 18 --genesis genesis.bin
 
-With a receipt that contains a proof (cairn lottery receipt --with-proof) and the genesis, no node is
-asked, unless you add --online.")]
+The command asks a node for the present state. If no node is specified, it uses the proof in the receipt (cairn
+lottery receipt --with-proof) and the genesis, and the verdict begins with \"as of\". If a specified node gives
+no recent response, the command shows the receipt's result in the same way, and exits with 1.")]
     Check(check::Check),
     /// Show a winner's redemption code as a QR code that changes with time
     #[command(after_help = "\
@@ -408,7 +416,8 @@ Examples:
   cairn lottery redeem ID --shop-key shop.key --code 'V50…' --genesis genesis.bin
   scanner | cairn lottery redeem ID --shop-key shop.key --scan - --genesis genesis.bin
 
-Hand over the goods only when this command says so: the redemption is then certified.")]
+Hand over the goods only when this command says so: the redemption is then certified. With --scan, the
+command exits with 0 only if there was a code, and every code was redeemed.")]
     Redeem(redeem::Redeem),
     /// Draw a lottery again, from the ledger or from a file, and compare everything
     #[command(after_help = "\

@@ -9,13 +9,14 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::intent::Intent;
 use cairn_client::session::{self, Session};
 use cairn_client::submit::new_draft;
 use cairn_client::{drafts, system};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::{self, Signer};
 use cairn_office::lottery::choices_file::Offer;
-use cairn_office::lottery::open;
+use cairn_office::lottery::{hazards, open};
 use cairn_office::{entries, key_file};
 use cairn_proto::v1::{self, EntryKind};
 use clap::Args;
@@ -61,6 +62,18 @@ pub struct Open {
     /// The author key of the notary that the rules name
     #[arg(long, value_name = "FILE", required_unless_present_any = ["out", "draft"])]
     notary_key: Option<PathBuf>,
+    /// Accept a period of less than a day for the notice, for objections or for redemption
+    #[arg(long, requires = "rules")]
+    short_periods: bool,
+    /// Accept an order of choice without a list of flats
+    #[arg(long, requires = "rules")]
+    without_units: bool,
+    /// Accept flats whose names look like two spellings of one flat
+    #[arg(long, requires = "rules")]
+    similar_units: bool,
+    /// Accept a list with fewer flats than there are prizes
+    #[arg(long, requires = "rules")]
+    fewer_units: bool,
     /// For tests: use this nonce instead of a random one, so that the lottery's id is known in
     /// advance
     #[arg(long, value_name = "HEX", value_parser = parse_nonce, requires = "rules")]
@@ -68,6 +81,22 @@ pub struct Open {
     /// For tests: expiry of the entry, in milliseconds since 1970
     #[arg(long, value_name = "MS", requires = "rules")]
     not_after_ms: Option<u64>,
+}
+
+impl Open {
+    /// The hazards that the organiser accepts.
+    fn intents(&self) -> Vec<Intent> {
+        let flags = [
+            (self.short_periods, hazards::SHORT_PERIODS),
+            (self.without_units, hazards::WITHOUT_UNITS),
+            (self.similar_units, hazards::SIMILAR_UNITS),
+            (self.fewer_units, hazards::FEWER_UNITS),
+        ];
+        let flags = flags.into_iter();
+        flags
+            .filter_map(|(is_set, intent)| is_set.then_some(intent))
+            .collect()
+    }
 }
 
 fn parse_nonce(text: &str) -> Result<[u8; 16], String> {
@@ -157,6 +186,7 @@ async fn compose(
     let read_offer =
         |units: &Path| Offer::of_list(&args.workbook.warning(units, Offer::headed), encoding);
     let rules = open::read_rules_with(session, path, read_offer).await?;
+    open::expect_intended(session, &rules, &args.intents()).await?;
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(&rules));
     let chain = &session.chain;
     if args.nonce.is_none() && args.not_after_ms.is_none() {

@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use cairn_client::cause::Cause;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::key_file;
@@ -14,7 +13,7 @@ use clap::{ArgGroup, Args};
 
 use super::facts::Facts;
 use crate::exit::Failure;
-use crate::global::{Format, Global};
+use crate::global::Global;
 use crate::list::{Encoding, Workbook};
 use crate::{output, progress};
 
@@ -50,7 +49,7 @@ pub struct Register {
     id: Hash,
     #[command(flatten)]
     applicants: Applicants,
-    /// Column with the name or number of the tier; without it, everybody is in the first tier
+    /// Column with the name or number of the tier; needed if the lottery has several tiers
     #[arg(long, value_name = "NAME")]
     tier_column: Option<String>,
     /// Column with the number of tickets (default: one each)
@@ -120,17 +119,10 @@ pub async fn run(global: &Global, args: Register) -> Result<(), Failure> {
         author: key_file::author(&args.registrar_key)?,
         tag: key_file::tag(&args.registrar_tag_key)?,
     };
-    let mut what = args.registration()?;
+    let what = args.registration()?;
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "rows");
-    let registered = match register(&session, &registrar, &what, &bar).await {
-        Err(failure) if failure.cause() == Some(&Cause::NoTierColumn) => {
-            confirm_first_tier(global, failure)?;
-            what.applicants.in_first_tier = true;
-            register(&session, &registrar, &what, &bar).await?
-        }
-        registered => registered?,
-    };
+    let registered = register(&session, &registrar, &what, &bar).await?;
     bar.finish();
     if args.with_holder_keys {
         let (id, receipts) = (args.id, args.receipts.display());
@@ -152,23 +144,6 @@ pub async fn run(global: &Global, args: Register) -> Result<(), Failure> {
         .with("seconds", started.elapsed().as_secs_f64())
         .print(global);
     Ok(())
-}
-
-/// Asks whether everybody is in the first tier. Scripts may rely on that, so without a terminal it is
-/// only said.
-fn confirm_first_tier(global: &Global, unclear: Failure) -> Result<(), Failure> {
-    let everybody = "Without --tier-column, everybody is registered in the first tier";
-    if global.output != Format::Table || !output::is_interactive() {
-        output::note(format_args!("note: {unclear}. {everybody}"));
-        return Ok(());
-    }
-    output::note(format_args!(
-        "{unclear}. {everybody}, and that cannot be changed later."
-    ));
-    match output::ask("Continue?") {
-        true => Ok(()),
-        false => Err(unclear),
-    }
 }
 
 impl Register {

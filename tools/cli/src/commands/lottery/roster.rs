@@ -6,7 +6,7 @@ use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::announce::lists::{Lists, write_workbook};
 use cairn_office::lottery::cohort::ColumnNames;
-use cairn_office::lottery::public_list::{self, Columns, Personal, PublicList};
+use cairn_office::lottery::public_list::{self, Columns, PublicList};
 use cairn_office::lottery::state::Proven;
 use clap::{Args, ValueEnum};
 use serde::Serialize;
@@ -40,18 +40,18 @@ pub struct Roster {
     /// The receipts of all applicants, written by cairn lottery register
     #[arg(long, value_name = "FILE")]
     receipts: PathBuf,
-    /// Columns that are not for the public, such as identity numbers, separated by commas
-    #[arg(long, value_name = "COLUMNS", value_parser = columns)]
-    omit: Vec<List<String>>,
-    /// Publish only these columns, and those in --mask. Without this flag: all
+    /// Columns that are published unmasked beside the number and the tier, separated by commas
     #[arg(long, value_name = "COLUMNS", value_parser = columns)]
     columns: Vec<List<String>>,
     /// Columns that are published masked, such as 3205****5492 for an ID number, separated by commas
     #[arg(long, value_name = "COLUMNS", value_parser = columns)]
     mask: Vec<List<String>>,
-    /// Also mask the identities, and all columns that look like names, or numbers of documents or telephones
+    /// Of the --columns, mask the identities and all that look like names, or numbers of documents or telephones
     #[arg(long)]
     mask_personal: bool,
+    /// Publish a column unmasked although it has numbers of documents or telephones that its heading does not suggest
+    #[arg(long, conflicts_with = "mask_personal")]
+    unmasked_numbers: bool,
     /// Show the first lines, and write nothing
     #[arg(long)]
     preview: bool,
@@ -61,7 +61,7 @@ pub struct Roster {
     /// Language of the workbook (default: zh)
     #[arg(long, value_name = "LANGUAGE", requires = "workbook")]
     language: Option<Language>,
-    /// CSV file for the list: the number, the other columns of the office's list and, if the roster was
+    /// CSV file for the list: the number, the tier, the chosen columns and, if the roster was
     /// corrected, which correction added a line
     #[arg(long, value_name = "FILE", required_unless_present = "preview")]
     out: Option<PathBuf>,
@@ -98,17 +98,17 @@ fn columns(typed: &str) -> Result<List<String>, String> {
 /// Writes the file, or shows its first lines.
 pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
+    let mut published = list::all(args.columns);
+    published.extend(args.tier_column.clone());
     let list = args.list.with(ColumnNames {
         tier: args.tier_column,
         weight: args.weight_column,
         ..Default::default()
     });
-    let choice = match args.columns.is_empty() {
-        true => Columns::all(),
-        false => Columns::only(&list::all(args.columns)),
-    };
-    let choice = choice.without(&list::all(args.omit));
-    let mut choice = choice.and_masked(&list::all(args.mask));
+    let mut choice = Columns::only(&published).and_masked(&list::all(args.mask));
+    if args.unmasked_numbers {
+        choice = choice.with_unmasked_numbers();
+    }
     if args.mask_personal {
         choice = choice.masking_personal();
     }
@@ -135,7 +135,6 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
             lines = Some(list.lines());
         }
     }
-    warn(&public);
     output::note_age("this list is", session.ledger_time_ms().await);
     let Some(out) = out else {
         preview(global, &public);
@@ -156,24 +155,6 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     };
     facts.with("file", out.display().to_string()).print(global);
     Ok(())
-}
-
-/// Warns of columns with full names, or whole numbers of documents or telephones.
-fn warn(public: &PublicList) {
-    let identities = public.summary().identities.as_ref();
-    for column in public.columns().iter().filter(|column| !column.is_masked) {
-        let name = &column.name;
-        let what = match column.looks_like {
-            _ if identities == Some(name) => "the identities of all applicants",
-            Some(Personal::Documents) => "what looks like numbers of identity documents",
-            Some(Personal::Telephones) => "what looks like telephone numbers",
-            Some(Personal::Names) => "what looks like full names",
-            None => continue,
-        };
-        output::note(format_args!(
-            "warning: the file contains {what}; to publish it, add --omit \"{name}\" or --mask \"{name}\""
-        ));
-    }
 }
 
 /// The beginning of the list, as it is printed.

@@ -15,7 +15,7 @@ use crate::commands::entry;
 use crate::drafts;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, timestamp};
+use crate::output::timestamp;
 
 /// Arguments of `cairn lottery void`.
 #[derive(Debug, Args)]
@@ -34,6 +34,9 @@ pub struct Void {
     /// dropped from the next attempts
     #[arg(long, value_name = "INSTITUTION")]
     absent: Vec<String>,
+    /// Drop the absent contributors even if too few institutions remain, which ends the lottery
+    #[arg(long, requires = "absent")]
+    too_few_contributors: bool,
     #[command(flatten)]
     draft: drafts::Proposal,
 }
@@ -46,11 +49,9 @@ pub async fn run(global: &Global, args: Void) -> Result<(), Failure> {
         reason: args.reason,
         document: args.document,
         absent: args.absent,
+        too_few_contributors: args.too_few_contributors,
     };
     let (lottery, void) = void::proposal(&session, &what).await?;
-    if let Some(warning) = void::warning(&session, &lottery, &void).await? {
-        output::note(format_args!("warning: {}", warning.en));
-    }
     let (kind, body) = (EntryKind::LotteryVoid, canonical::encode(&void));
     let proposed = entry::propose(global, &session, kind, body, &args.draft).await;
     let Err(failure) = proposed else {

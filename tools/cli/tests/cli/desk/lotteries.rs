@@ -78,8 +78,8 @@ pub fn rules_form(desk: &Desk, live: &Live, contributors: usize) -> Vec<(&'stati
         ("identity", "text"),
         ("contributions", "60"),
         ("contributions-unit", "1000"),
-        ("objections", "60"),
-        ("objections-unit", "1000"),
+        ("objections", "1"),
+        ("objections-unit", "86400000"),
     ];
     let mut fields: Vec<_> = fixed.map(|(name, value)| (name, value.to_owned())).into();
     let offices = [
@@ -143,6 +143,44 @@ fn an_opening_commits_to_its_flats_and_names_who_could_choose_and_other_draws() 
     let who = who.split("</dd>").next().unwrap();
     assert!(who.contains("Institution 2") && who.contains("Institution 3"));
     assert_eq!(facts(&page, "other_lottery"), [other]);
+}
+
+#[test]
+fn rules_with_a_hazard_are_signed_only_with_a_ticked_box() {
+    let live = Live::start();
+    let desk = Desk::of(&live, "en", &["organiser"]);
+    let fields = rules_form(&desk, &live, 2);
+    let flats = [("units", "flats.csv", "房号\n1-101\n".as_bytes())];
+    let check = desk
+        .submit("/lotteries/new", &borrowed(&fields), &flats)
+        .unwrap();
+    assert!(desk.get(&check).contains("my office intends them"));
+    let confirmation = ("check", &check["/check/".len()..]);
+
+    let refused = desk
+        .submit("/lotteries/new", &[confirmation], &[])
+        .unwrap_err();
+    assert!(refused.contains("fewer units (1)"), "{refused}");
+    assert!(!desk.get("/").contains("Lakeside"));
+
+    let ticked = [confirmation, ("chosen", "yes")];
+    let draft = desk.submit("/lotteries/new", &ticked, &[]).unwrap();
+    assert!(desk.get(&draft).contains("fewer units (1)"));
+    assert!(desk.get("/").contains("Lakeside"));
+}
+
+#[test]
+fn a_column_with_tickets_is_preselected() {
+    let lottery = Lottery::open(Ledger::current());
+    let page = format!("/lottery/{}", lottery.id);
+    let live = Live::of(lottery.ledger);
+    let desk = Desk::of(&live, "en", &["registrar", "registrar-tag"]);
+    let list = [("list", "people.csv", "id,签数\n1000,2\n1001,1\n")];
+    desk.post(&format!("{page}/list"), &[], &list).unwrap();
+    let form = desk.settled(&page);
+    let (_, tickets) = form.split_once("name=\"tickets\"").unwrap();
+    let (tickets, _) = tickets.split_once("</select>").unwrap();
+    assert!(tickets.contains("value=\"签数\" selected"), "{tickets}");
 }
 
 #[test]

@@ -166,7 +166,7 @@ fn a_real_draw_of_flats_has_a_notice_period_and_a_waiting_list_or_a_warning() {
     // An edit of the prizes must not keep a length that was derived from their earlier number.
     for (typed, field) in [("", "min=\"0\">"), ("5", "min=\"0\" value=\"5\">")] {
         let fields = [borrowed(&fields), vec![("waiting", typed)]].concat();
-        let flats = [("units", "flats.csv", "房号\n1-101\n")];
+        let flats = [("units", "flats.csv", "房号\n1-101\n1-102\n1-103\n")];
         let draft = desk.post("/lotteries/new", &fields, &flats).unwrap();
         let form = desk.get(&draft.replace("/draft/", "/lotteries/new?edit="));
         let field = format!("name=\"waiting\" type=\"number\" {field}");

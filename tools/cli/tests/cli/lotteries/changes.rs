@@ -207,7 +207,7 @@ fn after_the_next_choice_a_replacement_is_drafted_only_when_the_hearing_is_over(
 }
 
 #[test]
-fn rules_commit_to_the_list_of_flats_beside_them_and_warn_without_one() {
+fn rules_commit_to_the_list_of_flats_beside_them_and_the_draft_warns_of_accepted_hazards() {
     let live = Live::start();
     let rules = fs::read_to_string(live.lottery_rules("Homes")).unwrap();
     let [organiser, notary] = ["organiser", "notary"].map(|name| live.key(name));
@@ -226,7 +226,10 @@ fn rules_commit_to_the_list_of_flats_beside_them_and_warn_without_one() {
         ];
         live.run(&[&open, then].concat())
     };
-    let drafted = open("", &["--out", &live.path("without.draft")]);
+    let drafted = open(
+        "",
+        &["--without-units", "--out", &live.path("without.draft")],
+    );
     assert_says(&drafted["warnings"].to_string(), &["no list of units"]);
 
     live.write("flats.csv", "房号,面积\n1-101,80\n1-102,95\n");
@@ -240,7 +243,10 @@ fn rules_commit_to_the_list_of_flats_beside_them_and_warn_without_one() {
 
     assert!(!drafted["warnings"].to_string().contains("may be one flat"));
     live.write("flats.csv", "房号,面积\n1-101,80\n1-101室,95\n");
-    let drafted = open(listed, &["--out", &live.path("alike.draft")]);
+    let drafted = open(
+        listed,
+        &["--similar-units", "--out", &live.path("alike.draft")],
+    );
     assert_says(&drafted["warnings"].to_string(), &["may be one flat"]);
 }
 

@@ -83,7 +83,8 @@ impl Live {
             rows_per_batch = 10
             max_rows = 100
             contribution_window_ms = 60000
-            objection_window_ms = 60000
+            notice_ms = 0
+            objection_window_ms = 86400000
             notary = "{notary}"
             registrar = "{registrar}"
             institute = "{institute}"

@@ -190,6 +190,9 @@ fn void_form(view: &View<'_>, need: Need, absent: &[&v1::Contributor]) -> Markup
         @for named in absent {
             label.box { input type="checkbox" name="absent" value=(named.institution); " " (msg.go_on_without()) (untrusted(&named.institution)) }
         }
+        @if !absent.is_empty() {
+            label.box { input type="checkbox" name="too-few" value="yes"; " " (msg.void_with_too_few()) }
+        }
         (file(msg, "document", &msg.reasons(), &msg.only_hash(), need))
         button { (msg.draft_void()) }
     };

@@ -189,6 +189,7 @@ async fn unsigned(
                 reason: form.text("reason").to_owned(),
                 document: attached.as_ref().map(|it| it.path.clone()),
                 absent: form.all("absent").to_vec(),
+                too_few_contributors: form.is_set("too-few"),
             };
             let (_, void) = void::proposal(session, &what).await?;
             let document = Hash::from_slice(&void.evidence_hash);

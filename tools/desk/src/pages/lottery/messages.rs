@@ -33,6 +33,8 @@ messages! {
 
     open_hall_screen() "打开大屏" "Open the hall's screen";
     lottery_rules() "规则" "Rules";
+    hazards_are_intended() "我已读过上面的警告。这些规则可能损害申请人的权益，但本单位确实要这样开设。" "I have read the warnings above. These rules can harm applicants, and my office intends them.";
+    void_with_too_few() "即使剩下的单位太少也要作废。这样整场摇号可能就此终止。" "Void even if too few institutions remain. That can end the whole lottery.";
     winners_heading(number) "中签者：{number}" "Winners: {number}";
     in_order_of_choice() "按选房顺序排列，递补的在最后。" "In the order of choice. Those who moved up come last.";
     was_redeemed() "已领取" "redeemed";

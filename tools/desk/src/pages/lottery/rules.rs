@@ -17,12 +17,13 @@ use cairn_ledger::lottery::rounds::{are_consecutive, most_rankings};
 use cairn_ledger::lottery::rules::{MAX_LOTTERY_ROWS, MAX_TIERS};
 use cairn_office::entries;
 use cairn_office::lottery::choices_file::Offer;
-use cairn_office::lottery::open::read_rules;
+use cairn_office::lottery::hazards;
+use cairn_office::lottery::open::{expect_intended, read_rules};
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::units;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
@@ -34,6 +35,7 @@ use crate::store::draft_store::StoredDraft;
 use crate::store::keys::Author;
 use crate::store::offices::{Card, Office, cards, own_card};
 use crate::store::{folder, keys};
+use crate::ui::checks::CHOSEN;
 use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Need, Tab, field, notice, untrusted};
@@ -325,8 +327,16 @@ struct Tier {
     name: String,
     quota: u32,
     waiting_list: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(serialize_with = "name_or_false")]
     then: Option<String>,
+}
+
+/// A rules file says `then = false` if no round follows.
+fn name_or_false<S: Serializer>(then: &Option<String>, serializer: S) -> Result<S::Ok, S::Error> {
+    match then {
+        Some(name) => serializer.serialize_str(name),
+        None => serializer.serialize_bool(false),
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -521,10 +531,19 @@ async fn sign(
         EntryKind::LotteryOpen,
         cairn_ledger::canonical::encode(&rules),
     );
-    let proposal = Proposal::new(kind, body.clone(), organiser);
-    let signer = organiser
-        .key
-        .signer(&confirmed(desk, session, form, proposal).await?)?;
+    let edition = session.checkpoint().await?.header().rules_version;
+    let hazards = hazards::find(&rules, edition);
+    let mut proposal = Proposal::new(kind, body.clone(), organiser);
+    proposal.choice = html! {
+        @if !hazards.is_empty() {
+            label.box { input type="checkbox" name=(CHOSEN) value="yes" required; " " (desk.messages().hazards_are_intended()) }
+        }
+    };
+    let passphrases = confirmed(desk, session, form, proposal).await?;
+    let accepted = hazards.iter().filter(|_| form.is_set(CHOSEN));
+    let intended = Vec::from_iter(accepted.map(|hazard| hazard.intent));
+    expect_intended(session, &rules, &intended).await?;
+    let signer = organiser.key.signer(&passphrases)?;
     let entry = entries::propose(session, kind, body, &signer).await?;
     session.check(&entry).await.map_err(misfilled)?;
     let name = format!(

@@ -10,7 +10,7 @@ use cairn_client::text::count;
 use cairn_office::CsvWriter;
 use cairn_office::encoding::Encoding;
 use cairn_office::language::Both;
-use cairn_office::lottery::applicants::Applicants;
+use cairn_office::lottery::applicants::{Applicants, means_tickets};
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::register::differences;
@@ -197,6 +197,11 @@ impl List {
                 column.cloned().unwrap_or_default()
             }
         };
+        let tickets = if is_named(&table, &before.tickets) {
+            Some(&before.tickets)
+        } else {
+            table.header().iter().find(|heading| means_tickets(heading))
+        };
         let mut list = List {
             name: upload.name.clone(),
             reading: upload.reading.clone(),
@@ -207,7 +212,7 @@ impl List {
                 0 | 1 => String::new(),
                 _ => guess(&before.tier, &TIERS),
             },
-            tickets: guess(&before.tickets, &[]),
+            tickets: tickets.cloned().unwrap_or_default(),
             tier_values: before.tier_values,
             registered: before.registered,
             is_new: true,
@@ -409,7 +414,7 @@ impl List {
             },
             encoding: self.is_gb18030.then_some(Encoding::Gb18030),
             confirmed_lines: self.confirmed.clone(),
-            in_first_tier: self.tier.is_empty(),
+            columns_are_confirmed: true,
             ..Applicants::of_list(&self.source(files), &self.identity)
         }
     }

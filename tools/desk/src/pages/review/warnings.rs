@@ -113,7 +113,7 @@ async fn known_result(
         lottery.waits_for(&session.chain, system::now_ms())?,
         Wait::Draw | Wait::Void { .. } if state.beacon_round > 0
     );
-    let too_few = void::warning(session, &lottery, void).await?;
+    let too_few = void::too_few_contributors(session, &lottery, void).await?;
     Ok(html! {
         @if state.completed_at_ms > 0 {
             (warning(&msg.result_is_published(msg.counted(count(winners(state)), lottery.rules()?))))

@@ -11,6 +11,7 @@ use cairn_client::text::count;
 use cairn_ledger::lottery::roster::TagKey;
 use cairn_ledger::lottery::rows::taking_part;
 use cairn_ledger::lottery::rules::MAX_TICKETS;
+use cairn_ledger::spelling::plain;
 use cairn_proto::v1;
 
 use super::cohort::{Cohort, ColumnNames, RowRules};
@@ -18,6 +19,36 @@ use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Table, TableError};
 use crate::lottery::state::Proven;
+
+/// Headings that mean the number of tickets, in lower case and without separators. A plain "ticket" is missing,
+/// because that column usually has a serial number.
+const TICKET_HEADINGS: [&str; 16] = [
+    "tickets",
+    "ticketcount",
+    "numberoftickets",
+    "numtickets",
+    "weight",
+    "weights",
+    "chances",
+    "签数",
+    "籤數",
+    "票数",
+    "票數",
+    "权重",
+    "權重",
+    "摇号签数",
+    "摇号权重",
+    "中签倍数",
+];
+
+/// Whether a column with this heading has each applicant's number of tickets.
+pub fn means_tickets(heading: &str) -> bool {
+    let heading = plain(heading).to_lowercase();
+    // A remark can follow in brackets, as in "tickets (1 to 64)".
+    let subject = heading.split('(').next().unwrap_or_default();
+    let subject: String = subject.chars().filter(|c| c.is_alphanumeric()).collect();
+    TICKET_HEADINGS.contains(&subject.as_str())
+}
 
 /// A workbook or a CSV file with applicants. A line above them names the columns.
 #[derive(Debug, Clone)]
@@ -31,8 +62,9 @@ pub struct Applicants {
     pub encoding: Option<Encoding>,
     /// Lines that are right as they stand, although they look like a total, like another person's, or damaged.
     pub confirmed_lines: Vec<u64>,
-    /// Whether everybody is in the first tier, although there are several and no column names them.
-    pub in_first_tier: bool,
+    /// Whether a person has seen the list's headings and chosen `columns` in a form. Only such a choice may omit the
+    /// column with the tiers or the tickets.
+    pub columns_are_confirmed: bool,
 }
 
 impl Applicants {
@@ -46,7 +78,7 @@ impl Applicants {
             },
             encoding: None,
             confirmed_lines: Vec::new(),
-            in_first_tier: false,
+            columns_are_confirmed: false,
         }
     }
 
@@ -83,12 +115,11 @@ impl Applicants {
     /// Reads the file, and returns its invalid lines instead of failing: all of them, but at most the first
     /// `most`.
     pub fn examine(&self, lottery: &Proven, most: usize) -> Result<(Cohort, Problems), Failure> {
-        self.check_tier_column(&lottery.rules()?.tiers)?;
+        let table = self.table_of_rows(&lottery.rules()?.tiers, &())?;
         // Any key is sufficient to find duplicates.
         let key = TagKey::new(&system::random(), &lottery.id);
         let mut problems = Problems::up_to(most);
-        let cohort =
-            self.read_with_problems(&self.table(&())?, lottery, &key, &mut problems, &())?;
+        let cohort = self.read_with_problems(&table, lottery, &key, &mut problems, &())?;
         Ok((cohort, problems))
     }
 
@@ -127,10 +158,41 @@ impl Applicants {
         Ok(cohort)
     }
 
-    /// Fails if there are several tiers, no column is named for them, and it is not confirmed that
-    /// everybody is in the first one: rows cannot be changed later.
-    pub(crate) fn check_tier_column(&self, tiers: &[v1::Tier]) -> Result<(), Failure> {
-        if tiers.len() < 2 || self.columns.tier.is_some() || self.in_first_tier {
+    /// Like [`Applicants::table`], for a step that registers rows or compares them with the ledger. Fails if the
+    /// tiers or the tickets would be ignored, because rows cannot be changed later.
+    pub(crate) fn table_of_rows(
+        &self,
+        tiers: &[v1::Tier],
+        progress: &dyn Progress,
+    ) -> Result<Table, Failure> {
+        let table = self.table(progress)?;
+        if !self.columns_are_confirmed {
+            self.check_tier_column(tiers)?;
+            self.check_ticket_column(&table)?;
+        }
+        Ok(table)
+    }
+
+    fn check_ticket_column(&self, table: &Table) -> Result<(), Failure> {
+        if self.columns.weight.is_some() {
+            return Ok(());
+        }
+        let wanted = self.columns.wanted().into_iter();
+        let used: Vec<usize> = wanted.filter_map(|name| table.column(name).ok()).collect();
+        let mut headings = table.header().iter().enumerate();
+        let ignored =
+            headings.find(|(index, heading)| !used.contains(index) && means_tickets(heading));
+        match ignored {
+            Some((_, heading)) => Err(self.failed(&format!(
+                "the column \"{heading}\" would be ignored, so everybody would have one ticket; pass it with \
+                 --weight-column, or rename the column if it means something else"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    fn check_tier_column(&self, tiers: &[v1::Tier]) -> Result<(), Failure> {
+        if tiers.len() < 2 || self.columns.tier.is_some() {
             return Ok(());
         }
         let names: Vec<&str> = tiers.iter().map(|tier| tier.name.as_str()).collect();
@@ -229,6 +291,16 @@ mod tests {
         });
         assert_eq!(settled(&lottery, 4), 0);
         assert_eq!(settled(&lottery, 3), 3);
+    }
+
+    #[test]
+    fn headings_mean_tickets_in_any_spelling() {
+        for heading in ["Tickets", "number_of_tickets", "签数（1 至 64）", " 票 数"] {
+            assert!(means_tickets(heading), "{heading}");
+        }
+        for heading in ["ticket", "ticket number", "body weight", "签名", ""] {
+            assert!(!means_tickets(heading), "{heading}");
+        }
     }
 
     #[test]

@@ -89,6 +89,7 @@ mod tests {
             identity_rule = "resident-id"
             rows_per_batch = 1000
             objection_window_ms = 86400000
+            notice_ms = 0
             max_rows = 600000
             contribution_window_ms = 2000
             beacon_margin_ms = 2000
@@ -143,10 +144,59 @@ mod tests {
         let first = "[[tier]]\nname = \"no home yet\"\nquota = 30\nthen = \"all\"\n";
         let rules = rules().replacen("[[tier]]", &format!("{first}[[tier]]"), 1);
         let rules = rules.replace("quota = 100000", "quota = 66");
-        format!(
-            "notice_ms = 259200000\nwith_dice = true\nrepresentatives = 6\norder_of_choice = true\n\
-             {rules}"
-        )
+        let rules = rules.replace("notice_ms = 0", "notice_ms = 259200000");
+        format!("with_dice = true\nrepresentatives = 6\norder_of_choice = true\n{rules}")
+    }
+
+    fn without_notice() -> String {
+        rules().replace("notice_ms = 0", "")
+    }
+
+    #[test]
+    fn a_real_draw_states_its_notice_period_if_the_edition_has_one() {
+        let error = parse(&without_notice()).unwrap_err().to_string();
+        assert!(error.starts_with("notice_ms is missing"), "{error}");
+        parse(&format!("test_draw = true\n{}", without_notice())).unwrap();
+        parse_in(3, &without_notice()).unwrap();
+    }
+
+    #[test]
+    fn each_tier_but_the_last_states_whether_a_round_follows() {
+        let with = |then: &str| {
+            let first = format!("[[tier]]\nname = \"priority\"\nquota = 2\n{then}\n[[tier]]");
+            rules().replacen("[[tier]]", &first, 1)
+        };
+        let error = parse(&with("")).unwrap_err().to_string();
+        for part in [
+            "\"priority\": then is missing",
+            "then = \"all\"",
+            "then = false",
+        ] {
+            assert!(error.contains(part), "{error}");
+        }
+        assert_eq!(parse(&with("then = false")).unwrap().tiers[0].then, 0);
+        let error = parse(&with("then = true")).unwrap_err().to_string();
+        assert!(error.contains("a later tier, or false"), "{error}");
+        parse_in(3, &with("")).unwrap();
+    }
+
+    #[test]
+    fn the_fields_of_the_message_state_the_same_choices() {
+        let kind = words::parse_kind("lottery-open").unwrap();
+        let body = |text: &str, first_tier: Value| {
+            let mut fields: Map<String, Value> = toml::from_str(text).unwrap();
+            let contributors = fields.remove("contributor").unwrap();
+            let last_tier = fields.remove("tier").unwrap()[0].clone();
+            fields.insert("contributors".to_owned(), contributors);
+            fields.insert("tiers".to_owned(), json!([first_tier, last_tier]));
+            lottery_rules::body(kind, &beacon::public(), NEWEST_RULES, fields)
+        };
+        let stated = json!({"name": "priority", "quota": 2, "then": 0});
+        body(&rules(), stated.clone()).unwrap();
+        let error = body(&without_notice(), stated).unwrap_err();
+        assert!(error.starts_with("notice_ms is missing"), "{error}");
+        let error = body(&rules(), json!({"name": "priority", "quota": 2})).unwrap_err();
+        assert!(error.contains("write then = 2."), "{error}");
     }
 
     #[test]
@@ -260,7 +310,11 @@ mod tests {
             (3, "test_draw", "true", 4),
             (3, "first_number", "1", 4),
         ] {
-            let rules = format!("{key} = {value}\n{}", rules());
+            let rest = match key {
+                "notice_ms" => without_notice(),
+                _ => rules(),
+            };
+            let rules = format!("{key} = {value}\n{rest}");
             let error = parse_in(edition, &rules).unwrap_err().to_string();
             let expected = format!(
                 "{key}: needs edition {needed} of the rules, and the ledger uses edition {edition}; "
@@ -274,7 +328,7 @@ mod tests {
         let error = parse_in(3, &then).unwrap_err().to_string();
         assert!(error.starts_with("then: needs edition 4"), "{error}");
         // The entry leaves default values out, so every ledger takes them.
-        let defaults = "notice_ms = 0\ntest_draw = false\nfirst_number = 0\ncontact = \"\"\n";
+        let defaults = "test_draw = false\nfirst_number = 0\ncontact = \"\"\n";
         parse_in(1, &format!("{defaults}{}", rules())).unwrap();
     }
 

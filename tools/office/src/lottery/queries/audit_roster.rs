@@ -67,11 +67,7 @@ pub fn audit<'a>(
 ) -> Result<Audited<'a>, Failure> {
     let lottery = &record.lottery;
     let list = &with.applicants;
-    let tiers = &lottery.rules()?.tiers;
     let rows = roster::recorded(record)?;
-    if rows.iter().any(|row| row.tier > 0) {
-        list.check_tier_column(tiers)?;
-    }
     let mut findings = Findings::of(&lottery.state);
     let notary_key = tag_key::key_for(lottery, Office::Notary, &with.notary_tag_key)?;
     let of = Of {
@@ -83,7 +79,9 @@ pub fn audit<'a>(
         // Any key is sufficient to find duplicates in the list.
         Inner::File(_) => TagKey::new(&system::random(), &lottery.id),
     };
-    let cohort = list.read(lottery, &registrar_key, progress)?;
+    let table = list.table_of_rows(&lottery.rules()?.tiers, progress)?;
+    let cohort = list.read_table(&table, lottery, &registrar_key, progress)?;
+    drop(table);
     let (people, tickets) = (lottery.state.rows, lottery.state.tickets);
     if list.columns.weight.is_none() && tickets != people {
         progress.note(&format!(

@@ -1,6 +1,6 @@
 //! What institutions and winners do in a lottery, in the order in which it happens.
 //!
-//! 1. Rules: [`open`].
+//! 1. Rules: [`open`], which stops at [`hazards`].
 //! 2. Roster: [`tag`], [`register`], [`freeze`]; in the notice period [`correct`] and `reregister`.
 //!    Applicants get their receipts from [`issue`] and [`receipt_sheet`].
 //! 3. Seed: [`dice`], [`contribute`], [`close`], and [`draw`] with the beacon's [`round`]. The seed
@@ -19,6 +19,7 @@ pub mod correct;
 pub mod dice;
 pub mod draw;
 pub mod freeze;
+pub mod hazards;
 pub mod issue;
 pub mod objections;
 pub mod open;

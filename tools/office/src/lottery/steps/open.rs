@@ -1,18 +1,17 @@
 //! Opens a lottery: records its rules, which nobody can change afterwards.
 //!
-//! Whoever signs them reads their [`review`] first.
+//! The organiser cannot sign rules with [`hazards`] by accident: [`expect_intended`] stops them. The notary reads the
+//! [`review`], which lists the hazards that the organiser has accepted.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::intent::Intent;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
-use cairn_ledger::code::DAY_MS;
-use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::influence::{Influence, SeedSource, check_closed};
@@ -20,10 +19,10 @@ use cairn_ledger::lottery::others::OtherDraws;
 use cairn_ledger::lottery::units::without_list;
 use cairn_proto::v1::{self, EntryKind, Role, SignaturePurpose};
 
+use super::hazards;
 use super::step::Recorded;
 use crate::lottery::files::choices_file::Offer;
 use crate::lottery::files::rules_file;
-use crate::lottery::likeness::likeness;
 use crate::lottery::queries::list;
 use crate::lottery::state::{Proven, found_draws, name_in};
 use crate::lottery::told;
@@ -74,6 +73,20 @@ pub async fn read_rules_with(
     rules.map_err(|error| unreadable.unwrap_or_else(|| failed(error)))
 }
 
+/// Fails if the rules have a hazard whose intent is not in `intended`. Call it before the organiser signs.
+pub async fn expect_intended(
+    session: &Session,
+    rules: &v1::LotteryOpen,
+    intended: &[Intent],
+) -> Result<(), Failure> {
+    let edition = session.checkpoint().await?.header().rules_version;
+    let mut hazards = hazards::find(rules, edition).into_iter();
+    match hazards.find(|hazard| !intended.contains(&hazard.intent)) {
+        Some(hazard) => Err(hazard.refusal()),
+        None => Ok(()),
+    }
+}
+
 /// Reviews an opening that the organiser has signed. Fails for a closed lottery whose result one
 /// institution could choose, also if the ledger's edition of the rules still accepts it.
 pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review, Failure> {
@@ -105,12 +118,10 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
             warnings.push(told::future_influence(&influence));
         }
         warnings.extend(told::others(&others));
-        warnings.extend(without_units(&rules, edition));
-        warnings.extend(short_periods(&rules));
         warnings.extend(at_the_counter(&rules));
     }
-    warnings.extend(alike_units(&rules.units));
-    warnings.extend(too_few_units(&rules));
+    let hazards = hazards::find(&rules, edition);
+    warnings.extend(hazards.into_iter().map(|hazard| hazard.effect));
     Ok(Review {
         offices: offices.map(|(role, key)| (role, name(key))).into(),
         influence,
@@ -141,43 +152,6 @@ fn too_few_contributors(
     .into_failure(Failure::Failed)
 }
 
-/// Warns of periods in which applicants can hardly learn that they have to act.
-fn short_periods(rules: &v1::LotteryOpen) -> Option<Both> {
-    let periods = [
-        (rules.notice_ms, "公示期", "the notice period"),
-        (
-            rules.objection_window_ms,
-            "异议期和申辩期",
-            "the period for objections and hearings",
-        ),
-        (
-            rules.redemption_window_ms,
-            "领取期限",
-            "the period for redemption",
-        ),
-    ];
-    let short = periods
-        .into_iter()
-        .filter(|(ms, ..)| (1..DAY_MS).contains(ms));
-    let short = short.map(|(ms, zh, en)| {
-        let length = told::period(ms);
-        Both::of(
-            format!("{zh}只有 {}", length.zh),
-            format!("{en} is only {}", length.en),
-        )
-    });
-    let Both { zh, en } = told::joined(short, "；", "; ");
-    (!en.is_empty()).then(|| {
-        Both::of(
-            format!("{zh}。不足一天，申请人很难及时得知并作出反应。请延长期限，或改为测试摇号。"),
-            format!(
-                "{en}. Applicants can hardly learn of a period of less than a day in time; make it longer, or \
-                 hold a test draw"
-            ),
-        )
-    })
-}
-
 /// Warns if winners would not learn where to go, or if a counter cannot tell whose paper receipt it sees.
 fn at_the_counter(rules: &v1::LotteryOpen) -> Vec<Both> {
     let rule = IdentityRule::named(&rules.identity_rule);
@@ -203,73 +177,27 @@ fn at_the_counter(rules: &v1::LotteryOpen) -> Vec<Both> {
     all.filter(|_| rules.redemption_window_ms > 0).collect()
 }
 
-/// Warns if winners choose, and the rules could say from what but do not.
-fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
-    (UNIT_LISTS.is_in(edition) && rules.order_of_choice && rules.units.is_empty()).then(|| {
-        Both::of(
-            "规则中没有房源清单：账本会接受不存在的房号，也会把同一套房源的两种写法当作两套。请在开设前加上房源清单。",
-            "the rules have no list of units, so the ledger would accept a flat that does not exist, \
-             or one flat under two names; add units_file to the rules",
-        )
-    })
-}
-
-/// Warns if the list has names that probably mean one flat. It names the first pair only.
-fn alike_units(units: &[String]) -> Option<Both> {
-    let mut seen: BTreeMap<String, &String> = BTreeMap::new();
-    let mut pairs = Vec::new();
-    for unit in units {
-        if let Some(earlier) = seen.insert(likeness(unit), unit) {
-            pairs.push((earlier, unit));
-        }
-    }
-    let (one, other) = pairs.first()?;
-    let count = pairs.len();
-    Some(Both::of(
-        format!(
-            "房源清单上的“{one}”和“{other}”可能是同一套房源，账本却会把它们当作两套（这样的情况共 {count} 处）。请在开设前核对清单。"
-        ),
-        format!(
-            "\"{one}\" and \"{other}\" in the list of units may be one flat, which the ledger would \
-             give to two winners (such pairs: {count}); check the list before the lottery is opened"
-        ),
-    ))
-}
-
-/// Warns if the list has no unit for some winners.
-fn too_few_units(rules: &v1::LotteryOpen) -> Option<Both> {
-    let units = rules.units.len() as u64;
-    let prizes: u64 = rules.tiers.iter().map(|tier| u64::from(tier.quota)).sum();
-    (units > 0 && units < prizes).then(|| {
-        Both::of(
-            format!(
-                "房源清单上只有 {units} 套房源，名额却有 {prizes} 个：排在后面的中签人可能无房可选。请在开设前核对清单和名额。"
-            ),
-            format!(
-                "the list has fewer units ({units}) than there are prizes ({prizes}), so the last \
-                 winners may find none; check the list and the quotas before the lottery is opened"
-            ),
-        )
-    })
-}
-
 /// Opens a lottery where organiser and notary are one program, as in a rehearsal. With the same
-/// rules within five minutes, this is the same lottery.
+/// rules within five minutes, this is the same lottery. Fails for rules with hazards, which need [`sign`] and
+/// [`submit`].
 pub async fn open(
     session: &Session,
     rules: &v1::LotteryOpen,
     organiser: &dyn Signer,
     notary: &dyn Signer,
 ) -> Result<Recorded, Failure> {
-    submit(session, sign(session, rules, organiser).await?, notary).await
+    let entry = sign(session, rules, &[], organiser).await?;
+    submit(session, entry, notary).await
 }
 
-/// Signs the opening as the organiser.
+/// Signs the opening as the organiser. Fails if the rules have a hazard whose intent is not in `intended`.
 pub async fn sign(
     session: &Session,
     rules: &v1::LotteryOpen,
+    intended: &[Intent],
     organiser: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
+    expect_intended(session, rules, intended).await?;
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(rules));
     let draft = new_draft(&session.chain, kind, body);
     let entry = single::sign(session, draft, organiser, &[], 0).await?;
@@ -292,47 +220,4 @@ pub async fn submit(
     let as_opened = |state: &v1::LotteryState| state.rules.as_ref() == Some(&rules);
     let lottery = Proven::wait_until(session, &id, "the opening", as_opened).await?;
     Ok(Recorded { lottery, status })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_period_of_less_than_a_day_is_a_warning_and_none_at_all_is_not() {
-        let with = |notice_ms, objection_window_ms, redemption_window_ms| {
-            let rules = v1::LotteryOpen {
-                notice_ms,
-                objection_window_ms,
-                redemption_window_ms,
-                ..Default::default()
-            };
-            short_periods(&rules).map(|warning| warning.en)
-        };
-        assert_eq!(with(0, DAY_MS, 0), None);
-        let warning = with(DAY_MS - 1_000, 1, 3_600_000).unwrap_or_default();
-        for part in [
-            "period is only 86,399 seconds",
-            "hearings is only 1 millisecond;",
-            "is only 1 hour.",
-        ] {
-            assert!(warning.contains(part), "{warning}");
-        }
-    }
-
-    #[test]
-    fn a_list_with_fewer_units_than_prizes_is_a_warning() {
-        let tier = v1::Tier {
-            quota: 1,
-            ..Default::default()
-        };
-        for (units, warns) in [(0, false), (1, true), (2, false), (3, false)] {
-            let rules = v1::LotteryOpen {
-                tiers: vec![tier.clone(), tier.clone()],
-                units: (0..units).map(|n| format!("1-10{n}")).collect(),
-                ..Default::default()
-            };
-            assert_eq!(too_few_units(&rules).is_some(), warns, "{units}");
-        }
-    }
 }

@@ -10,11 +10,12 @@ use std::path::PathBuf;
 use cairn_client::authors;
 use cairn_client::failure::Failure;
 use cairn_client::in_order::{self, Sequence};
+use cairn_client::intent::Intent;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::submit::sign_new;
 use cairn_client::system;
-use cairn_client::text::{count, date};
+use cairn_client::text::{count, date, many};
 use cairn_keys::Secret;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
@@ -26,7 +27,7 @@ use super::reregister::{Corrected, match_lines};
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::openings::{self, Openings, SaltSource};
-use crate::lottery::files::receipts::About;
+use crate::lottery::files::receipts::{About, Lines, ReceiptsError};
 use crate::lottery::files::roster::Roster;
 use crate::lottery::files::tag_files::{self, Of};
 use crate::lottery::files::tag_key::{self, Office};
@@ -34,6 +35,12 @@ use crate::lottery::state::Proven;
 
 #[doc(hidden)]
 pub use super::reregister::{Differences, differences};
+
+/// The registrar creates holder keys, and can therefore redeem the prizes.
+pub const WITH_HOLDER_KEYS: Intent = Intent {
+    key: "HOLDER_KEYS_MISSING",
+    option: "with-holder-keys",
+};
 
 /// The offset of China's time from UTC.
 const BEIJING_MS: u64 = 8 * 3_600_000;
@@ -118,9 +125,11 @@ pub async fn register<S: Signer>(
     let id = what.lottery_id;
     let lottery = Proven::read_in(session, &id, LotteryStage::Open).await?;
     let tag_key = tag_key::key_for(&lottery, Office::Registrar, &registrar.tag)?;
-    let tiers = &lottery.rules()?.tiers;
-    what.applicants.check_tier_column(tiers)?;
-    let list = what.applicants.read(&lottery, &tag_key, progress)?;
+    let applicants = &what.applicants;
+    let table = applicants.table_of_rows(&lottery.rules()?.tiers, progress)?;
+    let list = applicants.read_table(&table, &lottery, &tag_key, progress)?;
+    // A large list must not stay in memory twice.
+    drop(table);
     let tags = MadeTags::of(&what.tags, session, &lottery, &list)?;
     let about = about(session, &lottery).await?;
     expect_receipts(what, &lottery)?;
@@ -129,7 +138,7 @@ pub async fn register<S: Signer>(
         (&list, tags)
     } else {
         let corrected = Corrected {
-            applicants: &what.applicants,
+            applicants,
             people: &list,
             tags: &tags.all(&list),
             receipts: &what.receipts,
@@ -138,9 +147,9 @@ pub async fn register<S: Signer>(
         whole = continued.cohort;
         (&whole, MadeTags::Read(continued.tags))
     };
+    expect_holder_keys(what, &lottery, cohort)?;
     let (holder_keys, roster) = roster(what, &about, cohort, tags, &lottery)?;
     report_tiers(&lottery, &list, progress)?;
-    warn_of_missing_keys(&lottery, cohort.len(), holder_keys, progress)?;
     let mut chunks = Chunks {
         session,
         lottery_id: id,
@@ -251,31 +260,41 @@ fn roster<'a>(
         .map_err(|error| error.failure())
 }
 
-/// Warns if winners redeem prizes with a holder key and rows have none, because rows cannot be
-/// changed later.
-fn warn_of_missing_keys(
+/// Fails if winners redeem prizes with a holder key, and a new row would have none. Rows cannot be changed later.
+fn expect_holder_keys(
+    what: &Registration,
     lottery: &Proven,
-    rows: usize,
-    keys: usize,
-    progress: &dyn Progress,
+    cohort: &Cohort,
 ) -> Result<(), Failure> {
-    let missing = rows - keys;
-    if lottery.rules()?.redemption_window_ms > 0 && missing > 0 {
-        let who = match keys {
-            0 => "no row has one".to_owned(),
-            _ => format!(
-                "{} of {} rows have none",
-                count(missing as u64),
-                count(rows as u64)
-            ),
-        };
-        progress.note(&format!(
-            "warning: in this lottery winners redeem prizes with their holder key, and {who}: \
-             without one, a winner cannot redeem, and rows cannot be changed later. Register with \
-             new holder keys or with a column of the applicants' own, and another file of receipts"
-        ));
+    if lottery.rules()?.redemption_window_ms == 0 || what.with_holder_keys {
+        return Ok(());
     }
-    Ok(())
+    let registered = usize::try_from(lottery.state.rows).unwrap_or(usize::MAX);
+    let new_rows = registered..cohort.len();
+    let mut keyless = new_rows.filter(|serial| cohort.holder_key(*serial).is_none());
+    let Some(first) = keyless.next() else {
+        return Ok(());
+    };
+    if has_created_keys(what)? {
+        return Ok(());
+    }
+    let people = many(1 + keyless.count() as u64, "applicant");
+    Err(WITH_HOLDER_KEYS.refusal(format!(
+        "{}: winners redeem their prizes with a holder key, and the list has no key for {people}, first in line {}. \
+         Nothing was registered. Pass the applicants' own keys with --holder-key-column. The registrar can create \
+         the missing keys instead, but can then redeem those prizes, too",
+        what.applicants.name(),
+        cohort.line(first)
+    )))
+}
+
+/// Whether an earlier run has created holder keys. Later runs with its receipts then create them, too.
+fn has_created_keys(what: &Registration) -> Result<bool, Failure> {
+    if !what.receipts.exists() {
+        return Ok(false);
+    }
+    let receipts = Lines::open(&what.receipts, &what.lottery_id);
+    Ok(receipts.map_err(ReceiptsError::failure)?.with_secrets)
 }
 
 /// The roster, submitted in chunks.

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::intent::Intent;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
@@ -17,6 +18,12 @@ use crate::evidence::document_hash;
 use crate::lottery::queries::list;
 use crate::lottery::state::Proven;
 use crate::text::language::Both;
+
+/// Without the absentees, too few institutions contribute to a closed lottery.
+pub const TOO_FEW_CONTRIBUTORS: Intent = Intent {
+    key: "TOO_FEW_CONTRIBUTORS",
+    option: "too-few-contributors",
+};
 
 /// Why an attempt ends.
 #[derive(Debug)]
@@ -31,9 +38,12 @@ pub struct Void {
     /// Names of contributors who did not take part in a closed lottery. The next attempts go
     /// without them.
     pub absent: Vec<String>,
+    /// States the intent [`TOO_FEW_CONTRIBUTORS`].
+    pub too_few_contributors: bool,
 }
 
-/// The void of the current attempt, and the lottery before it.
+/// The void of the current attempt, and the lottery before it. Fails if too few contributors would remain, unless
+/// that is intended.
 pub async fn proposal(
     session: &Session,
     what: &Void,
@@ -47,11 +57,17 @@ pub async fn proposal(
         evidence_hash: document.map(Hash::to_bytes).unwrap_or_default(),
         absentees: absentees(&lottery, &what.absent)?,
     };
+    if !what.too_few_contributors
+        && let Some(effect) = too_few_contributors(session, &lottery, &void).await?
+    {
+        let refusal = TOO_FEW_CONTRIBUTORS.refusal(effect.en);
+        return Err(refusal.in_chinese(effect.zh));
+    }
     Ok((lottery, void))
 }
 
-/// Warns if too few contributors remain without the absentees of this void.
-pub async fn warning(
+/// What follows if too few contributors remain without the absentees of this void. None if enough remain.
+pub async fn too_few_contributors(
     session: &Session,
     lottery: &Proven,
     void: &v1::LotteryVoid,
@@ -74,7 +90,7 @@ pub async fn warning(
         ),
         None => (
             "下一次摇号的结果可以被挑选。请考虑另开一场摇号。",
-            "the result of the next attempt could be chosen; consider a new lottery instead",
+            "the result of the next attempt could be chosen",
         ),
     };
     Ok(Some(Both::of(

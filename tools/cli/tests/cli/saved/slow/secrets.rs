@@ -244,7 +244,7 @@ impl Run {
                     .to_owned()
             }
             "REGISTER" => format!(
-                "{} --registrar-key registrar.key --registrar-tag-key registrar-tag.key",
+                "{} --registrar-key registrar.key --registrar-tag-key registrar-tag.key --weight-column tickets",
                 self.id
             ),
             word => word.to_owned(),

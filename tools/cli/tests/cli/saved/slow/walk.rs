@@ -286,7 +286,7 @@ const LIST: &str = "--csv input --identity-column id";
 const TAG_INNER: &str =
     "lottery tag inner ID --identity-column id --registrar-tag-key registrar-tag.key";
 const REGISTER: &str = "lottery register ID --identity-column id --registrar-key registrar.key \
-                        --registrar-tag-key registrar-tag.key --receipts own.csv";
+                        --registrar-tag-key registrar-tag.key --weight-column tickets --receipts own.csv";
 const AUDIT: &str = "lottery audit-roster ID --identity-column id --weight-column tickets \
                      --receipts receipts.csv --notary-tag-key notary-tag.key";
 
@@ -353,7 +353,8 @@ fn a_list_is_compared_and_published_however_it_was_saved() {
         &["rows", "people"],
     );
     let line = format!(
-        "lottery roster ID {LIST} --receipts receipts.csv --columns 姓名,tickets --preview"
+        "lottery roster ID {LIST} --weight-column tickets --receipts receipts.csv --columns 姓名,tickets \
+         --preview"
     );
     walk.list("lottery roster --csv", &line, &list, &["lines"]);
     walk.has_walked("list", &COMPARING);

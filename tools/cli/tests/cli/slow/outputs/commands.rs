@@ -154,9 +154,9 @@ pub const RUNS: &[Run] = &[
     run(
         "lottery check",
         "offline",
-        "winner.json --genesis genesis.bin",
+        "winner.json --genesis genesis.bin --offline",
     ),
-    run("lottery check", "online", "loser.json --online"),
+    run("lottery check", "online", "loser.json"),
     run(
         "lottery present",
         "",
@@ -174,8 +174,8 @@ pub const RUNS: &[Run] = &[
     run(
         "lottery roster",
         "",
-        "{certified} --csv applicants.csv --identity-column id --receipts receipts.csv --omit id --out \
-         list.csv",
+        "{certified} --csv applicants.csv --identity-column id --weight-column tickets --receipts \
+         receipts.csv --columns tickets --out list.csv",
     ),
     run(
         "lottery workbook",

@@ -210,7 +210,7 @@ impl Writer {
             }
         }
         if registered_list(&self.files).is_some() {
-            let people = self.people(&Columns::all()).await?;
+            let people = self.people(&Columns::internal()).await?;
             let internal = lists()?.with_columns_of(&people).internal();
             let contacts = internal.results(session, Kind::Winners, job).await?;
             self.write_list(Output::Contacts, &contacts)?;

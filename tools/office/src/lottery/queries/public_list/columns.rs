@@ -1,43 +1,51 @@
 //! Which columns of the office's list the public reads, and which of them are masked.
 
+use cairn_client::failure::Failure;
+use cairn_client::intent::Intent;
 use csv::StringRecord;
 
 use crate::files::table::{Table, TableError};
 use crate::print::mask::Personal;
+
+/// A column is published unmasked, although it has personal numbers that its heading does not suggest.
+pub const UNMASKED_NUMBERS: Intent = Intent {
+    key: "UNMASKED_NUMBERS",
+    option: "unmasked-numbers",
+};
 
 /// A choice of columns, by their names.
 #[derive(Debug, Clone)]
 pub struct Columns {
     /// None: all that have a name.
     chosen: Option<Vec<String>>,
-    omitted: Vec<String>,
     masked: Vec<String>,
     masks_personal: bool,
+    allows_unmasked_numbers: bool,
 }
 
 impl Columns {
-    /// All columns that are read.
-    pub fn all() -> Columns {
-        Columns {
-            chosen: None,
-            omitted: Vec::new(),
-            masked: Vec::new(),
-            masks_personal: false,
-        }
-    }
-
     /// Only these columns.
     pub fn only(chosen: &[String]) -> Columns {
         Columns {
             chosen: Some(chosen.to_vec()),
-            ..Columns::all()
+            masked: Vec::new(),
+            masks_personal: false,
+            allows_unmasked_numbers: false,
         }
     }
 
-    /// Never these columns.
+    /// All columns, unmasked, for a list that stays in the office.
+    pub fn internal() -> Columns {
+        Columns {
+            chosen: None,
+            ..Columns::only(&[]).with_unmasked_numbers()
+        }
+    }
+
+    /// States the intent [`UNMASKED_NUMBERS`].
     #[must_use]
-    pub fn without(mut self, omitted: &[String]) -> Columns {
-        self.omitted.extend_from_slice(omitted);
+    pub fn with_unmasked_numbers(mut self) -> Columns {
+        self.allows_unmasked_numbers = true;
         self
     }
 
@@ -55,19 +63,17 @@ impl Columns {
         self
     }
 
-    /// The columns of a table that are published, in its order. Fails if one is misspelled, because another
-    /// one might then be published.
+    /// The columns of a table that are published, in its order. Fails if a name is misspelled.
     pub(super) fn find(&self, table: &Table) -> Result<Vec<Column>, TableError> {
         let places = |names: &[String]| -> Result<Vec<usize>, TableError> {
             names.iter().map(|name| table.column(name)).collect()
         };
-        let (omitted, masked) = (places(&self.omitted)?, places(&self.masked)?);
+        let masked = places(&self.masked)?;
         let chosen = self.chosen.as_deref().map(places).transpose()?;
         let is_published = |at: &usize| {
             let is_chosen = chosen.as_ref().is_none_or(|chosen| chosen.contains(at));
-            (is_chosen || masked.contains(at)) && !omitted.contains(at)
+            is_chosen || masked.contains(at)
         };
-        // A column without a name cannot be omitted, so it is not shown.
         let named = table.header().iter().enumerate();
         let named = named.filter(|(at, name)| !name.is_empty() && is_published(at));
         let columns = named.map(|(at, name)| Column {
@@ -93,6 +99,33 @@ impl Columns {
             let is_personal = column.looks_like.is_some() || identity == Some(at);
             column.is_masked |= self.masks_personal && is_personal;
         }
+    }
+
+    /// Fails if an unmasked column has personal numbers that its heading does not suggest. Whoever chooses the
+    /// column `phone` means to publish telephone numbers, but whoever chooses `remarks` does not.
+    pub(super) fn check_unmasked(
+        &self,
+        columns: &[Column],
+        identity: Option<usize>,
+    ) -> Result<(), Failure> {
+        if self.allows_unmasked_numbers {
+            return Ok(());
+        }
+        for column in columns {
+            let heading = &column.name;
+            let is_expected =
+                identity == Some(column.at) || column.looks_like == Personal::of_column(heading);
+            let numbers = match column.looks_like {
+                _ if column.is_masked || is_expected => continue,
+                Some(Personal::Documents) => "numbers of identity documents",
+                Some(Personal::Telephones) => "telephone numbers",
+                Some(Personal::Names) | None => continue,
+            };
+            return Err(UNMASKED_NUMBERS.refusal(format!(
+                "the column \"{heading}\" seems to contain {numbers}, which the list would publish unmasked"
+            )));
+        }
+        Ok(())
     }
 }
 
@@ -139,11 +172,7 @@ mod tests {
                 Columns::only(&all).masking_personal(),
                 "member* name* tier note*",
             ),
-            (Columns::all(), "member name tier note"),
-            (
-                Columns::all().without(&all[2..]).and_masked(&all[..3]),
-                "tier* note*",
-            ),
+            (Columns::internal(), "member name tier note"),
         ] {
             assert_eq!(published(&choice), expected, "{choice:?}");
         }
@@ -153,12 +182,8 @@ mod tests {
     fn a_misspelled_column_is_an_error() {
         let table = Table::from_bytes(b"id,phone\n1,2\n", None).unwrap();
         let wrong = ["fone".to_owned()];
-        let masked = Columns::all().and_masked(&wrong);
-        for choice in [
-            Columns::all().without(&wrong),
-            Columns::only(&wrong),
-            masked,
-        ] {
+        let masked = Columns::only(&[]).and_masked(&wrong);
+        for choice in [Columns::only(&wrong), masked] {
             let error = choice.find(&table).unwrap_err().to_string();
             assert!(error.contains("no column \"fone\""), "{error}");
         }

@@ -1,7 +1,7 @@
 //! Writes the office's own list with everybody's number, so that the registrar can publish it.
 //!
 //! The ledger has no names, and the office's list has no numbers. The file has the lines of all who take
-//! part, in the order of their numbers, without the columns that are not for the public. If a line is
+//! part, in the order of their numbers, with only the columns that were chosen. If a line is
 //! missing, or says another tier or number of tickets than the ledger, nothing is written, because
 //! applicants rely on the list. `columns` decides which columns are published, and which are masked.
 
@@ -17,7 +17,6 @@ use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::roster::TagKey;
 use cairn_ledger::lottery::rows::{RowName, number_of, takes_part, taking_part};
 use cairn_proto::v1;
@@ -35,7 +34,7 @@ use crate::print::mask::mask;
 use crate::text::language::Language;
 
 pub use crate::print::mask::Personal;
-pub use columns::{Column, Columns};
+pub use columns::{Column, Columns, UNMASKED_NUMBERS};
 
 /// Name of the last column, if the roster was corrected: the correction with which a line was added,
 /// counted from 1. It is empty for lines that were on the first list.
@@ -52,25 +51,6 @@ pub struct Written {
     pub left_out: usize,
     /// Who they are: by number or, if they have none, by line. Empty if nobody was left out.
     pub who_was_left_out: String,
-    /// The column with the identities, if it is in the file unmasked and has more than names.
-    pub identities: Option<String>,
-}
-
-/// Writes the list of those who take part to the CSV file `out`, without the columns `omitted`.
-/// `receipts` is the file that `register` wrote. Fails if the list contradicts the ledger.
-pub async fn write(
-    session: &Session,
-    lottery_id: &Hash,
-    receipts: &Path,
-    list: &Applicants,
-    omitted: &[String],
-    out: &Path,
-    progress: &dyn Progress,
-) -> Result<Written, Failure> {
-    let choice = Columns::all().without(omitted);
-    let public = prepare(session, lottery_id, receipts, list, &choice, progress).await?;
-    public.write(out)?;
-    Ok(public.summary)
 }
 
 /// Makes the list of those who take part, with this choice of columns, and writes nothing yet.
@@ -93,7 +73,7 @@ pub async fn prepare(
         return Err(nobody.as_of(&lottery.checkpoint));
     }
     let rule = lottery.identity_rule()?;
-    let table = list.table(progress)?;
+    let table = list.table_of_rows(&lottery.rules()?.tiers, progress)?;
     let mut columns = choice
         .find(&table)
         .map_err(|error| list.read_error(&error))?;
@@ -120,13 +100,11 @@ pub async fn prepare(
     let removed: Vec<u64> = removed.into_iter().map(|(serial, _)| serial).collect();
     let identity = table.column(identity).ok();
     choice.examine(&mut columns, identity, lines.iter().map(|(_, line)| line));
-    let mut whole = columns.iter().filter(|column| !column.is_masked);
-    let identities = whole.find(|column| rule != IdentityRule::Name && identity == Some(column.at));
+    choice.check_unmasked(&columns, identity)?;
     let summary = Written {
         people: lines.len(),
         left_out: removed.len() + joined.others.len(),
         who_was_left_out: left_out(state, removed, &joined.others),
-        identities: identities.map(|column| column.name.clone()),
     };
     Ok(PublicList {
         lottery: lottery.state,
@@ -253,9 +231,6 @@ async fn expect_same(
     }
     let ledger = LedgerRows::fetch(session, &lottery.id, progress).await?;
     let roster = ledger.roster();
-    if roster.rows.iter().any(|row| row.tier > 0) {
-        list.check_tier_column(tiers)?;
-    }
     // Any key is sufficient to find duplicates in the list.
     let key = TagKey::new(&system::random(), &lottery.id);
     let cohort = list.read_table(table, lottery, &key, progress)?;
@@ -351,6 +326,7 @@ fn incomplete(lottery: &v1::LotteryState, mut missing: Vec<u64>, list: &Applican
 mod tests {
     use std::fs;
 
+    use cairn_ledger::lottery::identity::IdentityRule;
     use cairn_ledger::lottery::roster::Row;
 
     use super::*;
@@ -397,16 +373,12 @@ mod tests {
         lines.sort_by_key(|(serial, _)| *serial);
         let public = PublicList {
             lottery: corrected(),
-            columns: Columns::all()
-                .without(&["ID".to_owned()])
-                .find(&table)
-                .unwrap(),
+            columns: Columns::only(&["NAME".to_owned()]).find(&table).unwrap(),
             lines,
             summary: Written {
                 people: 3,
                 left_out: 0,
                 who_was_left_out: String::new(),
-                identities: None,
             },
         };
         public.write(&out).unwrap();
