@@ -145,6 +145,8 @@ async fn with_holder(scene: &mut Scene) -> anyhow::Result<String> {
         REGION,
         "--holders",
         people,
+        "--issued",
+        scene.layout.codes("codes.csv"),
         "--valid-days",
         "30",
         "--out",

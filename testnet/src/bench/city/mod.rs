@@ -133,6 +133,7 @@ impl City<'_> {
         command.extend(args![
             "--holders",
             people,
+            "--second-codes",
             "--valid-days",
             "30",
             "--out",

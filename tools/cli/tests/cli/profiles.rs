@@ -104,7 +104,10 @@ fn codes_are_issued_with_the_page_and_the_column_of_lotteries() {
     issue("counted.csv", &["--count", "1"]);
     for column in ["id_card", "id"] {
         let holders = live.write("people.csv", format!("name,{column}\nA,E00000001\n"));
-        issue(&format!("{column}.csv"), &["--holders", &holders]);
+        issue(
+            &format!("{column}.csv"),
+            &["--holders", &holders, "--second-codes"],
+        );
     }
     let links = live.path("links.csv");
     issue("linked.csv", &["--count", "1", "--links", &links]);

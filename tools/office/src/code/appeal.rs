@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::intent::Intent;
 use cairn_client::session::{EntryKey, Session};
 use cairn_client::submit::{draft, new_draft};
 use cairn_client::{authors, entries, single};
@@ -22,6 +23,24 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, SignaturePurpose, Visibility}
 
 use super::edition;
 use super::states::{self, PARALLEL_CALLS};
+
+/// Filing an appeal that blocks or replaces other appeals for the same code and order. Before edition 8, the rules
+/// accept such an appeal from a party to the order.
+pub const DISPLACE_APPEALS: Intent = Intent {
+    key: "DISPLACES_APPEALS",
+    option: "displace-appeals",
+};
+
+/// An appeal to record.
+#[derive(Debug)]
+pub struct NewAppeal {
+    /// The body of its entry.
+    pub body: v1::Appeal,
+    /// Who may read the body on the ledger.
+    pub visibility: Visibility,
+    /// Whether it may block or replace other appeals ([`DISPLACE_APPEALS`]).
+    pub displace_appeals: bool,
+}
 
 /// An appeal that the ledger has accepted.
 #[derive(Debug, Clone)]
@@ -154,30 +173,44 @@ async fn with_states(
 pub async fn appeal(
     session: &Session,
     author: &dyn Signer,
-    appeal: &v1::Appeal,
-    visibility: Visibility,
+    appeal: &NewAppeal,
 ) -> Result<v1::EntryStatus, Failure> {
-    let (kind, body) = (EntryKind::Appeal, canonical::encode(appeal));
-    let draft = draft(&session.chain, kind, visibility, body);
+    let body = canonical::encode(&appeal.body);
+    let draft = draft(&session.chain, EntryKind::Appeal, appeal.visibility, body);
     let entry = single::sign(session, draft, author, &[], 0).await?;
+    // A repeated run would take its own appeal for an earlier one.
+    if !entry.known
+        && !appeal.displace_appeals
+        && let Some(harm) = harm(session, author, &appeal.body).await?
+    {
+        let refusal = DISPLACE_APPEALS.refusal(format!(
+            "nothing was submitted, because {harm}; let another office file it. From edition {} of the rules on, \
+             no appeal does that",
+            PROTECTED_APPEALS.first_edition()
+        ));
+        return Err(refusal.in_chinese(
+            "本单位是这个赋码决定的当事单位。按账本现行的规则，本单位提交的申诉会阻挡或顶替持码人的申诉，\
+             所以没有提交。请由其他单位提交。",
+        ));
+    }
     single::record(session, &entry).await
 }
 
 /// What this author's appeal would do to other appeals for the code, which the ledger's edition allows and the newest
 /// one does not.
-#[doc(hidden)]
-pub async fn harm(
+async fn harm(
     session: &Session,
     author: &dyn Signer,
-    order: &Hash,
-    code: &Hash,
+    appeal: &v1::Appeal,
 ) -> Result<Option<&'static str>, Failure> {
+    let order = &appeal.order_id;
+    let code = Hash::from_slice(&appeal.code).unwrap_or_default();
     let edition = edition(session).await?;
     if PROTECTED_APPEALS.is_in(edition) {
         return Ok(None);
     }
     // Without these, the rules reject the appeal and say why.
-    let state: Option<v1::OrderState> = session.map_message(ORDER_NAMESPACE, &order.0).await?;
+    let state: Option<v1::OrderState> = session.map_message(ORDER_NAMESPACE, order).await?;
     let (Some(state), Some(signer)) = (state, authors::signer(session, author).await?) else {
         return Ok(None);
     };
@@ -191,7 +224,7 @@ pub async fn harm(
         let key: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, key).await?;
         has_approved |= key.is_some_and(|key| key.author == signer.id);
     }
-    let has_earlier = newest(session, &order.0, code).await?.is_some();
+    let has_earlier = newest(session, order, &code).await?.is_some();
     Ok(Filer::new(signer.author.role(), has_approved).harm(edition, has_earlier))
 }
 

@@ -15,9 +15,11 @@ use cairn_client::session::Session;
 use cairn_client::single::{self, Single};
 use cairn_client::submit::draft;
 use cairn_client::system;
+use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::{is_locked_out, keeps_lapse};
 use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
+use cairn_ledger::edition::CHECK_INS_AFTER_EXPIRY;
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
 
@@ -61,6 +63,20 @@ pub struct CheckedIn {
     pub locked_out: usize,
     /// Number of released codes that have expired, and still need a renewal.
     pub to_renew: usize,
+}
+
+impl CheckedIn {
+    /// Says for how many restricted codes the check-in cannot count. None if there are none.
+    pub fn remainder(&self) -> Option<String> {
+        (self.locked_out > 0).then(|| {
+            format!(
+                "the check-in does not count for {} that expired while restricted; the authority has to end the \
+                 status with an order, and can then renew. From edition {} of the rules on, it counts",
+                many(self.locked_out as u64, "code"),
+                CHECK_INS_AFTER_EXPIRY.first_edition()
+            )
+        })
+    }
 }
 
 /// Records check-ins, as a station that the region's rule lists. The progress counts codes.

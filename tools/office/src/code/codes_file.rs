@@ -2,7 +2,7 @@
 //! identity documents, a column `salt`.
 //!
 //! All invalid lines and duplicates are reported. A file of new codes is complete and synced before
-//! it gets its final name. Each code stands beside its holder's line, masked document number and, on request,
+//! it gets its final name. Each code stands beside its holder's line, masked document number and
 //! two check letters; whole numbers are never written.
 
 use std::collections::BTreeMap;
@@ -12,8 +12,10 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
+use super::people::Person;
 use crate::files::csv_writer::CsvWriter;
 use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
@@ -152,7 +154,8 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
             ),
             format!(
                 "the code in line {line} was made for another person or line than the list has in its place; \
-                 to continue, use the list of the first run; for new codes, choose another file"
+                 to continue, use the list of the first run; for newcomers, choose another file, and \
+                 specify this one with --issued"
             ),
         );
         return Err(told
@@ -167,20 +170,13 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
 
 /// The people to whom codes are bound, in the order of the codes.
 #[derive(Debug, Default)]
-pub(super) struct Holders<'a> {
-    /// The numbers of their documents.
-    pub numbers: &'a [String],
-    /// Their lines in their list, if there is one.
-    pub lines: &'a [u64],
-    /// Whether a new file gets the column [`IDENTITY_CHECK`].
-    pub has_check_letters: bool,
-}
+pub(super) struct Holders<'a>(pub &'a [Person]);
 
 impl Holders<'_> {
     /// What stands beside the code with this index, in the [`beside::COLUMNS`].
     fn beside(&self, at: usize) -> Option<[String; 2]> {
-        let line = self.lines.get(at).map(u64::to_string).unwrap_or_default();
-        Some([line, beside::masked(self.numbers.get(at)?)])
+        let (line, number) = self.0.get(at)?;
+        Some([line.to_string(), beside::masked(number)])
     }
 
     /// The first line of a file of codes that names another holder. Files of earlier releases name none.
@@ -194,7 +190,8 @@ impl Holders<'_> {
             let found =
                 columns.map(|at| unmarked(at.and_then(|at| row.get(at)).unwrap_or_default()));
             let differs = |(found, expected): (&&str, &String)| {
-                !found.is_empty() && !expected.is_empty() && found != expected
+                let found = plain(found);
+                !found.is_empty() && !found.eq_ignore_ascii_case(expected)
             };
             if found.iter().zip(&expected).any(differs) {
                 return Ok(Some(line));
@@ -230,7 +227,8 @@ pub fn lines_of(
 /// Reads the holders' document numbers in normalised spelling, in the file's order. They are in the
 /// column with this name.
 pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
-    read_holders(path, column).map(|(_, numbers)| numbers)
+    let people = read_holders(path, column)?.into_iter();
+    Ok(people.map(|(_, number)| number).collect())
 }
 
 /// The column with the numbers of identity documents: [`ID_CARD`], or the only one whose name says so.
@@ -272,17 +270,17 @@ pub(super) fn unclear_identities(path: &Path, table: &Table) -> Failure {
     ))
 }
 
-/// Like [`read_id_cards`]: the line of each holder, and the numbers.
-pub fn read_holders(path: &Path, column: &str) -> Result<(Vec<u64>, Vec<String>), Failure> {
+/// Like [`read_id_cards`]: each number with its line.
+pub fn read_holders(path: &Path, column: &str) -> Result<Vec<Person>, Failure> {
     holders(&ListSource::named(path), column)
 }
 
 /// Like [`read_holders`].
 #[doc(hidden)]
-pub fn holders(list: &ListSource, column: &str) -> Result<(Vec<u64>, Vec<String>), Failure> {
+pub fn holders(list: &ListSource, column: &str) -> Result<Vec<Person>, Failure> {
     let (path, table) = (&list.path, table(list, column)?);
     let read = |problems: &mut Problems| unique(path, &table, column, problems, entered::holder);
-    Ok(read_strictly(path, read)?.into_iter().unzip())
+    read_strictly(path, read)
 }
 
 /// Writes a new file of codes that only its owner can read, and syncs it to disk.
@@ -305,8 +303,8 @@ pub(super) fn create_locked(
         let mut lines = CsvWriter::for_programs(file);
         let added = beside::COLUMNS
             .into_iter()
-            .chain(holders.has_check_letters.then_some(IDENTITY_CHECK))
-            .filter(|_| !holders.numbers.is_empty());
+            .chain([IDENTITY_CHECK])
+            .filter(|_| !holders.0.is_empty());
         lines.row(
             [CODE]
                 .into_iter()
@@ -317,11 +315,7 @@ pub(super) fn create_locked(
             for bytes in [code].into_iter().chain(salt) {
                 lines.push(&hex::encode(bytes));
             }
-            let number = holders
-                .numbers
-                .get(at)
-                .filter(|_| holders.has_check_letters);
-            let check = number.map(|it| identity_check(it));
+            let check = holders.0.get(at).map(|(_, number)| identity_check(number));
             lines.row(holders.beside(at).into_iter().flatten().chain(check))?;
         }
         lines.finish().map(drop)
@@ -354,7 +348,7 @@ fn code(Cell { text, .. }: Cell<'_>) -> Result<[u8; 32], Both> {
 
 pub(super) fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
     let mut bytes = [0; 32];
-    hex::decode_to_slice(field, &mut bytes).map_err(|_| {
+    hex::decode_to_slice(plain(field).as_bytes(), &mut bytes).map_err(|_| {
         Both::of(
             format!("“{name}”一列应为 64 位十六进制字符；请对照原来的文件"),
             format!("the {name} is not 64 hex digits"),
@@ -465,17 +459,12 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let [list, path] = ["people.csv", "codes.csv"].map(|name| folder.path().join(name));
         std::fs::write(&list, "id_card,name\nE12345678,A\n,\nE87654321,B\n").unwrap();
-        let (lines, numbers) = read_holders(&list, ID_CARD).unwrap();
+        let people = read_holders(&list, ID_CARD).unwrap();
         let codes = [1, 2].map(|n| NewCode {
             code: [n; 32],
             salt: Some([n + 2; 32]),
         });
-        let holders = |numbers| Holders {
-            numbers,
-            lines: &lines,
-            has_check_letters: false,
-        };
-        create_locked(&file::lock(&path).unwrap(), &codes, &holders(&numbers)).unwrap();
+        create_locked(&file::lock(&path).unwrap(), &codes, &Holders(&people)).unwrap();
         let text = std::fs::read_to_string(&path).unwrap();
         let ends: Vec<_> = text
             .lines()
@@ -483,11 +472,15 @@ mod tests {
             .collect();
         assert_eq!(
             ends,
-            ["list_line,masked_identity", "2,E1****78", "4,E8****21"]
+            [
+                "list_line,masked_identity,identity_check".to_owned(),
+                format!("2,E1****78,{}", identity_check("E12345678")),
+                format!("4,E8****21,{}", identity_check("E87654321"))
+            ]
         );
-        assert_eq!(read_written(&path, &holders(&numbers)).unwrap(), codes);
-        let swapped = [numbers[1].clone(), numbers[0].clone()];
-        let error = read_written(&path, &holders(&swapped)).unwrap_err();
+        assert_eq!(read_written(&path, &Holders(&people)).unwrap(), codes);
+        let swapped = [(2, people[1].1.clone()), (4, people[0].1.clone())];
+        let error = read_written(&path, &Holders(&swapped)).unwrap_err();
         assert!(
             error.to_string().contains("line 2 was made for another"),
             "{error}"

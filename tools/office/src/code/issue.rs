@@ -4,16 +4,22 @@
 //! the same step again then issues the missing codes. Document numbers are hashed here, and written
 //! only masked.
 //!
+//! A new code is green, so a second code would free a person from a restriction. Holders get codes only if the files
+//! of the authority's earlier issues show that they have none, or if second codes are intended.
+//!
 //! Codes are divided among entries in the order of their map keys. In a city's map, each code of a random entry would
 //! change a page of its own. The cost is that a continued run looks up every code.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::path::PathBuf;
 
+use cairn_client::authors;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::in_order::{self, Sequence};
+use cairn_client::intent::Intent;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::submit::sign_entry;
@@ -23,10 +29,18 @@ use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, map};
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_proto::v1::{self, ActKind, EntryKind, Role, Visibility};
 
 use super::codes_file::{self, Holders, NewCode};
+use super::people::{self, Held, Person};
 use super::states;
+use crate::audit::acts;
+
+/// Issuing codes to holders without checking whether the authority has issued codes to them before.
+pub const SECOND_CODES: Intent = Intent {
+    key: "SECOND_CODES",
+    option: "second-codes",
+};
 
 /// What to issue.
 #[derive(Debug)]
@@ -41,6 +55,10 @@ pub struct Issue {
     pub out: PathBuf,
     /// Who may read the list of codes on the ledger.
     pub visibility: Visibility,
+    /// The files of earlier issues. A holder who has a code of the region in one of them gets no other.
+    pub issued: Vec<PathBuf>,
+    /// Whether holders get codes without such files, although the authority has issued codes in the region before.
+    pub second_codes: bool,
 }
 
 /// For whom codes are issued.
@@ -48,9 +66,9 @@ pub struct Issue {
 pub enum People {
     /// This number of people; the codes are bound to nobody.
     Unnamed(u64),
-    /// The holders of documents with these numbers; each code is bound to one of them
-    /// ([`codes_file::read_id_cards`]).
-    Holders(Vec<String>),
+    /// The holders of documents, each with a line in a list and the document's number
+    /// ([`codes_file::read_holders`]). Each code is bound to one of them.
+    Holders(Vec<Person>),
 }
 
 /// Codes that were issued.
@@ -64,42 +82,40 @@ pub struct Issued {
     pub entries: u64,
     /// End of the codes' validity. If several runs have issued them, this is the earliest one.
     pub valid_until_ms: u64,
+    /// The codes of the holders who got no new one, in the order of their lines.
+    pub left_out: Vec<Held>,
 }
 
-/// Issues codes, or the missing ones of an interrupted run. The progress counts codes.
+/// Issues codes, or the missing ones of an interrupted run. The progress counts codes. If every holder has a code
+/// already, no file is written.
 pub async fn issue(
     session: &Session,
     authority: &dyn Signer,
-    what: Issue,
-    progress: &dyn Progress,
-) -> Result<Issued, Failure> {
-    issue_to(session, authority, what, &[], progress).await
-}
-
-/// Like [`issue`], for holders from a list. The file of codes names their `lines` in it
-/// ([`codes_file::read_holders`]).
-pub async fn issue_to(
-    session: &Session,
-    authority: &dyn Signer,
-    what: Issue,
-    lines: &[u64],
-    progress: &dyn Progress,
-) -> Result<Issued, Failure> {
-    issue_listed(session, authority, what, (lines, false), progress).await
-}
-
-/// Like [`issue_to`]. The check letters make a search quick, but are a further column, which scripts may not expect.
-#[doc(hidden)]
-pub async fn issue_listed(
-    session: &Session,
-    authority: &dyn Signer,
-    what: Issue,
-    (lines, has_check_letters): (&[u64], bool),
+    mut what: Issue,
     progress: &dyn Progress,
 ) -> Result<Issued, Failure> {
     // The file is handed out, so it is not written if nothing can be issued.
     clock::check_now(session).await?;
-    let (codes, is_continued) = codes(&what, lines, has_check_letters)?;
+    // A pattern of the shell also matches the file of the run that this one continues.
+    let out = fs::canonicalize(&what.out).ok();
+    what.issued.retain(|file| {
+        let is_out = *file == what.out || out.is_some() && fs::canonicalize(file).ok() == out;
+        !is_out
+    });
+    let left_out = leave_out(session, &mut what).await?;
+    if matches!(&what.people, People::Holders(people) if people.is_empty()) {
+        return Ok(Issued {
+            codes: 0,
+            holders: 0,
+            entries: 0,
+            valid_until_ms: 0,
+            left_out,
+        });
+    }
+    if !what.out.exists() {
+        check_first_codes(session, authority, &what).await?;
+    }
+    let (codes, is_continued) = codes(&what)?;
     let holders = codes.iter().filter(|(_, holder)| holder.is_some()).count();
     let mut entries = Entries {
         session,
@@ -121,30 +137,77 @@ pub async fn issue_listed(
         holders: holders as u64,
         entries: submitted,
         valid_until_ms: entries.earliest_end_ms.unwrap_or(entries.valid_until_ms),
+        left_out,
     })
+}
+
+/// Removes the holders who have a code in the region, and returns their codes.
+async fn leave_out(session: &Session, what: &mut Issue) -> Result<Vec<Held>, Failure> {
+    let People::Holders(holders) = &mut what.people else {
+        return Ok(Vec::new());
+    };
+    if what.issued.is_empty() {
+        return Ok(Vec::new());
+    }
+    let search = people::search(session, &what.issued, holders).await?;
+    if let Some(doubt) = search.doubt {
+        return Err(doubt);
+    }
+    let mut held = search.held;
+    held.retain(|code| code.state.region == what.region);
+    let lines = BTreeSet::from_iter(held.iter().map(|code| code.listed.line));
+    holders.retain(|(line, _)| !lines.contains(line));
+    Ok(held)
+}
+
+/// Fails if the holders may have codes from an earlier issue, and nothing says which of them do.
+async fn check_first_codes(
+    session: &Session,
+    authority: &dyn Signer,
+    what: &Issue,
+) -> Result<(), Failure> {
+    if what.second_codes || !what.issued.is_empty() || matches!(what.people, People::Unnamed(_)) {
+        return Ok(());
+    }
+    // The rules reject the issue of any other author, and say why.
+    let signer = authors::signer(session, authority).await?;
+    let signer = signer.filter(|signer| signer.author.role() == Role::Authority);
+    let Some(id) = signer.and_then(|signer| Hash::from_slice(&signer.id)) else {
+        return Ok(());
+    };
+    let whole_log = acts::Asked {
+        authority: id,
+        from_ms: 0,
+        to_ms: None,
+    };
+    let acts = acts::all(session, &whole_log).await?.acts.into_iter();
+    let issues = acts.filter(|act| act.kind() == ActKind::CodesIssued && act.region == what.region);
+    let earlier: u64 = issues.map(|act| u64::from(act.codes)).sum();
+    if earlier == 0 {
+        return Ok(());
+    }
+    Err(SECOND_CODES.refusal(format!(
+        "nothing was issued, because this authority has issued {} in {} before. Specify the file of each \
+         earlier issue with --issued, so that those holders are left out. Without the files, a holder who is \
+         yellow or red can get a second, green code",
+        many(earlier, "code"),
+        what.region
+    )))
 }
 
 /// A code, and the commitment to its holder's document.
 type Bound = ([u8; 32], Option<Hash>);
 
 /// The codes to issue, and whether they are from the file of an earlier run.
-fn codes(
-    what: &Issue,
-    lines: &[u64],
-    has_check_letters: bool,
-) -> Result<(Vec<Bound>, bool), Failure> {
+fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
     let out = &what.out;
     // Another run with the same file waits, and then continues with these codes.
     let locked = file::lock(out)?;
-    let (asked, numbers) = match &what.people {
+    let (asked, people) = match &what.people {
         People::Unnamed(count) => (*count, None),
-        People::Holders(numbers) => (numbers.len() as u64, Some(numbers)),
+        People::Holders(people) => (people.len() as u64, Some(people)),
     };
-    let holders = Holders {
-        numbers: numbers.map_or(&[], Vec::as_slice),
-        lines,
-        has_check_letters,
-    };
+    let holders = Holders(people.map_or(&[], Vec::as_slice));
     let is_continued = out.exists();
     let codes = if is_continued {
         codes_file::read_written(out, &holders)?
@@ -153,13 +216,13 @@ fn codes(
         codes.sort_unstable();
         let new = |code| NewCode {
             code,
-            salt: numbers.is_some().then(system::random),
+            salt: people.is_some().then(system::random),
         };
         codes.into_iter().map(new).collect()
     };
     let (path, found) = (out.display(), codes.len() as u64);
     let salted = codes.iter().any(|code| code.salt.is_some());
-    if salted != numbers.is_some() {
+    if salted != people.is_some() {
         let how = if salted { "with" } else { "without" };
         return Err(Failure::Failed(format!(
             "{path} exists, and was written {how} holders; to continue with its codes, issue them \
@@ -168,9 +231,14 @@ fn codes(
         .in_chinese("上次生成的健康码文件与这次的填写不符：一次有名单，一次没有。请另行发放。"));
     }
     if found != asked {
+        let next = if salted {
+            "for newcomers, choose another file, and specify this one with --issued"
+        } else {
+            "for new codes, choose another file"
+        };
         return Err(Failure::Failed(format!(
             "{path} exists, with {} instead of {asked}; to continue with them, ask for \
-             {found}; for new codes, choose another file",
+             {found}; {next}",
             many(found, "code")
         ))
         .in_chinese(format!(
@@ -180,9 +248,9 @@ fn codes(
     if !is_continued {
         codes_file::create_locked(&locked, &codes, &holders)?;
     }
-    let mut numbers = numbers.into_iter().flatten();
+    let mut people = people.into_iter().flatten();
     let bound = codes.into_iter().map(|NewCode { code, salt }| {
-        let number = numbers.next().map_or("", String::as_str);
+        let number = people.next().map_or("", |(_, number)| number.as_str());
         (code, salt.map(|salt| holder_commitment(&salt, number)))
     });
     Ok((bound.collect(), is_continued))
@@ -224,6 +292,10 @@ impl Entries<'_> {
             self.skip_issued(progress).await?;
             if self.missing.is_empty() {
                 return Ok(submitted);
+            }
+            if self.issued() == 0 {
+                // The earlier run issued nothing, and another one may have given its holders codes since.
+                check_first_codes(self.session, self.authority, self.what).await?;
             }
             let missing = self.missing.clone();
             submitted += in_order::submit(self.session, self, progress).await?;
@@ -332,7 +404,8 @@ fn same_holder(
     match state {
         Some(state) if state.holder != bound => Err(Failure::Failed(format!(
             "code {} is issued already, but for another holder than this list names; use the list \
-             of holders of the run that wrote the file of codes, or choose another file for them",
+             of holders of the run that wrote the file of codes, or choose another file, and specify this one \
+             with --issued",
             hex::encode(code)
         ))
         .in_chinese("有健康码已经发给了另一个人。请使用上次的名单。")),

@@ -9,6 +9,7 @@ pub mod codes_file;
 pub mod days;
 pub mod handout;
 pub mod issue;
+mod issued_file;
 pub mod mandate;
 pub mod order;
 #[doc(hidden)]
@@ -18,6 +19,7 @@ pub mod recognise;
 pub mod renew;
 pub mod states;
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
@@ -36,6 +38,16 @@ pub async fn edition(session: &Session) -> Result<Edition, Failure> {
         NEWEST_RULES => NEWEST_RULES.into(),
         _ => session.checkpoint().await?.header().rules_version.into(),
     })
+}
+
+/// Fails with [`Cause::Incomplete`] if the steps of a job have left anything to do. Each step's result has a method
+/// `remainder`, which says what that is.
+pub fn check_complete(remainders: impl IntoIterator<Item = Option<String>>) -> Result<(), Failure> {
+    let remainders = Vec::from_iter(remainders.into_iter().flatten());
+    if remainders.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::Failed(remainders.join("\n")).because(Cause::Incomplete))
 }
 
 /// The present time, rounded down to a multiple of `step_ms`; before it, the multiple that a slightly

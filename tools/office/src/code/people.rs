@@ -3,22 +3,27 @@
 //! A file of codes has no whole numbers. Its masked numbers and check letters select a few candidates, and the proven
 //! commitment of each one decides. Nodes are asked only for codes, so no identity leaves this computer.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::text::many;
 use cairn_ledger::code::is_holder;
 use cairn_proto::v1;
 use csv::StringRecord;
 
-use super::codes_file::{self, CODE, IDENTITY_CHECK, List, Listed, SALT, identity_check};
+use super::codes_file::{self, CODE, List, Listed};
+use super::issued_file::{Index, MAX_OTHER_ROWS, Row, Rows};
 use super::states;
+use crate::files::entered;
 use crate::files::problems::Problems;
-use crate::files::spreadsheet::unmarked;
 use crate::files::table::{ListSource, Table, TableError};
-use crate::files::{beside, entered};
 use crate::print::mask::{Personal, mask};
+
+/// The most pairs of a row and a person that are compared although the row seems to rule the person out. They take
+/// less than a second.
+const MAX_RECHECKED_PAIRS: usize = 250_000;
 
 /// A code that somebody has.
 #[derive(Debug, Clone)]
@@ -40,14 +45,30 @@ pub struct Matched {
     pub unknown: Vec<u64>,
 }
 
-/// A line, and the normalised number in it.
-type Person = (u64, String);
+impl Matched {
+    /// Says how many people have no code. None if everybody has one.
+    pub fn remainder(&self) -> Option<String> {
+        (!self.unknown.is_empty()).then(|| {
+            format!(
+                "{}: no code was found for {}; check the identity numbers, add the files of other issues with \
+                 --issued, or ask the offices that may have issued the codes",
+                self.list.file.display(),
+                many(self.unknown.len() as u64, "line")
+            )
+        })
+    }
+}
 
-/// A code whose file does not rule these people out. They are given by their indexes.
-struct Candidate<'a> {
-    code: [u8; 32],
-    salt: [u8; 32],
-    people: &'a [usize],
+/// A line of a list, and the normalised number of the document in it.
+pub type Person = (u64, String);
+
+/// The result of a search for people's codes.
+#[derive(Default)]
+pub(super) struct Search {
+    /// The codes that were found, in any region, in the order of their people's lines.
+    pub held: Vec<Held>,
+    /// The first row that seems to belong to a person without a code, although the ledger does not confirm that.
+    pub doubt: Option<Failure>,
 }
 
 /// The codes in the `files` that belong to these people, in any region, in the order of their lines.
@@ -56,89 +77,117 @@ pub async fn find(
     files: &[PathBuf],
     people: &[Person],
 ) -> Result<Vec<Held>, Failure> {
-    find_others(session, files, people, HashSet::new()).await
+    Ok(search(session, files, people).await?.held)
 }
 
-/// Like [`find`], without the `known` codes.
-async fn find_others(
+/// Searches the `files` for the codes of these people.
+pub(super) async fn search(
     session: &Session,
     files: &[PathBuf],
     people: &[Person],
-    mut known: HashSet<[u8; 32]>,
-) -> Result<Vec<Held>, Failure> {
+) -> Result<Search, Failure> {
     if people.is_empty() {
-        return Ok(Vec::new());
+        return Ok(Search::default());
     }
     let index = Index::of(people);
-    let mut candidates = Vec::new();
+    let mut rows = Rows::default();
     for file in files {
-        candidates.extend(index.candidates(file)?);
+        index.read(file, &mut rows)?;
     }
-    candidates.retain(|it| known.insert(it.code));
-    let codes = Vec::from_iter(candidates.iter().map(|it| it.code));
-    let states = states::proven(session, &codes, 0).await?;
-    let held = candidates
-        .into_iter()
-        .zip(states)
-        .filter_map(|(it, state)| {
-            let (state, code) = (state?, it.code);
-            let mut possible = it.people.iter().map(|at| &people[*at]);
-            let (line, _) =
-                possible.find(|(_, number)| is_holder(&state.holder, &it.salt, number))?;
-            let listed = Listed { code, line: *line };
-            Some(Held { listed, state })
+    check_unbound(session, rows.unsalted).await?;
+
+    let mut held = Vec::new();
+    let mut unclaimed = Vec::new();
+    for (row, state) in with_states(session, rows.candidates).await? {
+        let possible = row.people.iter().map(|at| &people[*at]);
+        match holder(&row, state.as_ref(), possible) {
+            Some(found) => held.push(found),
+            None => unclaimed.push((row, state)),
+        }
+    }
+
+    // A cell can be wrong although its form is right. Where that is cheap, the ledger alone decides.
+    let found_lines = HashSet::<u64>::from_iter(held.iter().map(|code| code.listed.line));
+    let missing = Vec::from_iter(
+        people
+            .iter()
+            .filter(|(line, _)| !found_lines.contains(line)),
+    );
+    let pairs = (unclaimed.len() + rows.others.len()).saturating_mul(missing.len());
+    let is_rechecked =
+        rows.others.len() <= MAX_OTHER_ROWS && (1..=MAX_RECHECKED_PAIRS).contains(&pairs);
+    if is_rechecked {
+        unclaimed.extend(with_states(session, rows.others).await?);
+        unclaimed.retain(|(row, state)| {
+            let found = holder(row, state.as_ref(), missing.iter().copied());
+            let is_unclaimed = found.is_none();
+            held.extend(found);
+            is_unclaimed
         });
-    let mut held = Vec::from_iter(held);
-    held.sort_by_key(|it| it.listed.line);
-    Ok(held)
+    }
+
+    let found_lines = HashSet::<u64>::from_iter(held.iter().map(|code| code.listed.line));
+    let doubt = unclaimed.iter().find_map(|(row, state)| {
+        let lines = row.people.iter().map(|at| people[*at].0);
+        let mut lines = lines.filter(|line| !found_lines.contains(line));
+        if state.is_none() {
+            let what = "this code was never issued; correct the line, or finish the run that wrote this file";
+            return lines.next().map(|_| bad_row(row, what));
+        }
+        // In a city's list, two people can share a line, a masked number and the check letters by chance.
+        let is_same = is_rechecked && lines.any(|line| row.list_line == Some(line));
+        let what = "this line seems to belong to a person of the list, but its salt does not fit; restore the \
+                    line from the original file";
+        is_same.then(|| bad_row(row, what))
+    });
+    let mut seen = HashSet::new();
+    held.retain(|code| seen.insert(code.listed.code));
+    held.sort_by_key(|code| code.listed.line);
+    Ok(Search { held, doubt })
 }
 
-/// People by what a file of codes says about them. Files of earlier releases say less, so more codes are looked up.
-struct Index(HashMap<String, Vec<usize>>);
+/// Each row with the proven state of its code. None for a code that was never issued.
+async fn with_states<'a>(
+    session: &Session,
+    rows: Vec<Row<'a>>,
+) -> Result<Vec<(Row<'a>, Option<v1::CodeState>)>, Failure> {
+    let codes = Vec::from_iter(rows.iter().map(|row| row.code));
+    let states = states::proven(session, &codes, 0).await?;
+    Ok(rows.into_iter().zip(states).collect())
+}
 
-impl Index {
-    fn of(people: &[Person]) -> Index {
-        let mut index = HashMap::<String, Vec<usize>>::new();
-        for (at, (_, number)) in people.iter().enumerate() {
-            let masked = beside::masked(number);
-            let checked = masked.clone() + &identity_check(number);
-            for key in [checked, masked, String::new()] {
-                index.entry(key).or_default().push(at);
-            }
-        }
-        Index(index)
-    }
+/// The code of a row, if the ledger binds it to one of these people.
+fn holder<'a>(
+    row: &Row<'_>,
+    state: Option<&v1::CodeState>,
+    mut people: impl Iterator<Item = &'a Person>,
+) -> Option<Held> {
+    let (state, salt) = state.zip(row.salt)?;
+    let (line, _) = people.find(|(_, number)| is_holder(&state.holder, &salt, number))?;
+    let listed = Listed {
+        code: row.code,
+        line: *line,
+    };
+    let state = state.clone();
+    Some(Held { listed, state })
+}
 
-    fn candidates(&self, file: &Path) -> Result<Vec<Candidate<'_>>, Failure> {
-        let failed = |error: TableError| error.failure(file);
-        let table = codes_file::table(&ListSource::named(file).unchecked(), CODE)?.of_any_length();
-        let code = table.column(CODE).map_err(failed)?;
-        let [masked, check] = [beside::COLUMNS[1], IDENTITY_CHECK].map(|it| table.column(it).ok());
-        // Such codes are bound to nobody.
-        if masked.is_none() && !table.has(SALT) {
-            return Ok(Vec::new());
-        }
-        let salt = table.column(SALT).map_err(failed)?;
-        let (mut rows, mut row) = (table.body().map_err(failed)?, StringRecord::new());
-        let (mut found, mut key, mut problems) = (Vec::new(), String::new(), Problems::default());
-        while let Some(line) = rows.next_row(&mut row).map_err(failed)? {
-            let field = |at: Option<usize>| at.and_then(|at| row.get(at)).unwrap_or_default();
-            unmarked(field(masked)).clone_into(&mut key);
-            key.push_str(field(check.filter(|_| !key.is_empty())));
-            let Some(people) = self.0.get(&key) else {
-                continue;
-            };
-            let read = |name, at| codes_file::hex_32(name, field(Some(at)));
-            match (read(CODE, code), read(SALT, salt)) {
-                (Ok(code), Ok(salt)) => found.push(Candidate { code, salt, people }),
-                (Err(what), _) | (_, Err(what)) => problems.tell(line, || what),
-            }
-        }
-        match problems.is_empty() {
-            true => Ok(found),
-            false => Err(problems.into_failure(file)),
+/// Fails if a file without salts has codes of holders, who could not be found in it.
+async fn check_unbound(session: &Session, rows: Vec<Row<'_>>) -> Result<(), Failure> {
+    for (row, state) in with_states(session, rows).await? {
+        if state.is_some_and(|state| !state.holder.is_empty()) {
+            let what = "this code is bound to a holder, but the file has no column \"salt\"; use the file that \
+                        was written when the code was issued";
+            return Err(bad_row(&row, what));
         }
     }
+    Ok(())
+}
+
+fn bad_row(row: &Row<'_>, what: &str) -> Failure {
+    let mut problems = Problems::default();
+    problems.add(row.line, what);
+    problems.into_failure(row.file)
 }
 
 /// The table below the row that names its codes, or else its identities. `column` names those, unless it is empty.
@@ -184,9 +233,9 @@ pub async fn matched(
         }
         (false, None) => return Err(codes_file::unclear_identities(path, &table)),
     };
-    let known = codes.iter().map(|it| it.code).collect();
-    let mut held = find_others(session, files, &people, known).await?;
-    held.retain(|it| it.state.region == region);
+    let known = HashSet::<[u8; 32]>::from_iter(codes.iter().map(|listed| listed.code));
+    let mut held = find(session, files, &people).await?;
+    held.retain(|code| code.state.region == region && !known.contains(&code.listed.code));
     codes.extend(held.iter().map(|it| it.listed));
     codes.sort_by_key(|it| it.line);
     let lines = BTreeSet::from_iter(codes.iter().map(|it| it.line));

@@ -6,6 +6,7 @@
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::intent::Intent;
 use cairn_client::session::Session;
 use cairn_client::submit::new_draft;
 use cairn_client::{single, system};
@@ -19,6 +20,14 @@ use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Role};
 
 use super::{edition, mandate};
+use crate::entries;
+
+/// Ending or replacing a recognition or a rejection that the authority's mandate does not cover. Before edition 8,
+/// the rules accept that.
+pub const EXCEED_MANDATE: Intent = Intent {
+    key: "EXCEEDS_MANDATE",
+    option: "exceed-mandate",
+};
 
 /// Records that a region recognises statuses of another ledger. Its lists may be in any order.
 pub async fn recognise(
@@ -55,9 +64,11 @@ pub async fn reject_order(
 #[derive(Debug)]
 pub struct Statement {
     /// The kind of its entry.
-    pub kind: EntryKind,
+    kind: EntryKind,
     /// The body of its entry.
-    pub body: Bytes,
+    body: Bytes,
+    /// Whether it may end what the mandate does not cover ([`EXCEED_MANDATE`]).
+    pub exceed_mandate: bool,
     region: String,
     /// Its key in the map.
     key: Vec<u8>,
@@ -71,6 +82,7 @@ impl Statement {
         Statement {
             kind: EntryKind::Recognition,
             body: canonical::encode(given),
+            exceed_mandate: false,
             region: given.region.clone(),
             key: recognition_key(&given.genesis_hash, &given.region),
         }
@@ -81,6 +93,7 @@ impl Statement {
         Statement {
             kind: EntryKind::RecognitionRevoke,
             body: canonical::encode(given),
+            exceed_mandate: false,
             region: given.region.clone(),
             key: recognition_key(&given.genesis_hash, &given.region),
         }
@@ -91,6 +104,7 @@ impl Statement {
         Statement {
             kind: EntryKind::OrderRejection,
             body: canonical::encode(given),
+            exceed_mandate: false,
             region: given.region.clone(),
             key: order_rejection_key(&given.genesis_hash, &given.order_id, &given.region),
         }
@@ -111,7 +125,7 @@ impl Statement {
     }
 
     /// Why the authority's mandate does not cover what this ends or replaces, in an edition that accepts it all the same.
-    pub async fn unenforced(
+    async fn unenforced(
         &self,
         session: &Session,
         authority: &dyn Signer,
@@ -134,6 +148,35 @@ impl Statement {
         Ok(state.as_ref().map(Ended::Recognition).and_then(problem))
     }
 
+    /// Fails if the statement exceeds the authority's mandate, and that is not intended.
+    async fn check_mandate(
+        &self,
+        session: &Session,
+        authority: &dyn Signer,
+    ) -> Result<(), Failure> {
+        if self.exceed_mandate {
+            return Ok(());
+        }
+        let Some(problem) = self.unenforced(session, authority).await? else {
+            return Ok(());
+        };
+        Err(EXCEED_MANDATE.refusal(format!(
+            "nothing was signed, because {problem}, and this authority's mandate does not suffice. From edition {} \
+             of the rules on, the ledger rejects this",
+            ENDS_NEED_MANDATE.first_edition()
+        )))
+    }
+
+    /// Signs it as a draft for an approver on another machine.
+    pub async fn propose(
+        self,
+        session: &Session,
+        authority: &dyn Signer,
+    ) -> Result<v1::SignedEntry, Failure> {
+        self.check_mandate(session, authority).await?;
+        entries::propose(session, self.kind, self.body, authority).await
+    }
+
     /// Records it, unless an equal one was submitted a short time ago, and nothing has replaced that.
     pub async fn record(
         &self,
@@ -141,6 +184,7 @@ impl Statement {
         authority: &dyn Signer,
         approvers: &[&dyn Signer],
     ) -> Result<v1::EntryStatus, Failure> {
+        self.check_mandate(session, authority).await?;
         let since = self.changed_at(session).await?;
         let draft = new_draft(&session.chain, self.kind, self.body.clone());
         let entry = single::sign(session, draft, authority, approvers, since).await?;

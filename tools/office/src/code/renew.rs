@@ -14,9 +14,10 @@ use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::submit::sign_entry;
 use cairn_client::system;
+use cairn_client::text::many;
 use cairn_ledger::code::rules::Renewal;
 use cairn_ledger::code::{MAX_CHUNK_CODES, NAMESPACE};
-use cairn_ledger::edition::RENEWALS;
+use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RENEWALS};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::facts::EffectiveStatus;
 use cairn_ledger::{canonical, map};
@@ -59,6 +60,8 @@ pub struct Renewed {
     pub held_back: Vec<HeldBack>,
     /// Number of entries that this run submitted.
     pub entries: u64,
+    /// Whether check-ins release a code that has expired, which depends on the ledger's edition.
+    check_ins_after_expiry: bool,
 }
 
 /// A code that is not renewed.
@@ -113,6 +116,7 @@ pub async fn renew(
     codes.sort_by_cached_key(|listed| map::map_key(NAMESPACE, &listed.code));
     let (total, until_ms) = (2 * codes.len() as u64, what.valid_until_ms);
     let (mut result, mut due, mut problems) = (Renewed::default(), Vec::new(), Problems::default());
+    result.check_ins_after_expiry = CHECK_INS_AFTER_EXPIRY.is_in(edition(session).await?);
     let mut done = 0;
     for part in codes.chunks(AT_ONCE) {
         let now_ms = system::now_ms();
@@ -221,6 +225,26 @@ impl HeldBack {
 }
 
 impl Renewed {
+    /// Says how many codes were not renewed. None if all are valid long enough.
+    pub fn remainder(&self) -> Option<String> {
+        if self.held_back.is_empty() {
+            return None;
+        }
+        let left = format!(
+            "{} could not be renewed because of a yellow or red status in the added time; renew again when \
+             that status has ended",
+            many(self.held_back.len() as u64, "code")
+        );
+        if self.check_ins_after_expiry {
+            return Some(left);
+        }
+        Some(format!(
+            "{left}. Once such a code has expired, check-ins do not release it; only its lapse or an order does. \
+             From edition {} of the rules on, they do",
+            CHECK_INS_AFTER_EXPIRY.first_edition()
+        ))
+    }
+
     /// Writes the codes that were not renewed, as a list that a later renewal can read.
     pub fn write_held_back(&self, path: &Path) -> Result<(), Failure> {
         let written = private_file::update(&file::lock(path)?, |file| {

@@ -86,25 +86,10 @@ pub async fn of_region(
     listed: &List,
     problems: &mut Problems,
 ) -> Result<Vec<([u8; 32], v1::CodeState)>, Failure> {
-    usable(session, region, listed, problems, |_| None).await
-}
-
-/// Like [`of_region`], without the codes of which `problem` says something.
-pub(super) async fn usable(
-    session: &Session,
-    region: &str,
-    listed: &List,
-    problems: &mut Problems,
-    problem: impl Fn(&v1::CodeState) -> Option<Both>,
-) -> Result<Vec<([u8; 32], v1::CodeState)>, Failure> {
-    let mut found = Vec::with_capacity(listed.codes.len());
-    for (listed, state) in known(session, region, &listed.codes, problems).await? {
-        match problem(&state) {
-            Some(problem) => problems.tell(listed.line, || problem),
-            None => found.push((listed.code, state)),
-        }
-    }
-    Ok(found)
+    let found = known(session, region, &listed.codes, problems)
+        .await?
+        .into_iter();
+    Ok(found.map(|(listed, state)| (listed.code, state)).collect())
 }
 
 /// Like [`of_region`], for a part of a list, and with the lines.

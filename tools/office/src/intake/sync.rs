@@ -6,11 +6,14 @@
 //! A test that is older than the code's present status does not change it, and is reported as a
 //! conflict.
 
+use std::collections::BTreeSet;
+
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, sign_new};
+use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::Cause;
 use cairn_ledger::hash::Hash;
@@ -30,7 +33,8 @@ const BATCH_SIZE: usize = 64;
 pub struct Signers {
     /// The station's key.
     pub station: SigningKey,
-    /// The key of the authority that issues the registered codes. None: only tests are submitted.
+    /// The key of the authority that issues the registered codes. None: only the tests of
+    /// other codes are submitted.
     pub authority: Option<SigningKey>,
 }
 
@@ -50,10 +54,31 @@ pub struct Synced {
     pub recorded: u64,
     /// Number of records whose outcome was known before.
     pub earlier: u64,
-    /// Number of registrations that were not submitted, because the authority's key was missing.
+    /// Number of records that were not submitted because the authority's key was missing: registrations, and the
+    /// tests of their codes.
     pub left: u64,
     /// The records that did not have the intended effect.
     pub conflicts: Vec<Conflict>,
+}
+
+impl Synced {
+    /// Says how many records are not submitted, or had no effect. None if there are none.
+    pub fn remainder(&self) -> Option<String> {
+        let left = (self.left > 0).then(|| {
+            format!(
+                "{} cannot be submitted without the authority's key; run the command again with --authority-key",
+                many(self.left, "record")
+            )
+        });
+        let conflicts = (!self.conflicts.is_empty()).then(|| {
+            format!(
+                "{} had no effect: see above, and cairn intake list --open",
+                many(self.conflicts.len() as u64, "record")
+            )
+        });
+        let parts = left.into_iter().chain(conflicts);
+        parts.reduce(|first, second| format!("{first}\n{second}"))
+    }
 }
 
 /// A record that did not have the intended effect.
@@ -98,7 +123,12 @@ pub async fn sync(
     let facts = &file.journal.facts;
     let earlier = facts.iter().filter(|fact| fact.settled.is_some()).count() as u64;
     let waiting = facts.iter().filter(|fact| fact.settled.is_none());
-    let signed = waiting.clone();
+    // The rules would reject the test of a code that is not issued yet, and the test would be lost.
+    let unsigned = waiting.clone().filter(|fact| signers.of(fact).is_none());
+    let not_issued = BTreeSet::from_iter(unsigned.map(|fact| code_of(&fact.fact)));
+    let signed = waiting
+        .clone()
+        .filter(|fact| !not_issued.contains(&code_of(&fact.fact)));
     let signed = signed.filter_map(|fact| Some((fact.clone(), signers.of(fact)?)));
     let ours: Vec<(Fact, &SigningKey)> = signed.collect();
     let left = (waiting.count() - ours.len()) as u64;

@@ -3,9 +3,8 @@
 use std::path::PathBuf;
 
 use cairn_client::session::{self, parse_hash};
-use cairn_ledger::edition::PROTECTED_APPEALS;
 use cairn_ledger::hash::Hash;
-use cairn_office::code::appeal;
+use cairn_office::code::appeal::{self, NewAppeal};
 use cairn_office::evidence::document_hash;
 use cairn_office::key_file;
 use cairn_office::scanner::health_code;
@@ -17,7 +16,6 @@ use crate::commands::lottery::facts::Facts;
 use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output;
 
 /// Arguments of `cairn code appeal`.
 #[derive(Debug, Args)]
@@ -37,6 +35,9 @@ pub struct Appeal {
     /// Who may read the body of the entry; that an appeal exists is public in any case (default: restricted)
     #[arg(long, value_enum)]
     visibility: Option<BodyVisibility>,
+    /// Before edition 8: file the appeal as a party to the order, although it blocks or replaces the holder's own
+    #[arg(long)]
+    displace_appeals: bool,
 }
 
 /// Arguments of `cairn code decide`.
@@ -72,20 +73,19 @@ pub async fn appeal(global: &Global, args: Appeal) -> Result<(), Failure> {
         Some(order) => order,
         None => appeal::contested_order(&session, &args.code).await?,
     };
-    let appeal = v1::Appeal {
+    let body = v1::Appeal {
         order_id: order.to_bytes(),
         code: args.code.to_bytes(),
         statement_commitment: statement.to_bytes(),
     };
     let visibility = visibility(v1::EntryKind::Appeal, args.visibility);
     disclosure::note(global, v1::EntryKind::Appeal, visibility);
-    if let Some(harm) = appeal::harm(&session, &key, &order, &args.code).await? {
-        output::note(format_args!(
-            "warning: {harm}; let another office file it. From edition {} of the rules on, no appeal does that",
-            PROTECTED_APPEALS.first_edition()
-        ));
-    }
-    let status = appeal::appeal(&session, &key, &appeal, visibility).await?;
+    let appeal = NewAppeal {
+        body,
+        visibility,
+        displace_appeals: args.displace_appeals,
+    };
+    let status = appeal::appeal(&session, &key, &appeal).await?;
     Facts::default()
         .with_entry(&session, &status)
         .await?

@@ -7,10 +7,10 @@ use std::time::Instant;
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::session;
 use cairn_client::text::many;
-use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RELEASES_KEEP_LAPSES};
+use cairn_ledger::edition::RELEASES_KEEP_LAPSES;
 use cairn_ledger::hash::Hash;
-use cairn_office::code::check_in;
 use cairn_office::code::codes_file::List;
+use cairn_office::code::{check_complete, check_in};
 use cairn_office::key_file;
 use cairn_office::scanner::health_code;
 use cairn_proto::v1::EntryKind;
@@ -79,14 +79,6 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
             RELEASES_KEEP_LAPSES.first_edition()
         ));
     }
-    if recorded.locked_out > 0 {
-        output::note(format_args!(
-            "warning: the check-in does not count for {} that expired while restricted; the authority has to end the \
-             status with an order, and can then renew. From edition {} of the rules on, it counts",
-            many(recorded.locked_out as u64, "code"),
-            CHECK_INS_AFTER_EXPIRY.first_edition()
-        ));
-    }
     if recorded.to_renew > 0 {
         output::note(format_args!(
             "note: {} released after expiry; the authority still has to run: cairn code renew",
@@ -103,7 +95,7 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
         .with("days_of", recorded.days.label(recorded.observed_at_ms))
         .with("seconds", started.elapsed().as_secs_f64())
         .print(global);
-    Ok(())
+    check_complete([recorded.remainder()])
 }
 
 /// The codes from the file or the command line. Duplicates are an error.

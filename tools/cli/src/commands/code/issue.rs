@@ -10,14 +10,14 @@ use cairn_ledger::code::effective_status;
 use cairn_office::code::codes_file;
 use cairn_office::code::handout::{Handout, page_address};
 use cairn_office::code::issue::{self, People};
-use cairn_office::code::people::{Held, find};
+use cairn_office::code::people::Held;
 use cairn_office::key_file;
 use cairn_office::table::Table;
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
 use serde::Serialize;
 
-use super::people::warn;
+use super::people::note_people;
 use super::values::{BodyVisibility, visibility};
 use crate::commands::status_label::label;
 use crate::disclosure;
@@ -52,10 +52,14 @@ pub struct Issue {
     /// Column of --holders with the numbers of the documents, if it has another name
     #[arg(long, value_name = "NAME", requires = "holders")]
     identity_column: Option<String>,
-    /// The --out of an earlier run; can be repeated. Whoever has a code of the region in these files gets no other,
-    /// even if it has expired. It also makes --out quick to search, so name --out itself in the first run
+    /// The --out of an earlier run; repeat it for each earlier run in the region. Whoever has a code of the region
+    /// in these files gets no other, even if it has expired
     #[arg(long, value_name = "FILE", requires = "holders")]
     issued: Vec<PathBuf>,
+    /// Issue without --issued, although the authority has issued codes in the region before. A holder who has a
+    /// code, even a red one, then gets a second, green code
+    #[arg(long, requires = "holders")]
+    second_codes: bool,
     #[command(flatten)]
     workbook: Workbook,
     /// Number of days for which the codes are valid
@@ -106,33 +110,28 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
         args.identity_column = None;
     }
     let authority = key_file::author(&args.key)?;
-    let (mut lines, mut people) = people(&args)?;
-    let session = session::connect(&global.settings()?).await?;
-    let left_out = match &mut people {
-        People::Holders(numbers) if !args.issued.is_empty() => {
-            Some(leave_out(&session, &args, &mut lines, numbers).await?)
-        }
-        _ => None,
+    let what = issue::Issue {
+        people: people(&args)?,
+        region: args.region.clone(),
+        valid_days: args.valid_days,
+        out: args.out.clone(),
+        visibility: visibility(EntryKind::CodeIssue, args.visibility),
+        issued: args.issued.clone(),
+        second_codes: args.second_codes,
     };
-    if left_out.is_some() && lines.is_empty() {
+    let session = session::connect(&global.settings()?).await?;
+    disclosure::note(global, EntryKind::CodeIssue, what.visibility);
+    let bar = progress::bar(global, 0, "codes");
+    let issued = issue::issue(&session, &authority, what, &bar).await?;
+    bar.finish();
+    let left_out = (!args.issued.is_empty()).then(|| note_left_out(&args, &issued.left_out));
+    if issued.codes == 0 {
         let result = serde_json::json!({ "codes": 0, "entries": 0, "left_out": left_out });
         output::print(global, &result, |_| {
             vec![line("codes", "0, because everybody has one")]
         });
         return Ok(());
     }
-    let what = issue::Issue {
-        people,
-        region: args.region.clone(),
-        valid_days: args.valid_days,
-        out: args.out.clone(),
-        visibility: visibility(EntryKind::CodeIssue, args.visibility),
-    };
-    disclosure::note(global, EntryKind::CodeIssue, what.visibility);
-    let bar = progress::bar(global, 0, "codes");
-    let listed = (&lines[..], left_out.is_some());
-    let issued = issue::issue_listed(&session, &authority, what, listed, &bar).await?;
-    bar.finish();
     let seconds = started.elapsed().as_secs_f64();
     let sheets = hand_out(global, &session, &args).await.map_err(|failure| {
         let next = "the codes are issued: run the command again with the same --out";
@@ -153,19 +152,8 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Removes and names those who have a code, and returns their lines.
-async fn leave_out(
-    session: &Session,
-    args: &Issue,
-    lines: &mut Vec<u64>,
-    numbers: &mut Vec<String>,
-) -> Result<Vec<u64>, Failure> {
-    // A pattern of the shell also matches the file of the run that this one continues.
-    let mut files = args.issued.clone();
-    files.retain(|file| *file != args.out && !is_same_file(file, &args.out));
-    let mut all = Vec::from_iter(lines.drain(..).zip(numbers.drain(..)));
-    let mut held = find(session, &files, &all).await?;
-    held.retain(|it| it.state.region == args.region);
+/// Names the holders who have a code already, and returns their lines.
+fn note_left_out(args: &Issue, held: &[Held]) -> Vec<u64> {
     let status = |it: &Held| {
         let status = effective_status(&it.state, system::now_ms().max(it.state.valid_from_ms));
         status.map_or("expired", label)
@@ -179,17 +167,10 @@ async fn leave_out(
     });
     let people = Vec::from_iter(people);
     let what = "a code already, and no new one; cairn code renew --issued renews expired ones";
-    warn(
-        &args
-            .workbook
-            .of(args.holders.as_deref().unwrap_or(&args.out)),
-        what,
-        &people,
-    );
-    let left_out = Vec::from_iter(people.into_iter().map(|(line, _)| line));
-    all.retain(|(line, _)| left_out.binary_search(line).is_err());
-    (*lines, *numbers) = all.into_iter().unzip();
-    Ok(left_out)
+    if let Some(holders) = &args.holders {
+        note_people(&args.workbook.of(holders), what, &people);
+    }
+    people.into_iter().map(|(line, _)| line).collect()
 }
 
 /// Writes what holders get, and returns the files of sheets.
@@ -235,20 +216,20 @@ pub(super) fn is_same_file(one: &Path, other: &Path) -> bool {
 }
 
 /// For whom the codes are: --count people, or those in --holders, with their lines. Both must agree.
-fn people(args: &Issue) -> Result<(Vec<u64>, People), Failure> {
+fn people(args: &Issue) -> Result<People, Failure> {
     let Some(path) = &args.holders else {
         // clap requires one of the two.
-        return Ok((Vec::new(), People::Unnamed(args.count.unwrap_or(0))));
+        return Ok(People::Unnamed(args.count.unwrap_or(0)));
     };
     let column = args.identity_column();
     let list = args.workbook.warning(path, |table| table.headed(&[column]));
-    let (lines, numbers) = codes_file::holders(&list, column)?;
-    let holders = numbers.len() as u64;
+    let people = codes_file::holders(&list, column)?;
+    let holders = people.len() as u64;
     match args.count {
         Some(requested) if requested != holders => Err(Failure::Usage(format!(
             "--count is {requested}, but --holders has {holders} rows; omit --count"
         ))),
-        _ => Ok((lines, People::Holders(numbers))),
+        _ => Ok(People::Holders(people)),
     }
 }
 

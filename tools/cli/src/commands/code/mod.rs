@@ -33,6 +33,7 @@ Examples:
   cairn code issue --key authority.key --region suzhou --holders updated.csv --valid-days 30 \\
     --issued codes.csv --out newcomers.csv
 
+After an authority's first issue in a region, --holders needs --issued, so that nobody gets a second code.
 If the command is interrupted, run it again with the same file: it continues with the same codes.
 Run it again in the same way to write links or sheets for codes that are issued already.")]
     Issue(issue::Issue),
@@ -42,9 +43,9 @@ Example:
   cairn code renew --key authority.key --region suzhou --from codes.csv --valid-days 30 \\
     --not-renewed later.csv
 
-A code that would be yellow or red in the added time is not renewed, and is reported. Renew it when that
-status has ended: expired codes can be renewed, too. If the command is interrupted, run it again: it submits
-only what is missing. It needs edition 7 of the rules.")]
+A code that would be yellow or red in the added time is not renewed. The command renews the other codes,
+reports it, and exits with 1. Renew such a code when that status has ended: expired codes can be renewed, too.
+If the command is interrupted, run it again: it submits only what is missing. It needs edition 7 of the rules.")]
     Renew(renew::Renew),
     /// Change the status of many health codes with one order, all or none
     #[command(after_help = "\
@@ -54,9 +55,13 @@ Example:
     --from codes.csv --limit 500 --lapses-days 7 --on-lapse green --contact \"tel. 12345\" \\
     --operator \"desk 7\" --rule-version 2022-3 --receipt order.json
 
-With --issued codes.csv, --from can be a list of names and identity numbers.
-Use --dry-run instead of --receipt to see what would be rejected. If the command is interrupted, run it
-again with the same --receipt file: it continues the same order. If the approver's key is on another
+The order leaves out codes that would become milder now, or whose restriction would only end earlier. It
+changes the other codes, lists those left out beside --from (codes.left-out.csv), and exits with 1. With
+--issued codes.csv, --from can be a list of names and identity numbers; the exit code is 1 if a person is
+not found.
+
+Use --dry-run instead of --receipt to see what would be left out or rejected. If the command is interrupted,
+run it again with the same --receipt file: it continues the same order. If the approver's key is on another
 machine, use --draft instead of --approver-key.")]
     Order(Box<order::Order>),
     /// Show a health code's status with proof, or prove that the code was never issued

@@ -33,6 +33,8 @@ pub struct Found {
     pub list: List,
     /// The lines of the people for whom there is none. None without `--issued`.
     pub not_found: Option<Vec<u64>>,
+    /// What is left to do for those people.
+    pub remainder: Option<String>,
 }
 
 impl Issued {
@@ -46,8 +48,11 @@ impl Issued {
     ) -> Result<Found, Failure> {
         if self.issued.is_empty() {
             let list = List::noting(&workbook.warning(from, List::headed), problems)?;
-            let not_found = None;
-            return Ok(Found { list, not_found });
+            return Ok(Found {
+                list,
+                not_found: None,
+                remainder: None,
+            });
         }
         let column = self.identity_column.as_deref().unwrap_or_default();
         let list = workbook.warning(from, |table| people::headed(table, column));
@@ -55,8 +60,8 @@ impl Issued {
         let matched =
             people::matched(&session, (&list, column), &self.issued, region, problems).await?;
         let lines = Vec::from_iter(matched.unknown.iter().map(|line| (*line, String::new())));
-        let what = format!("no code of {region} in --issued; other offices may have issued some");
-        warn(&list, &what, &lines);
+        let what = format!("no code of {region} in --issued");
+        note_people(&list, &what, &lines);
         if matched.list.codes.is_empty() && problems.is_empty() {
             let from = from.display();
             return Err(Failure::Failed(format!(
@@ -64,6 +69,7 @@ impl Issued {
             )));
         }
         Ok(Found {
+            remainder: matched.remainder(),
             list: matched.list,
             not_found: Some(matched.unknown),
         })
@@ -71,7 +77,7 @@ impl Issued {
 }
 
 /// Names people of a list, each with a remark that may be empty. The lines ascend.
-pub fn warn(list: &ListSource, what: &str, people: &[(u64, String)]) {
+pub fn note_people(list: &ListSource, what: &str, people: &[(u64, String)]) {
     if people.is_empty() {
         return;
     }
@@ -83,7 +89,7 @@ pub fn warn(list: &ListSource, what: &str, people: &[(u64, String)]) {
     });
     let (all, told) = (many(people.len() as u64, "line"), Vec::from_iter(told));
     output::note(format_args!(
-        "warning: {}: {all} with {what}\n  {}",
+        "note: {}: {all} with {what}\n  {}",
         list.path.display(),
         told.join("\n  ")
     ));

@@ -7,7 +7,7 @@ use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::json::words;
 use cairn_client::session::{self, Session, parse_hash};
 use cairn_client::system;
-use cairn_ledger::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
+use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::days::Days;
@@ -37,6 +37,9 @@ struct Signers {
     /// Write a draft for an approver on another machine, who records it with `cairn entry sign --submit`
     #[arg(long, value_name = "FILE")]
     draft: Option<PathBuf>,
+    /// Before edition 8: end or replace a recognition or rejection, although the mandate lacks its statuses
+    #[arg(long)]
+    exceed_mandate: bool,
 }
 
 /// Arguments of `cairn code recognise`.
@@ -111,16 +114,11 @@ impl Signers {
         &self,
         session: &Session,
         key: &dyn Signer,
-        statement: Statement,
+        mut statement: Statement,
     ) -> Result<Facts, Failure> {
-        if let Some(problem) = statement.unenforced(session, key).await? {
-            output::note(format_args!(
-                "warning: {problem}, and yours does not suffice. From edition {} of the rules on, this is rejected",
-                ENDS_NEED_MANDATE.first_edition()
-            ));
-        }
+        statement.exceed_mandate = self.exceed_mandate;
         if let Some(out) = &self.draft {
-            let entry = entries::propose(session, statement.kind, statement.body, key).await?;
+            let entry = statement.propose(session, key).await?;
             entries::write_draft(session, &entry, out).await?;
             let out = out.display();
             output::note(format_args!(
@@ -140,15 +138,14 @@ impl Signers {
             }
         };
         let approvers: Vec<&dyn Signer> = approver.as_deref().into_iter().collect();
-        let is_act = RECOGNITION_ACTS.is_in(edition(session).await?);
-        let status = statement.record(session, key, &approvers).await?;
-        if !is_act {
+        if !RECOGNITION_ACTS.is_in(edition(session).await?) {
             output::note(format_args!(
                 "warning: until the ledger changes to edition {} of the rules, this is not in the authority's log, \
                  the mandate's limits and approval do not apply to it, and a rejection cannot be ended",
                 RECOGNITION_ACTS.first_edition()
             ));
         }
+        let status = statement.record(session, key, &approvers).await?;
         Facts::default().with_entry(session, &status).await
     }
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use cairn_client::{session, system};
-use cairn_ledger::edition::CHECK_INS_AFTER_EXPIRY;
+use cairn_office::code::check_complete;
 use cairn_office::code::days::Days;
 use cairn_office::code::renew::{self, HeldBack};
 use cairn_office::key_file;
@@ -67,6 +67,7 @@ pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
     let Found {
         list: codes,
         not_found,
+        remainder,
     } = args
         .issued
         .codes(global, list, &args.region, &mut problems)
@@ -105,16 +106,7 @@ pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
         seconds: started.elapsed().as_secs_f64(),
     };
     output::print(global, &view, RenewedView::table);
-    if view.not_renewed > 0
-        && !CHECK_INS_AFTER_EXPIRY.is_in(cairn_office::code::edition(&session).await?)
-    {
-        output::note(format_args!(
-            "warning: once a code that was not renewed has expired, check-ins do not release it; only its lapse or an \
-             order does. From edition {} of the rules on, they do",
-            CHECK_INS_AFTER_EXPIRY.first_edition()
-        ));
-    }
-    Ok(())
+    check_complete([remainder, result.remainder()])
 }
 
 /// The result, as it is printed.

@@ -7,7 +7,7 @@ use std::io;
 use std::path::PathBuf;
 
 use cairn_client::text::many;
-use cairn_ledger::hash::Hash;
+use cairn_office::code::check_complete;
 use cairn_office::intake::{self, JournalFile, Kept};
 use cairn_office::key_file;
 use cairn_office::scanner::{Scans, health_code};
@@ -181,37 +181,32 @@ impl Test {
     fn run(self, global: &Global) -> Result<(), Failure> {
         let station = key_file::signing_key(&self.key)?;
         let mut file = JournalFile::open(&self.journal, &Notes)?;
-        let mut one = |text: &str| -> Result<(), Failure> {
-            let code: Hash = health_code(text).map_err(Failure::Failed)?;
-            print(global, intake::test(&mut file, &station, code)?);
+        let mut number = 0;
+        let mut unreadable = 0;
+        // A code that the scanner misread does not keep the others from being recorded.
+        let mut record = |text: &str| -> Result<(), Failure> {
+            number += 1;
+            match health_code(text) {
+                Ok(code) => print(global, intake::test(&mut file, &station, code)?),
+                Err(problem) => {
+                    unreadable += 1;
+                    output::note(format_args!("code {number} was not recorded: {problem}"));
+                }
+            }
             Ok(())
         };
-        if self.codes != ["-"] {
-            return self.codes.iter().try_for_each(|code| one(code));
-        }
-        // A line that the scanner misread does not end the command.
-        let (mut number, mut bad) = (0, 0);
-        let mut scans = Scans::new(io::stdin().lock());
-        let failed = |error: io::Error| Failure::Failed(format!("cannot read the codes: {error}"));
-        while let Some(text) = scans.next_text().map_err(failed)? {
-            number += 1;
-            match one(&text) {
-                Err(failure)
-                    if matches!(failure.kind(), Failure::Failed(_))
-                        && health_code(&text).is_err() =>
-                {
-                    bad += 1;
-                    output::note(format_args!("code {number} was not recorded: {failure}"));
-                }
-                done => done?,
+        if self.codes == ["-"] {
+            let mut scans = Scans::new(io::stdin().lock());
+            let failed =
+                |error: io::Error| Failure::Failed(format!("cannot read the codes: {error}"));
+            while let Some(text) = scans.next_text().map_err(failed)? {
+                record(&text)?;
             }
+        } else {
+            self.codes.iter().try_for_each(|code| record(code))?;
         }
-        match bad {
-            0 => Ok(()),
-            bad => Err(Failure::Failed(format!(
-                "{} had no valid code",
-                many(bad, "line")
-            ))),
-        }
+        check_complete([
+            (unreadable > 0).then(|| format!("{} had no valid code", many(unreadable, "line")))
+        ])
     }
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use cairn_client::session;
 use cairn_client::submit::reject_reason;
-use cairn_client::text::many;
+use cairn_office::code::check_complete;
 use cairn_office::intake::JournalFile;
 use cairn_office::intake::sync::{self, Signers, Why};
 use cairn_office::key_file;
@@ -25,8 +25,8 @@ pub struct Sync {
     /// The station's author key
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// The author key of the authority that issues the registered codes; without it, only tests are
-    /// submitted
+    /// The author key of the authority that issues the registered codes; without it, the registrations and
+    /// the tests of their codes are left, and the exit code is 1
     #[arg(long, value_name = "FILE")]
     authority_key: Option<PathBuf>,
 }
@@ -76,6 +76,7 @@ impl Sync {
         let session = session::connect(&global.settings()?).await?;
         let synced = sync::sync(&session, &signers, &mut file, &bar).await?;
         bar.finish();
+        let remainder = synced.remainder();
         let synced = Synced {
             recorded: synced.recorded,
             earlier: synced.earlier,
@@ -83,13 +84,7 @@ impl Sync {
             conflicts: synced.conflicts.iter().map(Conflict::of).collect(),
         };
         output::print(global, &synced, Synced::table);
-        match synced.conflicts.is_empty() {
-            false => Err(Failure::Failed(format!(
-                "{} had no effect: see above, and cairn intake list --open",
-                many(synced.conflicts.len() as u64, "record")
-            ))),
-            true => Ok(()),
-        }
+        check_complete([remainder])
     }
 }
 
@@ -100,10 +95,7 @@ impl Synced {
             line("settled before", count(self.earlier)),
         ];
         if self.left > 0 {
-            lines.push(line(
-                "left",
-                format!("{}: add --authority-key", many(self.left, "registration")),
-            ));
+            lines.push(line("left", count(self.left)));
         }
         let conflicts = self.conflicts.iter();
         lines.extend(conflicts.map(|conflict| {

@@ -219,12 +219,12 @@ fn granters_read_of_open_appeals_and_orders_in_force_and_get_an_earlier_date() {
 }
 
 #[test]
-fn commands_warn_of_what_only_edition_8_prevents() {
+fn commands_stop_at_what_only_edition_8_prevents() {
     for edition in [7, 8] {
         let mut case = Case::in_edition(edition);
         decide(&mut case.ledger, &case.appeals[1], true);
         let live = Live::of(case.ledger);
-        // The exit code, and whether the command has warned.
+        // The exit code, and whether the command has named edition 8.
         let run = |line: String| {
             let done = cairn(&live.args(&Vec::from_iter(line.split(' ')))).assert();
             (
@@ -233,24 +233,32 @@ fn commands_warn_of_what_only_edition_8_prevents() {
             )
         };
         let [authority, health] = ["authority", "health"].map(|name| live.key(name));
-        let (warned, plain) = ((0, true), (0, false));
-        let forbidden = if edition == 7 { warned } else { (1, false) };
+        let plain = (0, false);
+        // In edition 7, only the command stands in the way, and a flag overrides it.
+        let needs_flag = |line: String, flag: &str| {
+            let before = live.kinds();
+            assert_eq!(run(line.clone()), (1, edition == 7), "{line}");
+            assert_eq!(live.kinds(), before, "{line}");
+            let (exit, _) = run(format!("{line} {flag}"));
+            assert_eq!(exit == 0, edition == 7, "{line}");
+            assert_eq!(live.kinds().len() > before.len(), edition == 7, "{line}");
+        };
 
         let statement = live.write("statement.txt", "I was not there");
-        assert_eq!(
-            run(format!(
-                "code appeal --code {} --statement {statement} --key {authority}",
-                code(1)
-            )),
-            forbidden
+        let appeal = format!(
+            "code appeal --code {} --statement {statement} --key {authority}",
+            code(1)
         );
+        needs_flag(appeal, "--displace-appeals");
 
         let list = write_codes(&live, "codes.csv", &[1]);
         let renew =
             format!("code renew --region {REGION} --valid-days 9 --from {list} --key {authority}");
         let check_in = format!("code check-in --region {REGION} --from {list} --key {health}");
-        for line in [&renew, &check_in, &renew] {
-            assert_eq!(run(line.clone()), (0, edition == 7), "{line}");
+        assert_eq!(run(renew.clone()), (1, edition == 7));
+        for line in [&check_in, &renew] {
+            let expected = if edition == 7 { (1, true) } else { plain };
+            assert_eq!(run(line.clone()), expected, "{line}");
         }
         let status = live.run(&["code", "status", &code(1).to_string()]);
         assert_eq!(
@@ -275,6 +283,6 @@ fn commands_warn_of_what_only_edition_8_prevents() {
                 &narrow,
             )
         });
-        assert_eq!(run(format!("{reject} --end")), forbidden);
+        needs_flag(format!("{reject} --end"), "--exceed-mandate");
     }
 }

@@ -42,14 +42,23 @@ fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
         answer.proofs.fill(v1::MapProof::default());
         Ok(answer)
     });
-    let (code, _, stderr) = issue(&city, &node, &["--holders", &people]);
+    let (code, _, stderr) = issue(&city, &node, &["--holders", &people, "--second-codes"]);
     assert_eq!(code, 10, "{stderr}");
     let text = fs::read_to_string(&out).unwrap();
     let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split(',').collect()).collect();
     assert_eq!(lines.len(), 3);
-    assert_eq!(lines[0], ["code", "salt", "list_line", "masked_identity"]);
+    assert_eq!(
+        lines[0],
+        [
+            "code",
+            "salt",
+            "list_line",
+            "masked_identity",
+            "identity_check"
+        ]
+    );
     assert_eq!([lines[1][0].len(), lines[1][1].len()], [64, 64]);
-    assert_eq!(lines[1][2..], ["2", "1101****002X"]);
+    assert_eq!(lines[1][2..4], ["2", "1101****002X"]);
     assert!(!text.contains("11010519491231002X"));
     let (code, _, stderr) = issue(&city, &node, &["--count", "2"]);
     assert_eq!(code, 1, "{stderr}");

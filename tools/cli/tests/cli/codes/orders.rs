@@ -172,7 +172,8 @@ fn an_order_is_saved_before_it_is_submitted_and_only_that_order_resumes() {
     complete_order(&mut ledger, &id, &[(1, 2), (2, 1), (3, 1)]);
     let node = Node::start(&ledger);
     let (code, printed, stderr) = order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 0, "{stderr}");
+    assert_eq!(code, 1, "{stderr}");
+    assert!(stderr.contains("rejected the change of 1 code"), "{stderr}");
     assert_eq!(
         (&printed["order_id"], &printed["leaf_index"]),
         (&order_id.into(), &leaf_index.into())

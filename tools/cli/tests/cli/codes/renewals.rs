@@ -3,7 +3,7 @@
 use cairn_proto::v1::{CodeStatus, EntryKind};
 use serde_json::{Value, json};
 
-use super::write_codes;
+use super::{run, write_codes};
 use crate::command::fails;
 use crate::fake::Ledger;
 use crate::fake::genesis::{AUTHORITY, REGION, chain, public};
@@ -44,12 +44,17 @@ fn codes_are_renewed_once_and_restricted_ones_are_reported() {
     assert_eq!(counts(&first), json!([1, 0, 0, 1]));
     let all = write_codes(&city, "all.csv", &[1, 2, 3, 4]);
     let whole = [renew(&key, &all), vec!["--not-renewed", &later]].concat();
-    let result = city.run(&whole);
+    let incomplete = |args: &[&str]| {
+        let (exit, result, stderr) = run(&city.args(&[args, &["-o", "json"]].concat()));
+        assert!(exit == 1 && stderr.contains("INCOMPLETE"), "{stderr}");
+        result
+    };
+    let result = incomplete(&whole);
     assert_eq!(counts(&result), json!([2, 1, 1, 1]));
     let held_back = json!([{"code": code(3).to_string(), "line": 4, "status": "yellow"}]);
     assert_eq!(result["not_renewed_codes"], held_back);
-    assert_eq!(counts(&city.run(&whole)), json!([0, 3, 1, 0]));
-    assert_eq!(city.run(&renew(&key, &later))["not_renewed"], 1);
+    assert_eq!(counts(&incomplete(&whole)), json!([0, 3, 1, 0]));
+    assert_eq!(incomplete(&renew(&key, &later))["not_renewed"], 1);
 
     let status = |n: u8| city.run(&["code", "status", &code(n).to_string()]);
     let has_new_end = [1, 2, 3, 4].map(|n| status(n)["valid_until_ms"] == result["valid_until_ms"]);

@@ -128,7 +128,7 @@ fn a_rejection_needs_its_approval_and_its_end_reaches_the_gate_with_any_newer_fi
 }
 
 #[test]
-fn before_edition_7_commands_work_as_they_did_and_warn() {
+fn before_edition_7_commands_warn_or_stop() {
     for edition in [6, 7] {
         let (city, order) = city(edition);
         let (key, health, one) = (
@@ -158,7 +158,15 @@ fn before_edition_7_commands_work_as_they_did_and_warn() {
             let (exit, _, stderr) = run(&city.args(&command));
             let names_edition = stderr.contains("edition 7") || stderr.contains("edition 8");
             let warns = stderr.contains("warning:") && names_edition;
-            assert_eq!((exit, warns), (0, edition == 6), "{command:?}: {stderr}");
+            // An authority's appeal would block the holder's own.
+            let is_refused = edition == 6 && command[1] == "appeal";
+            assert_eq!(
+                stderr.contains("--displace-appeals"),
+                is_refused,
+                "{stderr}"
+            );
+            let expected = (i32::from(is_refused), edition == 6 && !is_refused);
+            assert_eq!((exit, warns), expected, "{command:?}: {stderr}");
         }
         let in_eight_days = (now_ms() + 8 * DAY).to_string();
         let later = city.run(&["code", "status", &one, "--now-ms", &in_eight_days]);

@@ -135,15 +135,12 @@ fn an_order_leaves_out_those_whom_it_would_ease_unless_they_are_chosen_and_the_c
     );
     for more in [&["--dry-run"][..], &[]] {
         let args = [&Vec::from_iter(words.split(' '))[..], more].concat();
-        let printed = stderr_of(&cairn(&live.args(&args)).assert().success());
-        for words in [
-            "line 3: yellow instead of red, at once",
-            "1 red, 1 green",
-            "nobody can appeal",
-        ] {
+        let printed = stderr_of(&cairn(&live.args(&args)).assert().code(1));
+        for words in ["line 3: stays red", "nobody can appeal"] {
             assert!(printed.contains(words), "{printed}");
         }
     }
+    assert_eq!(statuses(&live), ["red", "yellow", "yellow"]);
 }
 
 #[test]

@@ -243,17 +243,18 @@ fn commands_find_people_in_the_files_of_this_release_and_of_earlier_ones() {
             live.path("1.csv"),
             live.path("2.csv"),
         );
-        let run = |words: String| {
+        let run_expecting = |exit: i32, words: String| {
             let words = format!("code {words} --key {key} --region {FREE_REGION} -o json");
             let printed = cairn(&live.args(&Vec::from_iter(words.split(' '))))
                 .assert()
-                .success();
+                .code(exit);
             let result: serde_json::Value =
                 serde_json::from_slice(&printed.get_output().stdout).unwrap();
             (result, stderr_of(&printed))
         };
+        let run = |words: String| run_expecting(0, words);
         run(format!(
-            "issue --valid-days 9 --holders {} --out {first} --issued {first}",
+            "issue --valid-days 9 --holders {} --out {first}",
             list("a.csv", &[0, 1])
         ));
         let written = std::fs::read_to_string(&first).unwrap();
@@ -264,9 +265,10 @@ fn commands_find_people_in_the_files_of_this_release_and_of_earlier_ones() {
 
         let grounds = "--reason exposure --basis 12 --contact 12345 --operator 7 --rule-version 1";
         let cases = list("cases.csv", &[2, 1]);
-        let (result, printed) = run(format!(
-            "order --status red {grounds} --from {cases} --issued {first}"
-        ));
+        let (result, printed) = run_expecting(
+            1,
+            format!("order --status red {grounds} --from {cases} --issued {first}"),
+        );
         assert_eq!(
             serde_json::json!([result["changed"], result["not_found"]]),
             serde_json::json!([1, [2]])
@@ -287,9 +289,10 @@ fn commands_find_people_in_the_files_of_this_release_and_of_earlier_ones() {
         let third = live.path("3.csv");
         let (result, _) = run(format!("{issue} --issued {second} --out {third}"));
         assert!(result["codes"] == 0 && !std::path::Path::new(&third).exists());
-        let (result, _) = run(format!(
-            "renew --valid-days 20 --from {updated} --issued {first} --issued {second}"
-        ));
+        let (result, _) = run_expecting(
+            1,
+            format!("renew --valid-days 20 --from {updated} --issued {first} --issued {second}"),
+        );
         assert_eq!([&result["renewed"], &result["not_renewed"]], [2, 1]);
     }
 }

@@ -16,7 +16,7 @@ use cairn_keys::Purpose;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::default_visibility;
-use cairn_office::code::appeal::{self, Filed};
+use cairn_office::code::appeal::{self, Filed, NewAppeal};
 use cairn_office::code::mandate::region_rule;
 use cairn_office::code::order::effect;
 use cairn_office::code::states;
@@ -260,8 +260,12 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
             ..shown
         };
         let signer = author.key.signer(&passphrases)?;
-        let visibility = default_visibility(EntryKind::Appeal);
-        let status = appeal::appeal(&session, &signer, &body, visibility).await?;
+        let new = NewAppeal {
+            body,
+            visibility: default_visibility(EntryKind::Appeal),
+            displace_appeals: false,
+        };
+        let status = appeal::appeal(&session, &signer, &new).await?;
         // Only an authority needs the code again, to correct it.
         let id = Hash::from_slice(&status.entry_id).filter(|_| author.role == Role::Authority);
         if let Some(id) = id {

@@ -116,8 +116,8 @@ impl Holders {
                 [Messages::CHINESE, Messages::ENGLISH].map(Messages::earlier_issue_is_open);
             return Err(DeskError::message(zh, en));
         }
-        let (lines, numbers) = codes_file::holders(&list.as_decided(), column)?;
-        let people = Vec::from_iter(lines.iter().copied().zip(numbers));
+        let people = codes_file::holders(&list.as_decided(), column)?;
+        let lines = people.iter().map(|(line, _)| *line).collect();
         let mut held = holders::find(session, &lists::issued(folder), &people).await?;
         held.retain(|it| it.state.region == region);
         let mut left_out = BTreeSet::from_iter(held.iter().map(|it| it.listed.line));

@@ -10,7 +10,6 @@ use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_office::code::codes_file::List;
-use cairn_office::code::edition;
 use cairn_office::problems::Problems;
 use cairn_office::table::ListSource;
 use cairn_proto::v1::{self, EntryKind};
@@ -141,7 +140,11 @@ async fn review(desk: &Desk, form: &Form, subject: Subject<'_>) -> Result<Confir
     let (msg, session, mut problems) =
         (desk.messages(), desk.session().await?, Problems::default());
     let order = new.for_codes(region, subject.codes.clone());
-    let effect = order.effect(&session, &mut problems).await?;
+    let authority = tasks::authority(desk, &session).await?;
+    let mandate = forms::in_force(&session, &authority.id, region).await?;
+    let effect = order
+        .effect(&session, mandate.as_ref(), &mut problems)
+        .await?;
     if !problems.is_empty() {
         return Err(problems.into_failure(&order.codes.file).into());
     }
@@ -149,20 +152,14 @@ async fn review(desk: &Desk, form: &Form, subject: Subject<'_>) -> Result<Confir
     if let Some(days) = order.lapses_days {
         body.lapses_at_ms = tasks::after_days(form, days);
     }
-    let (authority, work) = (
-        tasks::authority(desk, &session).await?,
-        Work::without_cases(desk, &session).await?,
-    );
-    let mandate = forms::in_force(&session, &authority.id, region).await?;
+    let work = Work::without_cases(desk, &session).await?;
     let circumstances = Circumstances {
-        mandate: mandate.as_ref(),
-        edition: edition(&session).await?,
         relieved: relieved(desk, &session, &work, new, &order.codes).await?,
         chosen: form.all(CHOSEN),
     };
     let selection = match subject.may_ease {
         true => Selection::default(),
-        false => Selection::of(&body, &order.codes, &effect, &circumstances),
+        false => Selection::of(&order.codes, &effect, &circumstances),
     };
     let left_out = selection.left_out();
     let (count, root) = effect.changes_without(|code| left_out.contains(code));

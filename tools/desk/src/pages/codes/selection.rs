@@ -5,9 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cairn_client::system;
 use cairn_client::text::count;
-use cairn_ledger::edition::Edition;
 use cairn_office::code::codes_file::{List, Listed};
 use cairn_office::code::order::effect::Effect;
 use cairn_office::code::order::overlap::{Easing, Overlap, Rest, RestOf, Term};
@@ -27,10 +25,6 @@ const ALL: &str = "all";
 
 /// What decides beside the order and its codes.
 pub struct Circumstances<'a> {
-    /// The authority's mandate for the region.
-    pub mandate: Option<&'a v1::Mandate>,
-    /// The ledger's edition.
-    pub edition: Edition,
     /// The codes of a follow-up for which its status no longer holds.
     pub relieved: BTreeSet<Code>,
     /// The values of the boxes that the clerk has ticked.
@@ -58,7 +52,10 @@ impl Person {
     }
 
     fn is_included(&self) -> bool {
-        self.is_chosen || self.is_stricter() && self.overlap.is_some_and(|it| it.is_included())
+        !self.is_relieved
+            && self
+                .overlap
+                .is_some_and(|overlap| overlap.is_included(self.is_chosen))
     }
 
     /// Whoever is chosen gets just this order, and whoever is relieved gets none.
@@ -79,19 +76,13 @@ pub struct Selection {
 
 impl Selection {
     /// For an order with this `effect` on its `list`.
-    pub fn of(
-        order: &v1::StatusOrder,
-        list: &List,
-        effect: &Effect,
-        known: &Circumstances<'_>,
-    ) -> Selection {
-        let eased = effect.eased.iter().map(|it| (it.listed.code, &it.state));
-        let (eased, now_ms) = (BTreeMap::from_iter(eased), system::now_ms());
+    pub fn of(list: &List, effect: &Effect, known: &Circumstances<'_>) -> Selection {
+        let eased =
+            BTreeMap::from_iter(effect.eased.iter().map(|eased| (eased.listed.code, eased)));
         let takes_all = known.chosen.iter().any(|it| it == ALL);
         let people = list.codes.iter().filter_map(|listed| {
-            let state = eased.get(&listed.code);
-            let overlap =
-                state.and_then(|it| Overlap::of(order, it, known.mandate, now_ms, known.edition));
+            let eased = eased.get(&listed.code);
+            let overlap = eased.map(|eased| eased.overlap);
             let is_relieved = known.relieved.contains(&listed.code);
             if overlap.is_none() && !is_relieved {
                 return None;
@@ -99,7 +90,7 @@ impl Selection {
             let mut person = Person {
                 listed: *listed,
                 overlap,
-                since_ms: state.map_or(0, |it| it.valid_from_ms),
+                since_ms: eased.map_or(0, |eased| eased.since_ms),
                 is_relieved,
                 is_chosen: false,
             };

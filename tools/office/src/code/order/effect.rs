@@ -7,22 +7,21 @@ use std::collections::BTreeMap;
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_client::text::{count, ledger_time, many};
+use cairn_client::text::count;
 use cairn_ledger::code::granters::Granters;
-use cairn_ledger::code::rules::{Easing, eases};
+use cairn_ledger::code::rules::eases;
 use cairn_ledger::code::{changes_root, effective_status};
+use cairn_ledger::edition::Edition;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, Role};
 
 use super::changes::{Change, Code, current_changes};
+use super::overlap::Overlap;
 use crate::admin::members::granters::Situation;
 use crate::code::codes_file::{List, Listed};
 use crate::code::mandate::region_rule;
 use crate::text::language::Both;
 use crate::text::terms;
-
-/// So many codes are named in a command's warning.
-const MAX_NAMED: usize = 20;
 
 /// A larger order holds up the ledger noticeably (docs/performance.md).
 const MAX_QUICK_CODES: u64 = 130_000;
@@ -44,34 +43,40 @@ pub struct Effect {
 pub struct Eased {
     /// The code, and its line.
     pub listed: Listed,
-    /// Its present state.
-    pub state: v1::CodeState,
-    /// When it would first be milder than without the order.
-    pub easing: Easing,
-    /// Whether that is at once. Otherwise its restriction only ends earlier.
-    pub is_at_once: bool,
+    /// When the code got its present status.
+    pub since_ms: u64,
+    /// How the order would ease the code.
+    pub overlap: Overlap,
 }
 
 impl Effect {
     /// `codes` are those of `list`, in ascending order.
-    pub(super) fn of(order: &v1::StatusOrder, list: &List, codes: &[Code], now_ms: u64) -> Effect {
-        // A clock that is behind must not make a state seem not valid yet.
-        let now = |state: &v1::CodeState| now_ms.max(state.valid_from_ms);
+    pub(super) fn of(
+        order: &v1::StatusOrder,
+        list: &List,
+        codes: &[Code],
+        mandate: Option<&v1::Mandate>,
+        now_ms: u64,
+        edition: Edition,
+    ) -> Effect {
+        // Under any other mandate, the rules reject the order as a whole, which says more.
+        let mandate = mandate.filter(|mandate| mandate.statuses.contains(&order.status));
         let mut statuses = BTreeMap::<Option<CodeStatus>, u64>::new();
-        let mut easings = BTreeMap::<[u8; 32], (&v1::CodeState, Easing)>::new();
+        let mut overlaps = BTreeMap::new();
         for (code, state) in codes {
-            *statuses
-                .entry(effective_status(state, now(state)))
-                .or_default() += 1;
-            easings.extend(eases(order, state, now_ms).map(|easing| (*code, (state, easing))));
+            // A clock that is behind must not make a state seem not valid yet.
+            let status = effective_status(state, now_ms.max(state.valid_from_ms));
+            *statuses.entry(status).or_default() += 1;
+            if let Some(overlap) = Overlap::of(order, state, mandate, now_ms, edition) {
+                overlaps.insert(*code, (state.valid_from_ms, overlap));
+            }
         }
         let eased = list.codes.iter().filter_map(|listed| {
-            let (state, easing) = *easings.get(&listed.code)?;
+            let (since_ms, overlap) = *overlaps.get(&listed.code)?;
             Some(Eased {
                 listed: *listed,
-                state: state.clone(),
-                easing,
-                is_at_once: easing.at_ms <= now(state),
+                since_ms,
+                overlap,
             })
         });
         Effect {
@@ -107,38 +112,6 @@ impl Effect {
         });
         let (zh, en): (Vec<String>, Vec<String>) = each.unzip();
         Both::of(zh.join("，"), en.join(", "))
-    }
-
-    /// What a command says before the order is submitted. None if it eases nothing.
-    pub fn warning(&self, list: &List) -> Option<String> {
-        let more = self.eased.len().saturating_sub(MAX_NAMED);
-        let mut lines = Vec::from_iter(self.eased.iter().take(MAX_NAMED).map(Eased::told));
-        lines.extend((more > 0).then(|| format!("and {} more", count(more as u64))));
-        (!lines.is_empty()).then(|| {
-            format!(
-                "warning: this order eases or shortens the restriction of {} in {}; if that is not meant, \
-                 leave these lines out or, once it is in effect, order their status again. Now: {}\n  {}",
-                many(self.eased.len() as u64, "code"),
-                list.file.display(),
-                self.statuses().en,
-                lines.join("\n  ")
-            )
-        })
-    }
-}
-
-impl Eased {
-    fn told(&self) -> String {
-        let [before, after] = [self.easing.before, self.easing.after]
-            .map(|it| terms::code_status(it).en.to_lowercase());
-        let when = match self.is_at_once {
-            true => "at once".to_owned(),
-            false => format!("from {}", ledger_time(self.easing.at_ms)),
-        };
-        format!(
-            "line {}: {after} instead of {before}, {when}",
-            self.listed.line
-        )
     }
 }
 
@@ -213,9 +186,11 @@ pub async fn without_appeal(
 #[cfg(test)]
 mod tests {
     use CodeStatus::{Green, Red, Yellow};
+    use cairn_ledger::chain::NEWEST_RULES;
     use cairn_ledger::code::DAY_MS;
 
     use super::*;
+    use crate::code::order::overlap::Easing;
 
     /// A status for so many days from the time 0. 0 days: for ever.
     fn order((status, days): (CodeStatus, u64)) -> v1::StatusOrder {
@@ -254,18 +229,17 @@ mod tests {
             .collect();
         let list = List::given(&Vec::from_iter(codes.iter().map(|(code, _)| Hash(*code))));
         for given in all {
-            let effect = Effect::of(&order(given), &list, &codes, 0);
+            let effect = Effect::of(&order(given), &list, &codes, None, 0, NEWEST_RULES.into());
             let first_milder = |before: &v1::CodeState| {
                 let mut days = (0..10).map(|day| day * DAY_MS);
                 days.find(|ms| effective_status(&state(given), *ms) < effective_status(before, *ms))
             };
             let expected = codes
                 .iter()
-                .filter_map(|(code, state)| Some((*code, first_milder(state)?)));
-            let found = effect
-                .eased
-                .iter()
-                .map(|it| (it.listed.code, it.easing.at_ms));
+                .filter_map(|(code, state)| Some((*code, first_milder(state)? == 0)));
+            let found = effect.eased.iter();
+            let found =
+                found.map(|eased| (eased.listed.code, eased.overlap.easing == Easing::Milder));
             assert_eq!(Vec::from_iter(found), Vec::from_iter(expected), "{given:?}");
             assert_eq!(effect.statuses().en, "3 red, 3 yellow, 1 green");
             assert_eq!(for_approver(&order(given)).is_none(), given == (Red, 0));

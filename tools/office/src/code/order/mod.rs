@@ -2,8 +2,10 @@
 //!
 //! The present state of each code is proven first. The order contains the expected sequence
 //! numbers, so it fails if somebody else changes a code in between. Codes that were never issued,
-//! belong to another region, or have a status that the mandate may not end, are reported with their lines before anything is submitted. An
-//! order with a resume file continues after an interruption and is never submitted twice. Without
+//! or belong to another region, are reported with their lines before anything is submitted. Codes
+//! that the order would ease are [left out](left_out), unless that is intended.
+//!
+//! An order with a resume file continues after an interruption and is never submitted twice. Without
 //! one, this holds for a few minutes ([`single`]).
 
 mod changes;
@@ -13,10 +15,12 @@ pub mod dry_run;
 pub mod effect;
 #[doc(hidden)]
 pub mod holding;
+pub mod left_out;
 mod outcome;
 #[doc(hidden)]
 pub mod overlap;
 mod resume_file;
+mod selection;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -32,21 +36,22 @@ use cairn_client::session::Session;
 use cairn_client::single;
 use cairn_client::submit::{accepted, draft, sign_entry};
 use cairn_client::system;
+use cairn_client::text::many;
 use cairn_ledger::canonical;
-use cairn_ledger::code::rules::ends_early;
 use cairn_ledger::code::{DAY_MS, changes_root};
 use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
 use super::codes_file::List;
-use super::{STEP_MS, can_continue_after, edition, mandate, recent_times, states};
+use super::{STEP_MS, can_continue_after, recent_times, states};
 use crate::files::problems::Problems;
 use crate::text::language::Both;
-use changes::{Change, Code, before_newest_order, current_changes};
+use changes::{Change, before_newest_order, current_changes};
 use chunks::Chunks;
-use effect::Effect;
+use left_out::LeftOut;
 use resume_file::{OrderRequest, SignedOrder};
+use selection::Selection;
 
 pub use outcome::{Outcome, Rejection};
 
@@ -66,6 +71,11 @@ pub struct Order {
     /// The resume file. It is written before the order is submitted, and contains the result at the
     /// end. To continue an interrupted order, the file of that run.
     pub receipt: Option<PathBuf>,
+    /// Whether to include codes that would become milder now, or whose restriction would only end earlier. An order
+    /// for green, and one that corrects another order, always includes them.
+    pub ease: bool,
+    /// The root of the changes that a person has reviewed. Nothing is signed if a code has changed since.
+    pub reviewed: Option<Hash>,
 }
 
 /// The keys that sign the order.
@@ -112,34 +122,55 @@ pub struct Ordered {
     pub certified_after: Option<Duration>,
 }
 
+/// What became of the codes of a list.
+#[derive(Debug)]
+pub struct Report {
+    /// The order. None if it left out all codes, so that nothing was signed.
+    pub ordered: Option<Ordered>,
+    /// The codes that the order left out, in the order of their lines.
+    pub left_out: Vec<LeftOut>,
+}
+
+impl Report {
+    /// Which codes do not have the ordered status. None if all have it.
+    pub fn remainder(&self) -> Option<String> {
+        let rejected = self.ordered.as_ref().map(|order| order.outcome.rejected);
+        let rejected = rejected.filter(|codes| *codes > 0).map(|codes| {
+            format!(
+                "the ledger rejected the change of {}; check their status, and give a new order for them",
+                many(codes.into(), "code")
+            )
+        });
+        let parts = rejected
+            .into_iter()
+            .chain(left_out::remainder(&self.left_out));
+        parts.reduce(|first, second| format!("{first}\n{second}"))
+    }
+}
+
 /// Submits an order with all of its changes, or the missing part of it. The progress counts codes, and is
-/// told whose restriction the order eases.
+/// told whose restriction ends earlier although it becomes stricter.
 pub async fn order(
     session: &Session,
     signers: &Signers,
     what: &Order,
     progress: &dyn Progress,
-) -> Result<Ordered, Failure> {
-    order_as_reviewed(session, signers, what, None, progress).await
-}
-
-/// Like [`order`]. With the root from [`Effect::changes_without`], nothing is signed if a code has changed since.
-#[doc(hidden)]
-pub async fn order_as_reviewed(
-    session: &Session,
-    signers: &Signers,
-    what: &Order,
-    reviewed: Option<Hash>,
-    progress: &dyn Progress,
-) -> Result<Ordered, Failure> {
+) -> Result<Report, Failure> {
     let job = Job {
         session,
         signers,
         what,
-        reviewed,
         progress,
     };
-    let (signed_order, submitted_at) = job.begin().await?;
+    let (signed_order, submitted_at) = match job.begin().await? {
+        Start::Accepted(signed_order, submitted_at) => (signed_order, submitted_at),
+        Start::AllLeftOut(left_out) => {
+            return Ok(Report {
+                ordered: None,
+                left_out,
+            });
+        }
+    };
     let mut chunks = Chunks::new(
         session,
         signed_order.id(),
@@ -161,13 +192,25 @@ pub async fn order_as_reviewed(
     if let Some(path) = &what.receipt {
         signed_order.write(&file::lock(path)?, Some(&outcome))?;
     }
-    Ok(Ordered {
+    let ordered = Ordered {
         id: signed_order.id(),
         codes: signed_order.changes.len() as u64,
         outcome,
         entries: submitted + u64::from(submitted_at.is_some()),
         certified_after,
+    };
+    Ok(Report {
+        ordered: Some(ordered),
+        left_out: signed_order.left_out,
     })
+}
+
+/// How an order has started.
+enum Start {
+    /// The ledger has accepted the order. The time is that of the submission, if this run submitted it.
+    Accepted(Box<SignedOrder>, Option<Instant>),
+    /// Nothing was signed, because no code is included.
+    AllLeftOut(Vec<LeftOut>),
 }
 
 /// An order that is being given.
@@ -176,19 +219,25 @@ struct Job<'a> {
     session: &'a Session,
     signers: &'a Signers,
     what: &'a Order,
-    reviewed: Option<Hash>,
     progress: &'a dyn Progress,
 }
 
 impl Job<'_> {
     /// The accepted order: from the resume file, or a new one, which is written to disk before it is
-    /// submitted. Also returns the time of submission, if this run submitted it.
-    async fn begin(self) -> Result<(SignedOrder, Option<Instant>), Failure> {
+    /// submitted.
+    async fn begin(self) -> Result<Start, Failure> {
         let Some(path) = &self.what.receipt else {
-            let (signed_order, known) = self.find_or_sign().await?;
+            let selection = self.select().await?;
+            if selection.codes.is_empty() {
+                return Ok(Start::AllLeftOut(selection.left_out));
+            }
+            let (signed_order, known) = self.find_or_sign(&selection).await?;
             let since = Instant::now();
             self.record(&signed_order).await?;
-            return Ok((signed_order, (!known).then_some(since)));
+            return Ok(Start::Accepted(
+                signed_order.into(),
+                (!known).then_some(since),
+            ));
         };
         // Two programs with one file cannot give two orders.
         let locked = file::lock(path)?;
@@ -196,7 +245,7 @@ impl Job<'_> {
             self.check_same_order(&signed_order, path)?;
             let (found, checkpoint) = states::order(self.session, &signed_order.id()).await?;
             if found.is_some() {
-                return Ok((signed_order, None));
+                return Ok(Start::Accepted(signed_order.into(), None));
             }
             // An order that expired without being recorded can never be recorded.
             if signed_order.envelope()?.not_after_ms >= checkpoint.header().timestamp_ms {
@@ -206,16 +255,20 @@ impl Job<'_> {
                 drop(locked);
                 let since = Instant::now();
                 self.record(&signed_order).await?;
-                return Ok((signed_order, Some(since)));
+                return Ok(Start::Accepted(signed_order.into(), Some(since)));
             }
         }
-        let mut signed_order = self.sign().await?;
+        let selection = self.select().await?;
+        if selection.codes.is_empty() {
+            return Ok(Start::AllLeftOut(selection.left_out));
+        }
+        let mut signed_order = self.sign(selection).await?;
         signed_order.write(&locked, None)?;
         self.approve(&mut signed_order).await?;
         drop(locked);
         let since = Instant::now();
         self.record(&signed_order).await?;
-        Ok((signed_order, Some(since)))
+        Ok(Start::Accepted(signed_order.into(), Some(since)))
     }
 
     /// Adds the approval: with the approver's key, or from the signed draft. If the draft is not
@@ -245,6 +298,10 @@ impl Job<'_> {
             let synced = created.and_then(|()| file::sync_folder(path));
             synced.map_err(|error| Failure::Failed(format!("cannot write {file}: {error}")))?;
         }
+        // The authority should not learn of these codes only after the approval.
+        if let Some(left_out) = left_out::remainder(&signed_order.left_out) {
+            self.progress.note(&format!("note: {left_out}"));
+        }
         let awaited = awaited.join("; ");
         let message = format!("the order needs the approval of {awaited}; the draft is {file}");
         Err(Failure::QuorumNotMet(message).because(cause::Cause::Awaited(path.clone())))
@@ -263,57 +320,66 @@ impl Job<'_> {
             order: &order,
             author: self.signers.authority.public_key(),
             visibility: self.what.visibility,
+            is_easing_intended: self.what.is_easing_intended(),
         };
         signed_order.same_as(&asked, path)
     }
 
-    /// The codes with their present states.
-    async fn codes(self) -> Result<Vec<Code>, Failure> {
+    /// Selects the codes by their present states. Fails if the list has bad lines, or differs from its review.
+    async fn select(self) -> Result<Selection, Failure> {
         let mut problems = Problems::default();
-        let codes = self
+        let authority = &self.signers.authority;
+        let selection = self
             .what
-            .states(self.session, self.signers, &mut problems)
+            .select(self.session, authority, &mut problems)
             .await?;
+        if self.what.reviewed.is_some() {
+            // A reviewed order has exactly the codes that its review has shown.
+            for code in selection.left_out.iter().filter(|code| !code.is_allowed) {
+                let chinese = "这个决定会提前结束它的限制，而本单位的权限不允许；请删掉这一行";
+                problems.tell(code.line, || Both::of(chinese, code.reason()));
+            }
+        }
         if !problems.is_empty() {
             return Err(problems.into_failure(&self.what.codes.file));
         }
-        if self
-            .reviewed
-            .is_some_and(|root| root != changes_root(current_changes(&codes)))
-        {
+        let differs = |root: Hash| root != changes_root(current_changes(&selection.codes));
+        if self.what.reviewed.is_some_and(differs) {
             let message = "nothing was signed, because codes may have changed since the order's review; draft it again";
             return Err(Failure::Failed(message.to_owned())
                 .in_chinese("核对之后，健康码可能有变化，所以没有签名。请重新起草。"));
         }
-        if let Some(warning) = self.what.effect_on(&codes).warning(&self.what.codes) {
+        if let Some(warning) = selection.warning() {
             self.progress.note(&warning);
         }
-        Ok(codes)
+        Ok(selection)
     }
 
     /// Signs a new order, or finds the equal one that was submitted a short time ago. Returns
     /// whether it was submitted.
-    async fn find_or_sign(self) -> Result<(SignedOrder, bool), Failure> {
-        let codes = self.codes().await?;
-        let (current_changes, earlier) = (current_changes(&codes), before_newest_order(&codes));
+    async fn find_or_sign(self, selection: &Selection) -> Result<(SignedOrder, bool), Failure> {
+        let current_changes = current_changes(&selection.codes);
+        let earlier = before_newest_order(&selection.codes);
+        let left_out = &selection.left_out;
         let [earlier_ms, newest_ms] = recent_times(STEP_MS);
         for (changes, signed_at_ms) in [
             (&earlier, newest_ms),
             (&earlier, earlier_ms),
             (&current_changes, earlier_ms),
         ] {
-            let (signed_order, known) = self.single(changes, signed_at_ms).await?;
+            let (signed_order, known) = self.single(changes, left_out, signed_at_ms).await?;
             if known {
                 return Ok((signed_order, true));
             }
         }
-        self.single(&current_changes, newest_ms).await
+        self.single(&current_changes, left_out, newest_ms).await
     }
 
     /// The order that was signed at this time, and whether it was submitted.
     async fn single(
         self,
         changes: &[Change],
+        left_out: &[LeftOut],
         signed_at_ms: u64,
     ) -> Result<(SignedOrder, bool), Failure> {
         let chain = &self.session.chain;
@@ -327,13 +393,14 @@ impl Job<'_> {
             signed_at_ms,
             entry: single.entry,
             changes: changes.to_vec(),
+            left_out: left_out.to_vec(),
         };
         Ok((signed_order, single.known))
     }
 
     /// Signs a new order, with the present sequence numbers of its codes.
-    async fn sign(self) -> Result<SignedOrder, Failure> {
-        let changes = current_changes(&self.codes().await?);
+    async fn sign(self, selection: Selection) -> Result<SignedOrder, Failure> {
+        let changes = current_changes(&selection.codes);
         let signed_at_ms = system::now_ms();
         let order = self.what.compose(&changes, signed_at_ms);
         let signed_order = SignedOrder {
@@ -341,6 +408,7 @@ impl Job<'_> {
             signed_at_ms,
             entry: self.what.signed(self.session, self.signers, &order)?,
             changes,
+            left_out: selection.left_out,
         };
         clock::check(self.session, signed_order.envelope()?.not_after_ms).await?;
         Ok(signed_order)
@@ -422,55 +490,6 @@ pub async fn changed_since(
 }
 
 impl Order {
-    /// What it would do now. Codes that were never issued, or are of another region, are added to the problems.
-    #[doc(hidden)]
-    pub async fn effect(
-        &self,
-        session: &Session,
-        problems: &mut Problems,
-    ) -> Result<Effect, Failure> {
-        let mut codes =
-            states::of_region(session, &self.order.region, &self.codes, problems).await?;
-        codes.sort_unstable_by_key(|(code, _)| *code);
-        Ok(self.effect_on(&codes))
-    }
-
-    fn effect_on(&self, codes: &[Code]) -> Effect {
-        let now_ms = system::now_ms();
-        Effect::of(&self.compose(&[], now_ms), &self.codes, codes, now_ms)
-    }
-
-    /// The codes that can be changed, in ascending order. The others are added to the problems.
-    async fn states(
-        &self,
-        session: &Session,
-        signers: &Signers,
-        problems: &mut Problems,
-    ) -> Result<Vec<Code>, Failure> {
-        let (region, now_ms) = (&self.order.region, system::now_ms());
-        let order = self.compose(&[], now_ms);
-        let mandate = mandate::in_force(session, &signers.authority, region).await?;
-        let edition = edition(session).await?;
-        // Any other order is rejected as a whole, which says more.
-        let mandate = mandate.filter(|mandate| mandate.statuses.contains(&order.status));
-        let problem = |state: &v1::CodeState| {
-            let status = ends_early(&order, mandate.as_ref()?, state, now_ms, edition)?;
-            let (zh, en) = match status {
-                v1::CodeStatus::Red => ("红码", "red"),
-                _ => ("黄码", "yellow"),
-            };
-            Some(Both::of(
-                format!("这个决定会提前结束它的{zh}，而本单位的权限不允许；请删掉这一行"),
-                format!(
-                    "the order would end this code's {en} status early, which the mandate does not allow"
-                ),
-            ))
-        };
-        let mut found = states::usable(session, region, &self.codes, problems, problem).await?;
-        found.sort_unstable_by_key(|(code, _)| *code);
-        Ok(found)
-    }
-
     /// Creates the order's entry and signs it with the available keys. A draft gets a longer
     /// lifetime.
     fn signed(

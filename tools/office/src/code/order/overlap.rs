@@ -3,10 +3,13 @@
 //! A code has one status, so one of the two restrictions displaces the other. The one that is stricter now has to
 //! win, and the days that the other would have added must not be forgotten.
 
+use cairn_client::text::timestamp;
 use cairn_ledger::code::rules::{eases, ends_early};
 use cairn_ledger::edition::Edition;
 use cairn_proto::v1::{self, CodeStatus};
 use serde::{Deserialize, Serialize};
+
+use crate::text::terms;
 
 /// A status and what follows it, as an order sets them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -59,6 +62,15 @@ impl Term {
         match self.lapses_at_ms {
             0 => u64::MAX,
             at_ms => at_ms,
+        }
+    }
+
+    /// The status and its end, in English.
+    pub(super) fn label(self) -> String {
+        let status = terms::code_status(self.status()).en.to_lowercase();
+        match self.lapses_at_ms {
+            0 => format!("{status} without an end"),
+            end_ms => format!("{status} until {}", timestamp(end_ms)),
         }
     }
 
@@ -115,7 +127,8 @@ impl Term {
 }
 
 /// How an order would ease or shorten a code's restriction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Easing {
     /// The code would be milder at once.
     Milder,
@@ -189,9 +202,10 @@ impl Overlap {
         })
     }
 
-    /// Whether the order has the code although nobody has chosen it.
-    pub fn is_included(&self) -> bool {
-        self.easing == Easing::StricterButShorter && self.is_allowed
+    /// Whether the order includes the code. A code that becomes stricter now never waits for a decision. Any other
+    /// code is included only if easing it is intended.
+    pub fn is_included(&self, is_easing_intended: bool) -> bool {
+        self.is_allowed && (is_easing_intended || self.easing == Easing::StricterButShorter)
     }
 
     /// What is left to order if nobody chooses anything.
@@ -247,7 +261,7 @@ mod tests {
                 };
                 let edition = NEWEST_RULES.into();
                 let overlap = Overlap::of(&order, &state, Some(mandate), now_ms, edition);
-                if overlap.is_none_or(|it| it.is_included()) {
+                if overlap.is_none_or(|overlap| overlap.is_included(false)) {
                     assert_eq!(ends_early(&order, mandate, &state, now_ms, edition), None);
                     code = term;
                 }

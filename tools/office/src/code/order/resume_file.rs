@@ -21,6 +21,7 @@ use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
 use super::changes::Change;
+use super::left_out::LeftOut;
 use super::outcome::Outcome;
 use crate::files::{json_file, private_file};
 
@@ -36,6 +37,8 @@ pub struct SignedOrder {
     pub entry: v1::SignedEntry,
     /// The changes, in ascending order of codes.
     pub changes: Vec<Change>,
+    /// The codes of the list that the order leaves out.
+    pub left_out: Vec<LeftOut>,
 }
 
 /// The fields of the JSON file.
@@ -49,6 +52,8 @@ struct Fields {
     /// Canonical bytes of the SignedEntry, in hex.
     entry: String,
     changes: Vec<Expected>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    left_out: Vec<LeftOut>,
     /// The result, once the order is in effect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     outcome: Option<Outcome>,
@@ -105,6 +110,7 @@ impl SignedOrder {
             signed_at_ms: fields.signed_at_ms,
             entry,
             changes: changes.collect::<Result<_, String>>()?,
+            left_out: fields.left_out,
         };
         let envelope = signed_order.envelope().map_err(|error| error.to_string())?;
         let whole = signed_order.id() == hash("order_id", &fields.order_id)?
@@ -128,6 +134,7 @@ impl SignedOrder {
             signed_at_ms: self.signed_at_ms,
             entry: hex::encode(canonical::encode(&self.entry)),
             changes: self.changes.iter().map(expected).collect(),
+            left_out: self.left_out.clone(),
             outcome: outcome.cloned(),
         };
         let written = private_file::update(file, |out| {
@@ -176,16 +183,19 @@ impl SignedOrder {
                 "{name} contains an order on the ledger {theirs}, but this is {this}; {another}"
             )));
         }
-        let mut codes: Vec<&[u8; 32]> = request.codes.iter().collect();
+        let mut codes = request.codes.to_vec();
         codes.sort_unstable();
-        let differs = if codes
+        let left_out = self
+            .left_out
             .iter()
-            .copied()
-            .ne(self.changes.iter().map(|(code, _)| code))
-        {
-            vec!["the codes"]
-        } else {
+            .filter_map(|code| parse_hash(&code.code).ok());
+        let mut held = Vec::from_iter(left_out.map(|code| code.0));
+        held.extend(self.changes.iter().map(|(code, _)| *code));
+        held.sort_unstable();
+        let differs = if codes == held {
             self.differences(request)?
+        } else {
+            vec!["the codes"]
         };
         if differs.is_empty() {
             return Ok(());
@@ -207,6 +217,10 @@ impl SignedOrder {
             (
                 "the visibility",
                 envelope.visibility() == request.visibility,
+            ),
+            (
+                "whether restrictions are eased",
+                !request.is_easing_intended || self.left_out.iter().all(|code| !code.is_allowed),
             ),
             ("the region", held.region == order.region),
             ("the reason", held.reason == order.reason),
@@ -255,4 +269,5 @@ pub struct OrderRequest<'a> {
     /// The author's public key. The approver is not part of the signed content.
     pub author: [u8; 32],
     pub visibility: v1::Visibility,
+    pub is_easing_intended: bool,
 }

@@ -1,38 +1,38 @@
-//! `cairn code order --dry-run`: shows what would be rejected, before anything is submitted.
+//! `cairn code order --dry-run`: shows what would be left out or rejected, before anything is submitted.
 
 use cairn_client::session;
 use cairn_client::submit::rejection_label;
-use cairn_office::code::order::Signers;
+use cairn_office::code::check_complete;
 use cairn_office::code::order::dry_run::dry_run;
+use cairn_office::code::order::{Signers, left_out};
 use cairn_office::problems::Problems;
 use cairn_proto::v1::RejectReason;
 use serde::Serialize;
 
+use super::view::lines_of;
 use super::{Order, warn_before_signing};
 use crate::commands::code::people::Found;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
+use crate::progress::Notes;
 
-/// Prints what would be rejected.
+/// Prints what would be left out or rejected.
 pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(), Failure> {
     let mut problems = Problems::default();
     let Found {
         list: listed,
         not_found,
+        remainder,
     } = args.codes(global, &mut problems).await?;
     if listed.codes.is_empty() {
         return Err(problems.into_failure(&args.from));
     }
     let what = args.to_order(listed)?;
     let session = session::connect(&global.settings()?).await?;
-    let expected = dry_run(&session, signers, &what, &mut problems).await?;
-    let effect = what.effect(&session, &mut Problems::default()).await?;
-    if let Some(warning) = effect.warning(&what.codes) {
-        output::note(warning);
-    }
+    let expected = dry_run(&session, signers, &what, &mut problems, &Notes).await?;
     warn_before_signing(&session, &what).await?;
-    let rules = &expected.rules;
+    let rules = expected.rules.unwrap_or_default();
     let mut objections = Vec::new();
     if rules.reason() != RejectReason::Unspecified {
         objections.push(rejection_label(rules.reason(), &rules.detail));
@@ -40,11 +40,13 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     let missing = RejectReason::ApprovalMissing;
     let awaited = rules.awaited.iter();
     objections.extend(awaited.map(|whose| rejection_label(missing, whose)));
+    let is_rejected = !objections.is_empty() || !problems.is_empty();
     let report = DryRunReport {
-        would_be_accepted: objections.is_empty() && problems.is_empty(),
+        would_be_accepted: !is_rejected && expected.codes > 0,
         codes: expected.codes,
-        eased: effect.eased.len(),
-        statuses: effect.statuses().en,
+        eased: expected.eased,
+        left_out: lines_of(&expected.left_out),
+        statuses: expected.statuses.en,
         objections,
         not_found,
         bad_lines: problems.count() as u64,
@@ -53,8 +55,9 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
         as_of: timestamp(expected.checkpoint.latest_as_of_ms()),
     };
     output::print(global, &report, DryRunReport::table);
-    if report.would_be_accepted {
-        return Ok(());
+    if !is_rejected {
+        let complete = check_complete([remainder, left_out::remainder(&expected.left_out)]);
+        return complete.map_err(|failure| failure.map(|message| format!("dry run: {message}")));
     }
     let failure = Failure::Failed(format!(
         "this order would be rejected; objections: {}, bad lines in {}: {}; nothing was submitted",
@@ -74,6 +77,8 @@ struct DryRunReport {
     codes: u64,
     /// Number of codes whose restriction it would ease or shorten.
     eased: usize,
+    /// The lines of the codes that it would leave out.
+    left_out: Vec<u64>,
     #[serde(skip)]
     statuses: String,
     objections: Vec<String>,
@@ -102,15 +107,19 @@ impl Problem {
 
 impl DryRunReport {
     fn table(&self) -> Vec<(String, String)> {
-        let verdict = match self.would_be_accepted {
-            true => "accepted, as things are",
-            false => "rejected",
+        let verdict = if self.would_be_accepted {
+            "accepted, as things are"
+        } else if self.objections.is_empty() && self.bad_lines == 0 {
+            "not submitted, because all codes are left out"
+        } else {
+            "rejected"
         };
         let mut lines = vec![
             line("this order would be", verdict),
             line("codes that would change", count(self.codes)),
             line("their status now", &self.statuses),
             line("eased or shortened", count(self.eased as u64)),
+            line("left out", count(self.left_out.len() as u64)),
         ];
         lines.extend(self.objections.iter().map(|what| line("objection", what)));
         let problems = self.problems.iter();

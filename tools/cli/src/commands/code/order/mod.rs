@@ -10,8 +10,9 @@ use cairn_client::session::{self, Session, parse_hash};
 use cairn_client::text::many;
 use cairn_ledger::code::rules::MAX_ORDER_CODES;
 use cairn_ledger::hash::{self, Hash};
+use cairn_office::code::check_complete;
 use cairn_office::code::codes_file::List;
-use cairn_office::code::order::{self, Approval, Signers, effect};
+use cairn_office::code::order::{self, Approval, Signers, effect, left_out};
 use cairn_office::evidence::document_hash;
 use cairn_office::key_file;
 use cairn_office::problems::Problems;
@@ -25,7 +26,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
 use crate::{output, progress};
-use view::OrderedView;
+use view::ReportView;
 
 /// Arguments of `cairn code order`.
 #[derive(Debug, Args)]
@@ -96,6 +97,10 @@ pub struct Order {
     /// The order that this one corrects, in the same region
     #[arg(long, value_name = "ORDER", value_parser = parse_hash)]
     corrects: Option<Hash>,
+    /// Also include codes that would become milder now, or whose restriction would only end earlier. Without this
+    /// flag, they are left out, except with --status green or --corrects
+    #[arg(long)]
+    ease: bool,
     /// Change every code that can be changed, instead of all or none
     #[arg(long)]
     code_by_code: bool,
@@ -104,7 +109,7 @@ pub struct Order {
     /// within five minutes
     #[arg(long, value_name = "FILE")]
     receipt: Option<PathBuf>,
-    /// Only check what would be rejected, and why; exit code 1 if anything would be
+    /// Only check what would be left out or rejected, and why; exit code 1 if anything would be
     #[arg(long, conflicts_with = "receipt")]
     dry_run: bool,
     /// Who may read the order's body and its codes on the ledger (default: restricted)
@@ -120,7 +125,11 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
         return dry_run::run(global, &args, &signers).await;
     }
     let mut problems = Problems::default();
-    let Found { list, not_found } = args.codes(global, &mut problems).await?;
+    let Found {
+        list,
+        not_found,
+        remainder,
+    } = args.codes(global, &mut problems).await?;
     if !problems.is_empty() {
         return Err(problems.into_failure(&args.from));
     }
@@ -129,12 +138,23 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     disclosure::note(global, v1::EntryKind::StatusOrder, what.visibility);
     warn_before_signing(&session, &what).await?;
     let bar = progress::bar(global, 0, "changes");
-    let ordered = order::order(&session, &signers, &what, &bar).await;
+    let report = order::order(&session, &signers, &what, &bar).await;
     bar.finish();
-    let mut ordered = OrderedView::of(ordered?, args.status, args.receipt, started.elapsed());
-    ordered.not_found = not_found;
-    output::print(global, &ordered, OrderedView::table);
-    Ok(())
+    let report = report?;
+    let mut view = ReportView::new(&report, &args, not_found, started.elapsed());
+    let mut file_remark = None;
+    if !report.left_out.is_empty() {
+        // The order is in effect, so its result is printed even if this file cannot be written.
+        file_remark = Some(match left_out::write(&args.from, &report.left_out) {
+            Ok(path) => {
+                let path = view.left_out_file.insert(path.display().to_string());
+                format!("the codes that were left out are in {path}")
+            }
+            Err(failure) => failure.to_string(),
+        });
+    }
+    output::print(global, &view, ReportView::table);
+    check_complete([remainder, report.remainder(), file_remark])
 }
 
 async fn warn_before_signing(session: &Session, what: &order::Order) -> Result<(), Failure> {
@@ -199,6 +219,8 @@ impl Order {
             // One choice covers the order and its chunks, which have the codes.
             visibility: visibility(v1::EntryKind::StatusChunk, self.visibility),
             receipt: self.receipt.clone(),
+            ease: self.ease,
+            reviewed: None,
         })
     }
 

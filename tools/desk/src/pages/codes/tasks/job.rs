@@ -13,8 +13,8 @@ use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::codes_file;
-use cairn_office::code::issue::{Issue, People, issue_listed};
-use cairn_office::code::order::{Approval, Order, Signers, changed_since, order_as_reviewed};
+use cairn_office::code::issue::{self, Issue, People};
+use cairn_office::code::order::{self, Approval, Order, Signers, changed_since};
 use cairn_office::code::renew::Renew;
 use cairn_office::language::Both;
 use cairn_proto::v1::EntryKind;
@@ -60,16 +60,13 @@ async fn run(
     let session = desk.connect().await?;
     let signer = authority(desk, &session).await?.key.signer(passphrases)?;
     let done = if let Some(new) = &task.issue {
-        let (lines, people) = match task.has_list {
-            true => {
-                let list = task.list(&desk.folder);
-                let (lines, numbers) = codes_file::holders(&list, &new.column)?;
-                let left_out = task.lines_without_code(&desk.folder)?;
-                let people = lines.into_iter().zip(numbers);
-                let (lines, numbers) = people.filter(|(line, _)| !left_out.contains(line)).unzip();
-                (lines, People::Holders(numbers))
-            }
-            false => (Vec::new(), People::Unnamed(new.count)),
+        let people = if task.has_list {
+            let mut holders = codes_file::holders(&task.list(&desk.folder), &new.column)?;
+            let left_out = task.lines_without_code(&desk.folder)?;
+            holders.retain(|(line, _)| !left_out.contains(line));
+            People::Holders(holders)
+        } else {
+            People::Unnamed(new.count)
         };
         let what = Issue {
             region: task.region.clone(),
@@ -77,8 +74,11 @@ async fn run(
             valid_days: new.days,
             out: task.codes(&desk.folder),
             visibility: default_visibility(EntryKind::CodeIssue),
+            // The review has left out those who have a code, unless the clerk ticked them.
+            issued: Vec::new(),
+            second_codes: true,
         };
-        let issued = issue_listed(&session, &signer, what, (&lines, true), job).await?;
+        let issued = issue::issue(&session, &signer, what, job).await?;
         let codes = count(issued.codes);
         Both::of(
             format!("已发放 {codes} 个健康码。新码从绿色开始。"),
@@ -119,8 +119,7 @@ async fn run(
             authority: signer,
             approval: Approval::Draft(draft.clone()),
         };
-        let reviewed = parse_hash(&task.reviewed.root).unwrap_or_default();
-        match order_as_reviewed(&session, &signers, &what, Some(reviewed), job).await {
+        match order::order(&session, &signers, &what, job).await {
             Err(failure) if matches!(failure.cause(), Some(Cause::Awaited(_))) => {
                 let entry = drafts::read(&draft)?;
                 let name = format!("{}.draft", desk.messages().order_status());
@@ -149,8 +148,8 @@ async fn run(
                 // The page names them.
                 return Ok(Both::of("", ""));
             }
-            ordered => {
-                let ordered = ordered?;
+            report => {
+                let ordered = report?.ordered.ok_or_else(DeskError::unknown_step)?;
                 task.finish_order(&ordered.id, ordered.outcome.changed)
             }
         }
@@ -171,6 +170,9 @@ impl Task {
             .retain(|it| !self.reviewed.left_out.contains(&hex::encode(it.code)));
         Ok(Some(Order {
             receipt: Some(self.resume_file(folder)),
+            // The list now has only those whom the review has included.
+            ease: true,
+            reviewed: Some(parse_hash(&self.reviewed.root).unwrap_or_default()),
             ..new.for_codes(&self.region, list)
         }))
     }

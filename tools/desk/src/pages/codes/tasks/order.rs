@@ -190,6 +190,8 @@ impl NewStatus {
             // An order has the visibility of the entries with its codes.
             visibility: default_visibility(EntryKind::StatusChunk),
             receipt: None,
+            ease: false,
+            reviewed: None,
         }
     }
 }
