@@ -158,6 +158,18 @@ class CommandLineTest(unittest.TestCase):
         self.assertEqual(facts["certificate"]["certified_by_ms"], 1763800005400)
         self.assertEqual(self.run_main(str(RECEIPT), "--chain-id", "00" * 32, "--json")[:2], (1, ""))
 
+    def test_a_status_is_that_of_the_time_of_the_proof_unless_another_is_requested(self) -> None:
+        published = vectors("codes-7.json")
+        receipt = bytes.fromhex(published["codes"][0]["map_receipt"])
+        with tempfile.TemporaryDirectory() as folder:
+            file = Path(folder, "code.proof")
+            file.write_bytes(wrap(encode({1: bytes.fromhex(published["genesis"]), 3: receipt})))
+            arguments = (str(file), "--chain-id", published["chain_id"], "--json")
+            facts = json.loads(self.run_main(*arguments)[1])
+            self.assertEqual(facts["at_ms"], facts["certificate"]["latest_as_of_ms"])
+            later_ms = facts["at_ms"] + 1
+            self.assertEqual(json.loads(self.run_main(*arguments, "--now-ms", str(later_ms))[1])["at_ms"], later_ms)
+
     def test_a_proof_about_the_map(self) -> None:
         published = vectors("formats.json")
         receipt = bytes.fromhex(published["map_receipt"]["absent_by_other_leaf"]["bytes"])

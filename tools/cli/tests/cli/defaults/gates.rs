@@ -1,14 +1,15 @@
-//! Safe defaults of proof files and audits. The tests of a gate's region are in `gates/statements.rs`.
+//! Safe defaults of proof files, and gates in an outage. The tests of a gate's region are in `gates/statements.rs`.
 
 use cairn_client::json::proof;
+use cairn_client::system::now_ms;
 use cairn_ledger::code::NAMESPACE;
 use cairn_proto::v1::CodeStatus;
 
-use crate::command::json;
+use crate::command::{cairn, json, stderr_of, stdout_of};
 use crate::fake::Ledger;
-use crate::fake::genesis::REGION;
+use crate::fake::genesis::{MEMBERS, REGION};
 use crate::scene::Scene;
-use crate::scene::codes::{DAY, Order, code, issue};
+use crate::scene::codes::{DAY, HOUR, Order, code, issue};
 
 #[test]
 fn a_proof_file_states_the_status_of_its_own_time_unless_another_is_requested() {
@@ -31,4 +32,32 @@ fn a_proof_file_states_the_status_of_its_own_time_unless_another_is_requested() 
     let later = json(&[&verify[..], &["--now-ms", &end_ms.to_string()]].concat());
     assert_eq!(later["at_ms"], end_ms);
     assert_eq!(later["effective_status"], "expired");
+}
+
+#[test]
+fn passes_and_gates_work_in_an_outage_and_show_the_age() {
+    let mut ledger = Ledger::new();
+    issue(&mut ledger, REGION, 1..=1, now_ms() + DAY);
+    let stopped_ms = now_ms() - HOUR / 2;
+    let scene = Scene::of(ledger.cosigned(&MEMBERS, stopped_ms));
+    let node = scene.node();
+    let run = |args: &[&str]| cairn(args).env_remove("CAIRN_MAX_AGE").assert().success();
+
+    let trust = scene.path("gate.trust");
+    run(&node.args(&["trust", "export", "--out", &trust]));
+    let shown = run(&node.args(&["pass", "show", &code(1).to_string()]));
+    assert!(
+        stderr_of(&shown).contains("the pass is"),
+        "{}",
+        stderr_of(&shown)
+    );
+
+    let printed = stdout_of(&shown);
+    let pass = printed
+        .lines()
+        .find(|line| line.starts_with("CAIRN1:"))
+        .unwrap();
+    let judged = json(&["pass", "verify", pass, "--trust", &trust]);
+    assert_eq!(judged["verdict"], "accepted");
+    assert!(judged["age_ms"].as_u64().unwrap() >= HOUR / 2, "{judged}");
 }

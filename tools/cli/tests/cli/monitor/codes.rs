@@ -71,11 +71,11 @@ fn later(run: &Run) -> String {
 fn edition_6_reports_what_edition_7_prevents() {
     let ledger = played(6);
     let replayed = Auditor::of(&ledger).once(&[&Node::for_auditors(&ledger).url], &[], 0);
-    let expected = "rule-not-enforced rule-not-enforced rule-not-enforced order-not-recognised \
+    let expected = "rule-not-enforced appeal-filed rule-not-enforced rule-not-enforced order-not-recognised \
                     rule-not-enforced recognition-changed";
     assert_eq!(later(&replayed), expected);
     let public = Auditor::of(&ledger).once(&[&Node::start(&ledger).url], &["--no-replay"], 0);
-    let expected = "rule-not-enforced order-not-recognised recognition-changed";
+    let expected = "appeal-filed rule-not-enforced order-not-recognised recognition-changed";
     assert_eq!(later(&public), expected);
 }
 
@@ -96,7 +96,7 @@ fn statements_are_reported_and_a_renewal_of_many_entries_is_one_event() {
     let run = Auditor::of(&ledger).once(&[&Node::for_auditors(&ledger).url], &[], 0);
     assert_eq!(
         later(&run),
-        "order-not-recognised recognition-changed codes-renewed"
+        "appeal-filed order-not-recognised recognition-changed codes-renewed"
     );
     let details = &run.one("order-not-recognised")["details"];
     assert_eq!(details["body"]["reason"], "no ground");

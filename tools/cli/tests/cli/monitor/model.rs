@@ -153,7 +153,9 @@ fn events_tables_lists_and_reports_agree_with_the_state() {
         assert!(!history.red_orders.is_empty(), "seed {seed}");
         for node in [Node::start(ledger), Node::for_auditors(ledger)] {
             let auditor = Auditor::of(ledger);
-            auditor.configure(&format!("watch_keys = ['{health}']"));
+            auditor.configure(&format!(
+                "watch_keys = ['{health}']\norders.statuses = ['red']"
+            ));
             let run = auditor.once(&[&node.url], &[], 0);
             let entries = |name| {
                 let events = run.all(name).into_iter();
