@@ -27,6 +27,7 @@ const WAYS = {
   online,
   gate,
   log,
+  listing: async (author, options) => (await connect()).listValues(author, options),
   size: async () => (await connect()).size(),
   status: async (id) => (await (await connect()).status(id)).state,
   file: async (path) => cairn.verify(readFileSync(path), process.env.CAIRN_CHAIN_ID).facts,

@@ -77,7 +77,7 @@ class Guide(LedgerTest):
         (self.folder / "licences.py").write_text(program)
         for _ in range(2):
             told = self.run_program(sys.executable, "licences.py")
-            self.assertEqual(told, "now: revoked\n1 valid\n2 suspended\n3 valid\n4 revoked\n")
+            self.assertEqual(told, "1 valid\n2 revoked\n")
         verifier = ROOT / "verifiers/python/cairn_verify.py"
         self.assertIn("is complete", self.run_program(sys.executable, verifier, "licence.proof", "--chain-id", self.chain_id))
         self.settle()

@@ -157,7 +157,10 @@ export function register(world) {
     await shot(page, "licence-offices", true);
     await offices.filter({ hasText: namesake.slice(0, 8) }).click();
     await says(page, /key is revoked.*thief.*“valid”/);
+    assert.equal(await page.locator(".latest").isVisible(), false);
     await shot(page, "licence-revoked-office", true);
+    await page.getByText("Show its last value anyway").click();
+    assert.equal(await page.locator(".latest").isVisible(), true);
     await page.goto(`${first()}/#/entry/${leaf_index}`);
     await says(page, /latest version of its name.*key is revoked.*“valid”/);
 

@@ -155,7 +155,8 @@ impl Register<'_> {
         let (file, key) = (layout.codes("names.csv"), layout.key(AUTHOR));
         fs::write(&file, list)?;
         let step = Step::begin(self.cluster, &self.cluster.ids()).await?;
-        let command = args!["kv", "put", "--public", "--from", file, "--key", key];
+        let mut command = args!["kv", "put", "--public", "--from", file, "--key", key];
+        command.extend(args!["--overwrite"]);
         let answer = self.scene.cairn.run(command).await?;
         let usage = step.end(self.cluster, row, "").await?;
         Field(&answer, "recorded").is(count)?;

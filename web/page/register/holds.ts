@@ -14,7 +14,7 @@ import { count, moment, t } from "../words.js";
 import { addressOf } from "./address.js";
 import { latestOf, unread } from "./ask.js";
 import { follow } from "./follow.js";
-import { type Version, earlier, latestVersion, presentHeading, quoted, recorded, revoked, versionsOf } from "./versions.js";
+import { type Version, earlier, latestVersion, presentVersion, quoted, recorded, revoked, versionsOf } from "./versions.js";
 
 type Present = { standing: string | undefined; latest: Version | undefined; isRevoked: boolean; certificate: Certificate };
 
@@ -30,7 +30,7 @@ export async function holds(session: Session, entry: Entry, again: () => void): 
     view: ({ standing, latest, isRevoked }, isOld, asOf) => [
       !(isOld && standing === "latest") && remark(standing, latest),
       isRevoked && revoked(),
-      standing !== entry.valueStanding && latest && latestVersion(presentHeading(isOld), latest),
+      standing !== entry.valueStanding && latest && presentVersion(latest, isOld, isRevoked),
       asOf,
       link(),
     ],

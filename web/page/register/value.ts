@@ -18,7 +18,7 @@ import { type Address, addressOf, parse } from "./address.js";
 import { noName, unread } from "./ask.js";
 import { follow } from "./follow.js";
 import { everywhere, numberForm } from "./form.js";
-import { SHOWN, earlier, latestVersion, presentHeading, quoted, recorded, revoked, versionsOf } from "./versions.js";
+import { SHOWN, earlier, presentVersion, quoted, recorded, revoked, versionsOf } from "./versions.js";
 
 type Proven = { named: Named; certificate: Certificate };
 
@@ -95,9 +95,9 @@ function view(session: Session, { named, certificate }: Proven, isOld: boolean, 
   );
   return [
     ...before,
-    latestVersion(presentHeading(isOld), latest),
+    presentVersion(latest, isOld, named.authorRevoked()),
     terms([office, [t("最后修改", "Last changed"), h("div", null, recorded(latest), h("small", null, t(`${ago}前`, `${ago} ago`)))]]),
-    h("div", { class: "checked" }, latest.value && h("p", { class: "hint" }, checked), asOf),
+    h("div", { class: "checked" }, latest.value && !named.authorRevoked() && h("p", { class: "hint" }, checked), asOf),
     latest.number > 1 && history(session, named),
     details(t("这不能说明的事", "What this does not show"), ...limits(named.notShown().filter((key) => key !== "earlier-versions")).map((limit) => h("p", null, limit))),
   ];

@@ -2,7 +2,7 @@
 
 import { type Named, visible } from "../../generated/cairn.js";
 import { type Child, h } from "../dom.js";
-import { notice } from "../parts.js";
+import { details, notice } from "../parts.js";
 import { count, moment, t } from "../words.js";
 
 /** `state` is "present", "withheld" or "erased". */
@@ -80,7 +80,7 @@ export function latestVersion(heading: string, version: Version): HTMLElement {
   return h("section", { class: "latest", "data-state": version.state, "data-version": version.number }, h("h2", null, heading), said(version));
 }
 
-export function presentHeading(isOld: boolean): string {
+function presentHeading(isOld: boolean): string {
   return isOld ? t("最后查到的登记内容", "What the register last said") : t("现在的登记内容", "What the register says now");
 }
 
@@ -98,6 +98,12 @@ export function revoked(): HTMLElement {
   );
   element.classList.add("revoked");
   return element;
+}
+
+/** The latest version for a reader who wants the present value. That of a revoked author is folded until the reader asks for it. */
+export function presentVersion(version: Version, isOld: boolean, isRevoked: boolean): HTMLElement {
+  if (!isRevoked) return latestVersion(presentHeading(isOld), version);
+  return details(t("仍然查看它最后登记的内容", "Show its last value anyway"), latestVersion(presentHeading(true), version));
 }
 
 /** Versions that were replaced. Each is folded, so that nobody takes it for the present one. */

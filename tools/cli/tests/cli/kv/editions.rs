@@ -14,7 +14,7 @@ fn the_next_list_undoes_no_revocation_and_its_dry_run_ends_like_the_real_one() {
     put(&live, "b revoked --public");
     let june = "name,state,ends,clerk\na,open,May,x\nb,open,June,x\nc,open,June,x\nd,open,May,x\nf,open,May,x\n";
 
-    let (blind, _) = put_list(&live, june, &format!("{columns} --dry-run"), 0);
+    let (blind, _) = put_list(&live, june, &format!("{columns} --overwrite --dry-run"), 0);
     assert_eq!(outcomes(&blind), "changed changed changed unchanged new");
     assert_eq!(blind["values"][0]["old_text"], "revoked");
     assert_eq!(blind["not_in_list"], json!(["e"]));
@@ -99,8 +99,6 @@ fn a_restricted_list_is_not_published_and_an_erased_value_is_not_put_again() {
     );
     let single = table(&live, &put_line(&live, "a positive --restricted"), 0);
     has_all(&single, &["not recorded", "was erased"]);
-    let (_, warning) = printed(&live, &put_line(&live, "b closed --public"), 0);
-    has_all(&warning, &["public for ever"]);
 }
 
 #[test]

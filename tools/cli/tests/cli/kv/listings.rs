@@ -32,13 +32,13 @@ fn a_listed_file_records_only_its_edits_and_none_over_a_later_change() {
         &format!("photo --file {} --public", live.write("photo", b"\xff")),
     );
     let file = live.path("listed.csv");
-    let (result, warning) = printed(
+    let (result, error) = printed(
         &live,
         &listing(&format!("--out {file} --page https://a.example")),
-        0,
+        1,
     );
     assert_eq!(result["left_out"][0]["name"], "photo");
-    has_all(&warning, &["\"photo\" is left out"]);
+    has_all(&error, &["\"photo\" is left out", "INCOMPLETE"]);
     let listed = fs::read_to_string(&file).unwrap();
     has_all(
         &listed,
@@ -48,7 +48,7 @@ fn a_listed_file_records_only_its_edits_and_none_over_a_later_change() {
         ],
     );
     assert_eq!(
-        table(&live, &listing("--out - --page https://a.example"), 0),
+        table(&live, &listing("--out - --page https://a.example"), 1),
         listed
     );
     assert_eq!(put_list(&live, &listed, "--public", 0).0["unchanged"], 5);
@@ -137,7 +137,7 @@ fn a_listing_says_first_that_it_is_old_and_that_its_author_is_revoked() {
     record(&mut ledger, "valid", 1);
     readers::revoke(&mut ledger, HEALTH);
     let live = Live::of(ledger);
-    let all = table(&live, &listing(""), 0);
+    let all = table(&live, &listing("--allow-revoked"), 0);
     let lines = Vec::from_iter(all.lines());
     assert!(
         lines[0].starts_with("as of") && lines[1].contains("revoked"),

@@ -67,7 +67,7 @@ fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
     assert_eq!(live.kinds(), []);
 
     let counts = |text: &str| {
-        let result = live.run(&words(&line(text)));
+        let result = live.run(&words(&format!("{} --overwrite", line(text))));
         json!([result["recorded"], result["unchanged"]])
     };
     assert_eq!(
@@ -199,20 +199,6 @@ fn a_heading_that_chooses_readers_stops_a_list_unless_a_flag_names_it() {
 }
 
 #[test]
-fn names_that_look_like_others_are_named_and_stay_as_they_are() {
-    let live = live();
-    let names = ["XY\u{3000}7", "XY 8", "样本（甲）", "XY-9\u{fe0f}"];
-    let list = format!(
-        "name,value\n{}",
-        names.map(|name| format!("{name},shut\n")).concat()
-    );
-    let (result, warning) = put_list(&live, list, "--public", 0);
-    assert_eq!(column(&result, "name"), names.join(" "));
-    has_all(&warning, &["line 2: ", "U+3000", "line 4: ", "line 5: "]);
-    assert!(!warning.contains("line 3"), "{warning}");
-}
-
-#[test]
 fn the_question_about_an_encoding_shows_values_that_depend_on_it() {
     let list = b"name,value\na,1\nb,2\nc,3\nd,4\ne,\xd3\xd0\xd0\xa7\n";
     has_all(
@@ -236,9 +222,9 @@ fn the_name_comes_first_and_a_dash_is_standard_input_only_as_a_file() {
         &stderr_of(&refused.failure()),
         &["standard input", "nothing was put"],
     );
-    let (_, hint) = printed(&live, &put_line(&live, &format!("{NAME} - --public")), 0);
+    let (_, hint) = printed(&live, &put_line(&live, &format!("{NAME} - --public")), 2);
     has_all(&hint, &["--file -"]);
-    assert_eq!(shown(&live.run(&words(&read_line("history")))), "piped\n -");
+    assert_eq!(shown(&live.run(&words(&read_line("history")))), "piped\n");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! A register of licences: versions, repeated commands, races, privacy, and nodes that hide something.
 
 mod editions;
+mod intents;
 mod listings;
 mod lists;
 mod readers;
@@ -102,8 +103,6 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
         ("valid", json!([1, false])),
         ("suspended --if-version 1", json!([2, true])),
         ("valid", json!([3, true])),
-        // The outcome was unknown, and another version has followed since.
-        ("suspended --if-version 1", json!([2, false])),
     ] {
         assert_eq!(
             put(&live, &format!("{NAME} {rest} --public")),
@@ -111,8 +110,6 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
             "{rest}"
         );
     }
-    let replaced = put_line(&live, &format!("{NAME} valid --public --if-version 0"));
-    assert_eq!(live.run(&words(&replaced))["is_replaced"], true);
     for expected in [0, 2, 4] {
         let line = put_line(
             &live,
@@ -219,11 +216,6 @@ fn a_previous_list_that_was_never_put_does_not_hide_a_revocation() {
     assert!(stderr_of(&done).contains("VERSION_CONFLICT"));
 
     let line = put_line(&live, &format!("--from {list} --public"));
-    for (value, is_warned) in [("revoked", false), ("valid", true)] {
-        live.write("list.csv", format!("name,value\n{NAME},{value}\n"));
-        let done = cairn(&live.args(&words(&line))).assert().success();
-        assert_eq!(stderr_of(&done).contains("without --previous"), is_warned);
-    }
     live.write("list.csv", format!("name,value\n{NAME},Err:502\n"));
     assert!(fails(&live.args(&words(&line)), 1).contains("error message"));
 }

@@ -37,7 +37,14 @@ fn a_name_means_the_namesake_with_values_and_is_ambiguous_if_there_are_two() {
         &second.public_key,
         &second,
     );
-    let get = ["kv", "get", NAME, "--author", &second.name];
+    let get = [
+        "kv",
+        "get",
+        NAME,
+        "--author",
+        &second.name,
+        "--allow-revoked",
+    ];
     cairn(&Node::start(&ledger).args(&get)).assert().code(3);
 
     record_by(&mut ledger, NAMESAKE, "revoked", 1);
@@ -79,7 +86,7 @@ fn at_a_single_node_an_author_is_found_by_its_name_without_reading_all_blocks() 
 }
 
 #[test]
-fn a_reader_with_several_nodes_is_warned_if_one_institution_has_chosen_the_author() {
+fn a_reader_with_several_nodes_does_not_let_one_institution_choose_the_author() {
     let mut ledger = Ledger::current();
     record(&mut ledger, "valid", 1);
     let mut authors = ledger.chain.genesis.authors.iter();
@@ -87,13 +94,18 @@ fn a_reader_with_several_nodes_is_warned_if_one_institution_has_chosen_the_autho
     let node = Node::start(&ledger);
     let other = Node::start(&ledger).of_member(2);
     let get = node.args(&["kv", "get", NAME, "--author", &author.unwrap().name]);
-    let is_warned = |more: &[&str]| {
-        let error = stderr_of(&cairn(&[&get, more].concat()).assert().success());
-        error.contains("Only one institution has answered")
+    let reads_the_log = |more: &[&str]| {
+        let scans = || {
+            node.requests::<v1::StreamBlocksRequest>().len()
+                + node.requests::<v1::ListEntriesRequest>().len()
+        };
+        let before = scans();
+        assert_eq!(json(&[&get, more].concat())["text"], "valid");
+        scans() > before
     };
-    assert!(is_warned(&["--node", &dead_url()]));
-    assert!(!is_warned(&["--node", &other.url]));
-    assert!(!is_warned(&[]));
+    assert!(reads_the_log(&["--node", &dead_url()]));
+    assert!(!reads_the_log(&["--node", &other.url]));
+    assert!(!reads_the_log(&[]));
 }
 
 #[test]
@@ -106,8 +118,10 @@ fn a_revoked_author_is_named_before_its_value() {
     assert!(!output(&live.args(&words(&line))).contains("revoked"));
 
     live.node.change(|ledger| revoke(ledger, HEALTH));
+    let line = format!("{line} --allow-revoked");
     assert_eq!(live.run(&words(&line))["author_revoked"], true);
-    let (history, id) = (read_line("history"), live.id());
+    let history = format!("{} --allow-revoked", read_line("history"));
+    let id = live.id();
     let verify = vec!["proof", "verify", &file, "--chain-id", &id];
     for args in [
         live.args(&words(&line)),
@@ -120,7 +134,7 @@ fn a_revoked_author_is_named_before_its_value() {
             "{table}"
         );
     }
-    let alone = format!("{} --value-out -", read_line("get"));
+    let alone = format!("{} --value-out - --allow-revoked", read_line("get"));
     let done = cairn(&live.args(&words(&alone))).assert().success();
     assert_eq!(stdout_of(&done), "valid");
     assert!(stderr_of(&done).contains("key is revoked"));
@@ -233,15 +247,13 @@ fn rekeyed() -> (Live, String) {
 #[test]
 fn a_value_that_is_erased_between_its_proof_and_its_reading_is_erased() {
     for (command, field, expected) in [
-        (
-            "put licence/17 secret --restricted",
-            "outcome",
-            json!("erased"),
-        ),
+        ("put --from LISTING --restricted", "erased", json!(1)),
         ("get licence/17", "state", json!("erased")),
         ("list", "erased", json!(1)),
     ] {
         let (live, key) = rekeyed();
+        let listing = format!("name,restricted_value,listed_version\n{NAME},secret,1\n");
+        let command = command.replace("LISTING", &live.write("listing.csv", listing));
         let mut is_first = true;
         live.node
             .hook(move |backend, request: v1::BatchGetOwnBodiesRequest| {

@@ -29,6 +29,8 @@ struct Wanted {
 #[derive(Debug, Clone, Copy)]
 enum Knows {
     Nothing,
+    /// The value is a row of a file that has no basis.
+    Unstated,
     IfVersion,
     Listed,
     Previous,
@@ -59,6 +61,7 @@ fn step() -> impl Strategy<Value = Step> {
     let knows = [
         Knows::Nothing,
         Knows::Nothing,
+        Knows::Unstated,
         Knows::IfVersion,
         Knows::Listed,
         Knows::Previous,
@@ -206,6 +209,7 @@ impl World {
             basis: match wanted.knows {
                 Knows::Listed => Basis::Listed(version),
                 Knows::Previous => Basis::Previous(value),
+                Knows::Unstated => Basis::Unstated,
                 _ => Basis::Any,
             },
         }
@@ -374,6 +378,7 @@ impl World {
             }
             (Outcome::Superseded, Some((version, real))) => {
                 assert!(has_value(real) && version < history.len());
+                assert_eq!(put.if_version, None);
             }
             (Outcome::Superseded | Outcome::Skipped, None) => {
                 assert_eq!(write.basis, Basis::Previous(Some(put.value.clone())));
@@ -388,7 +393,9 @@ impl World {
             (Outcome::Conflicting, None) if fault != Fault::None => {}
             (Outcome::Conflicting, None) => {
                 let expected = write.expected_version();
-                assert!(expected.is_some() || write.basis != Basis::Any);
+                let is_unknown_and_erased =
+                    latest.is_some_and(|latest| latest.is_erased && latest.key != public(self.key));
+                assert!(expected.is_some() || write.basis != Basis::Any || is_unknown_and_erased);
                 assert_ne!(expected, Some(history.len() as u64));
             }
             other => panic!("{other:?}"),
@@ -410,11 +417,12 @@ impl World {
         if let Basis::Previous(previous) = &write.basis {
             assert!(previous.as_ref() == Some(&replaced.value) && replaced.value != put.value);
         }
+        assert_ne!(write.basis, Basis::Unstated);
+        assert!(
+            replaced.is_public || !put.is_public,
+            "a public value followed a restricted one"
+        );
         if replaced.value == put.value {
-            assert!(
-                replaced.is_public || !put.is_public,
-                "a restricted value was published"
-            );
             assert!(!replaced.is_erased, "an erased value came back");
         }
     }
