@@ -196,6 +196,7 @@ test("an office signs with a key in a token, and reads what is wrong with the to
   await first.page.fill("input[name='body.region']", "城南");
   await first.page.fill("[name='body.reasons']", "travel");
   await first.page.getByRole("checkbox", { name: "绿码" }).check();
+  for (const limit of ["max_duration_ms", "approver_role"]) await first.page.check(`[name='body.${limit}-none']`);
   await first.sign("继续");
   const third = world.members[2];
   await third.receive(await first.save("保存草稿"));

@@ -3,6 +3,8 @@
 //! Forms are generated from the schema of the messages, so every kind of entry has one. An invalid
 //! value is rejected with the name of its field. The signed bytes are the canonical encoding of the
 //! form. Whether an entry is allowed is decided by the rules.
+//!
+//! Most fields may be omitted. A field whose absence would remove a limit has to be filled in, if only with "none".
 
 use std::fmt::Write as _;
 
@@ -11,15 +13,21 @@ use cairn_json::words::{all as enum_values, word};
 use cairn_ledger::canonical;
 use cairn_ledger::kinds::Kind as EntryRow;
 use cairn_platform::text_file::parse_toml;
-use cairn_proto::schema::{Field, Kind, Schema};
+use cairn_proto::schema::{Described as _, Field, Kind, Schema};
+use cairn_proto::v1;
 use prost::encoding::decode_varint;
+use serde_json::Map;
 use toml::{Table, Value};
 
+use crate::failure::Failure;
 use crate::text::timestamp;
 use crate::{duration, peer_id};
 
 pub use cairn_json::words::{kind_word, parse_kind};
 
+/// The value with which a form or a plan states that a limit does not apply.
+#[doc(hidden)]
+pub const NONE: &str = "none";
 /// The first key of a form: the kind of the entry.
 const KIND: &str = "entry";
 /// Fields with this name contain peer ids, which have a spelling of their own.
@@ -35,6 +43,61 @@ const HEAD: &str = "Fill in the fields that you need: a field that is left out o
                     where the format requires it. Where a name ends with _ms, write a time \
                     as \"2026-06-01T08:30:00Z\", a duration as \"14 days\", or \
                     milliseconds.";
+
+/// A field that a form has to fill in, because a body without the field has no such limit.
+struct Limit {
+    field: &'static str,
+    /// What to write, in English and in Chinese.
+    advice: &'static str,
+    advice_zh: &'static str,
+}
+
+const MANDATE_LIMITS: [Limit; 2] = [
+    Limit {
+        field: "max_duration_ms",
+        advice: "a duration such as \"14 days\", or \"none\" if an order may hold for ever",
+        advice_zh: "请填写赋码决定最长可以持续多久；如果不限，请选“无”。",
+    },
+    Limit {
+        field: "approver_role",
+        advice: "a role such as \"health\", or \"none\" if the authority may give orders alone",
+        advice_zh: "请选择由哪种角色批准赋码决定；如果不需要批准，请选“无”。",
+    },
+];
+
+fn limits(schema: &Schema) -> &'static [Limit] {
+    if schema.name == v1::Mandate::schema().name {
+        &MANDATE_LIMITS
+    } else {
+        &[]
+    }
+}
+
+/// Whether a form has to fill in this field, if only with [`NONE`].
+#[doc(hidden)]
+pub fn is_required(schema: &Schema, field: &Field) -> bool {
+    limits(schema).iter().any(|limit| limit.field == field.name)
+}
+
+/// Fails unless a form's `fields` state each limit. Removes those that say [`NONE`], because the body omits them.
+#[doc(hidden)]
+pub fn resolve_limits(
+    schema: &Schema,
+    fields: &mut Map<String, serde_json::Value>,
+) -> Result<(), Failure> {
+    let is_unstated = |limit: &&Limit| {
+        let value = fields.get(limit.field);
+        value.is_none_or(|value| *value == "" || *value == 0)
+    };
+    let unstated = limits(schema).iter().find(is_unstated);
+    for limit in limits(schema) {
+        fields.retain(|name, value| name != limit.field || *value != NONE);
+    }
+    unstated.map_or(Ok(()), |limit| {
+        let message = format!("{} is not filled in: write {}", limit.field, limit.advice);
+        Err(Failure::Failed(message).in_chinese(limit.advice_zh))
+    })
+}
 
 /// An empty form, with comments that explain each field.
 pub fn blank(kind: &EntryRow) -> String {
@@ -65,6 +128,9 @@ fn blank_fields(text: &mut String, schema: &Schema, path: &str, mark: &str) {
             (Kind::Enum(of), _) => format!("\"\"  # {}", enum_values(of)),
             _ => "0".to_owned(),
         };
+        if let Some(limit) = limits(schema).iter().find(|limit| limit.field == field.name) {
+            comment(text, &format!("Required: write {}.", limit.advice));
+        }
         let _ = writeln!(text, "{mark}{} = {value}", field.name);
     }
     for field in inner {
@@ -116,7 +182,11 @@ pub fn read(text: &str) -> Result<(&'static EntryRow, Bytes), String> {
         }
     };
     let fields = table.into_iter().map(|(name, value)| (name, json(value)));
-    let body = cairn_json::read::body(kind, fields.collect())?;
+    let mut fields = Map::from_iter(fields);
+    // A misspelt field is the better explanation for a missing one, so that error comes first.
+    let resolved = resolve_limits((kind.body)(), &mut fields);
+    let body = cairn_json::read::body(kind, fields)?;
+    resolved.map_err(|error| error.to_string())?;
     Ok((kind, body.into()))
 }
 
@@ -185,10 +255,15 @@ fn filled_fields(text: &mut String, schema: &Schema, mut bytes: &[u8], path: &st
             _ => plain.push((field, values, String::new())),
         }
     }
-    for (field, values, remark) in plain {
+    for (field, values, remark) in &plain {
         let values = values.join(", ");
         let (open, close) = if field.repeated { ("[", "]") } else { ("", "") };
         let _ = writeln!(text, "{} = {open}{values}{close}{remark}", field.name);
+    }
+    for limit in limits(schema) {
+        if plain.iter().all(|(field, ..)| field.name != limit.field) {
+            let _ = writeln!(text, "{} = \"{NONE}\"", limit.field);
+        }
     }
     for (field, schema, content) in tables {
         let path = format!("{path}{}", field.name);
@@ -231,7 +306,6 @@ fn format_number(field: &Field, number: u64) -> (String, String) {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use cairn_ledger::kinds;
-    use cairn_proto::v1;
 
     use super::*;
 
@@ -239,6 +313,10 @@ mod tests {
     fn every_kind_has_a_form_that_can_be_read_and_says_nothing_yet() {
         for kind in kinds::all() {
             let form = blank(kind);
+            if kind.kind == v1::EntryKind::MandateGrant {
+                assert!(read(&form).unwrap_err().contains("max_duration_ms is not filled in"));
+                continue;
+            }
             let (read, body) = read(&form).unwrap_or_else(|error| panic!("{error}\n{form}"));
             assert_eq!((read.kind, body.len()), (kind.kind, 0), "{form}");
             // With all tables enabled, each used once.
@@ -344,7 +422,7 @@ mod tests {
         assert_eq!(joined.unwrap().1, listed.unwrap().1);
         let longest = |time: &str| {
             read(&format!(
-                "entry = \"mandate-grant\"\nmax_duration_ms = {time}"
+                "entry = \"mandate-grant\"\napprover_role = \"none\"\nmax_duration_ms = {time}"
             ))
             .unwrap()
             .1

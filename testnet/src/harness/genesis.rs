@@ -100,6 +100,13 @@ const SINGLE_MEMBER: PolicyPlan = PolicyPlan {
     detect_only: true,
 };
 
+/// Three members have no default policy. This one lets no institution fork the ledger.
+const THREE_MEMBERS: PolicyPlan = PolicyPlan {
+    threshold: 3,
+    min_roles: 2,
+    detect_only: false,
+};
+
 #[derive(Serialize)]
 struct BeaconPlan {
     id: &'static str,
@@ -253,7 +260,11 @@ pub async fn create_cluster(
         limits: seed.map(|_| LimitsPlan {
             max_entry_lifetime_ms: REHEARSAL_LIFETIME_MS,
         }),
-        policy: is_single.then_some(SINGLE_MEMBER),
+        policy: match members.len() {
+            1 => Some(SINGLE_MEMBER),
+            3 => Some(THREE_MEMBERS),
+            _ => None,
+        },
         member: members,
         author: authors,
         mandate: [("authority", REGION), ("neighbour", NEIGHBOUR)]

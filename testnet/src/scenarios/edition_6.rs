@@ -28,7 +28,7 @@ pub struct UnderWay {
 pub async fn before(scene: &mut Scene) -> anyhow::Result<UnderWay> {
     let codes = code_files::read(&scene.issue("codes.csv", 5).await?)?;
     beyond_mandates(scene, &codes[0], &codes[1]).await?;
-    grant(scene, "red", "").await?;
+    grant(scene, "red", "none").await?;
     let chunk = half_an_order(scene, (&codes[4], 1), "status = \"red\"").await?;
 
     let lottery = frozen(scene, "The worse draw").await?;
@@ -67,13 +67,13 @@ pub async fn after(scene: &mut Scene, under_way: UnderWay) -> anyhow::Result<()>
 /// A second authority tries to turn one green code red without an approval, and a red one green.
 async fn beyond_mandates(scene: &mut Scene, green: &str, red: &str) -> anyhow::Result<()> {
     let began = Instant::now();
-    grant(scene, "red", "").await?;
+    grant(scene, "red", "none").await?;
     let chunk = half_an_order(scene, (green, 1), "status = \"red\"").await?;
-    grant(scene, "red", "approver_role = \"health\"").await?;
+    grant(scene, "red", "health").await?;
     refused(scene, args!["entry", "submit", chunk], "has ended").await?;
     scene.shows(green, "green").await?;
 
-    grant(scene, "yellow", "").await?;
+    grant(scene, "yellow", "none").await?;
     let lapses_at_ms = UNIX_EPOCH.elapsed()?.as_millis() + 600_000;
     let briefly =
         format!("status = \"yellow\"\nlapses_at_ms = {lapses_at_ms}\non_lapse = \"green\"");
@@ -98,11 +98,12 @@ async fn beyond_mandates(scene: &mut Scene, green: &str, red: &str) -> anyhow::R
 }
 
 /// Gives the second authority a mandate for one status.
-async fn grant(scene: &Scene, status: &str, more: &str) -> anyhow::Result<()> {
+async fn grant(scene: &Scene, status: &str, approver_role: &str) -> anyhow::Result<()> {
     let (authority, reason) = (scene.public("neighbour").await?, REASONS[0]);
     let form = format!(
         "entry = \"mandate-grant\"\nauthority = \"{authority}\"\nregion = \"{REGION}\"\n\
-         reasons = [\"{reason}\"]\nstatuses = [\"{status}\"]\n{more}\n"
+         reasons = [\"{reason}\"]\nstatuses = [\"{status}\"]\n\
+         max_duration_ms = \"none\"\napprover_role = \"{approver_role}\"\n"
     );
     scene.decide("mandate", &form).await.map(drop)
 }

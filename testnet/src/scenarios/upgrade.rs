@@ -68,7 +68,7 @@ impl Older {
         self.way_back.unwrap_or(1)
     }
 
-    /// The genesis of so many members. Its granters are those of `--office-granters`, which edition 9 changes.
+    /// The genesis of so many members. Its granters are the members' offices, which edition 9 changes.
     pub fn genesis(&self, members: usize) -> Overrides<'static> {
         Overrides {
             rules_version: Some(self.first_edition()),

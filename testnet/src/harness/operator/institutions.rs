@@ -128,8 +128,11 @@ impl Operator {
         )
         .unwrap();
         let cards = String::from_iter(founders.iter().map(|it| format!(" --card {}", it.card())));
+        let policy = plan.parse::<toml::Table>().unwrap().remove("policy");
+        let states_threshold = policy.is_some_and(|policy| policy.get("threshold").is_some());
+        let threshold = if founders.len() == 3 && !states_threshold { " --threshold 3" } else { "" };
         let made = self.json(&format!(
-            "genesis new --plan plan.toml --office-granters --out genesis.bin{cards}"
+            "genesis new --plan plan.toml --out genesis.bin{cards}{threshold}"
         ));
         self.cluster.plan.chain_id = made["chain_id"].as_str().unwrap().to_owned();
         for founder in founders {

@@ -53,7 +53,7 @@ fn an_address_that_cannot_be_dialled_enters_no_card_and_no_genesis() {
     let mut rig = without_ledger();
     (1..=3).for_each(|n| drop(rig.init(n, "")));
     let card = fs::read_to_string(rig.path("3/member.card")).unwrap();
-    let genesis = "genesis new --name Trial --card 1/member.card --card 2/member.card --card edited.card --out g";
+    let genesis = "genesis new --name Trial --card 1/member.card --card 2/member.card --card edited.card --threshold 3 --out g";
     let edit = |address: &str| {
         let edited = card.replace(&rig.ports(3).peers.to_string(), address);
         fs::write(rig.path("edited.card"), edited).unwrap();
@@ -83,7 +83,5 @@ fn an_address_that_cannot_be_dialled_enters_no_card_and_no_genesis() {
     assert!(!rig.path("new").exists() && !rig.path("g").exists());
 
     edit(&rig.ports(3).peers.to_string());
-    let with_granters = rig.ok(&format!("{genesis}-with --office-granters"));
-    assert!(!with_granters.contains("no granters"), "{with_granters}");
-    says(&rig.ok(genesis), "nobody can ever");
+    rig.ok(genesis);
 }

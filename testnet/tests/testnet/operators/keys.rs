@@ -64,7 +64,7 @@ fn a_member_that_still_runs_with_its_old_cosigning_key_does_not_count_as_running
     }
     let followed = rig.ok("audit follow --copy copy.sqlite --once");
     says(&followed, "would not show: Member-2, Member-3, Member-4");
-    rig.propose("--remove 3");
+    rig.propose("--remove 3 --threshold 3");
     let refused = rig.refused(LAST_SIGNS);
     says(&refused, "too few of them would run");
     rig.record();
@@ -113,7 +113,7 @@ fn a_rotation_ends_a_stolen_office_key_in_all_roles_and_no_card_brings_it_back()
     rig.ok("member rekey office/member.card --out replaced");
     let read = rig.propose("--remove 4 --card replaced/member.card");
     assert!(!read.contains("old office key"), "{read}");
-    rig.propose("--remove 4");
+    rig.propose("--remove 4 --threshold 3");
     let can_still = "still records entries in its name, grants mandates and erases";
     assert!(rig.ok(LAST_SIGNS).contains(can_still));
     assert!(rig.ok("member show").contains(can_still));

@@ -13,7 +13,7 @@ fn one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back() {
     let mut rig = with_members(4);
     rig.kill(4);
     let read = until("Member-4 (4) has not cosigned lately", || {
-        rig.propose("--remove 3")
+        rig.propose("--remove 3 --threshold 3")
     });
     assert!(
         read.contains("3  Member-3 leaves") && read.contains("would stop"),
@@ -82,7 +82,7 @@ fn one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back() {
 fn a_node_learns_that_it_was_removed_while_it_was_stopped_or_that_its_keys_were_replaced() {
     let mut rig = with_members(4);
     rig.kill(4);
-    rig.propose("--remove 4");
+    rig.propose("--remove 4 --threshold 3");
     rig.ok(LAST_SIGNS);
     rig.start(4);
     until("the members removed this node in block", || {

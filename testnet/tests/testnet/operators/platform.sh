@@ -76,7 +76,7 @@ for n in 1 2 3 4; do
 done
 secret office 640 made1/office.key
 cards=(--card made1/member.card --card made2/member.card --card made3/member.card)
-cairn genesis new --name Trial --out genesis.bin "${cards[@]}" > /dev/null 2>&1
+cairn genesis new --name Trial --threshold 3 --out genesis.bin "${cards[@]}" > /dev/null 2>&1
 volume data1 data1/{raft,ledger,index,inbox} data2 data2/ledger data2/ledger/{kept,incoming} data4 data4/ledger place left
 mkdir -m 777 data3
 

@@ -18,7 +18,8 @@ const PLAN: &str = "name = 'Housing'
     region = 'suzhou'
     reasons = ['exposure']
     statuses = ['red']
-    max_duration_days = 14";
+    max_duration_days = 14
+    approver_role = 'none'";
 
 /// Runs `cairn member init` into the folder of this name.
 fn init(scene: &Scene, name: &str, role: &str, more: &[&str]) -> Value {
@@ -45,7 +46,7 @@ fn founded() -> (Scene, v1::Genesis) {
     init(&scene, "Institute", "institute", &[]);
     let (plan, out) = (scene.write("plan.toml", PLAN), scene.path("made.bin"));
     let cards = ["Notary", "Housing office", "Institute"].map(|name| card(&scene, name));
-    let mut args = vec!["genesis", "new", "--office-granters", "--plan", &plan];
+    let mut args = vec!["genesis", "new", "--threshold", "3", "--plan", &plan];
     args.extend(cards.iter().flat_map(|card| ["--card", card]));
     let made = json(&[&args[..], &["--out", &out]].concat());
     assert_eq!(made["lotteries_lack"], serde_json::json!([]));
@@ -204,7 +205,7 @@ fn another_key_under_the_name_fails_unless_it_is_accepted_or_on_a_second_card() 
     let (notary, file) = (card(&scene, "Notary"), scene.path("two.bin"));
     let both = ["--card", &own_card, "--card", &second];
     let words = ["genesis", "new", "--name", "Two", "--card", &notary];
-    json(&[&words[..], &both, &["--out", &file]].concat());
+    json(&[&words[..], &both, &["--out", &file, "--threshold", "3"]].concat());
     let one = fails(&["genesis", "show", &file, "--card", &own_card], 10);
     assert!(
         one.contains("member 3, \"Housing office\", is not"),
@@ -217,7 +218,7 @@ fn another_key_under_the_name_fails_unless_it_is_accepted_or_on_a_second_card() 
     assert!(absent.contains("no member is named \"Institute\""));
 
     let unchecked = stdout_of(&cairn(&["genesis", "show", &file]).assert().success());
-    for words in ["not checked", "role institute", "they need a mandate"] {
+    for words in ["add --card", "role institute", "they need a mandate"] {
         assert!(unchecked.contains(words), "{unchecked}");
     }
 }

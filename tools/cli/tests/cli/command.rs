@@ -63,7 +63,7 @@ pub fn key(folder: &Path, purpose: &str, name: &str) -> Value {
     ])
 }
 
-/// A plan with four members and one author; `policy` is added to its policy table.
+/// A plan with four members without offices, and one author; `policy` is added to its policy table.
 pub fn plan(folder: &Path, policy: &str) -> String {
     let roles = ["notary", "government", "government", "institute"];
     let members = (1..).zip(roles).map(|(raft_id, role)| {
@@ -82,7 +82,7 @@ pub fn plan(folder: &Path, policy: &str) -> String {
     let members: String = members.collect();
     let author = &key(folder, "author", "author")["public_key"];
     format!(
-        "name = \"test\"\n[policy]\n{policy}\n{members}\
+        "name = \"test\"\nmandate_policy = \"none\"\n[policy]\n{policy}\n{members}\
          [[author]]\npublic_key = {author}\nname = \"Notary\"\nrole = \"notary\"\n"
     )
 }

@@ -52,7 +52,7 @@ fn a_genesis_is_made_shown_checked_and_pinned() {
 fn institutions_hand_each_other_cards_and_type_no_hex() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| folder.path().join(name).to_str().unwrap().to_owned();
-    let mut args = vec!["genesis", "new", "--name", "Housing"];
+    let mut args = vec!["genesis", "new", "--name", "Housing", "--threshold", "3"];
     let cards = ["notary", "government", "institute"].map(|role| {
         let keys = [
             ("network", "--network"),
@@ -82,7 +82,7 @@ fn institutions_hand_each_other_cards_and_type_no_hex() {
     let out = at("genesis.bin");
     args.extend(["--out", &out]);
     let brief = json(&args);
-    let shown = json(&["genesis", "show", &out]);
+    let shown = json(&["genesis", "show", &out, "--card", &cards[0]]);
     assert_eq!(shown["losses"], brief["losses"]);
     for command in ["show", "check"] {
         let printed = stdout_of(&cairn(&["genesis", command, &out]).assert().success());
@@ -90,7 +90,6 @@ fn institutions_hand_each_other_cards_and_type_no_hex() {
             assert!(printed.contains(words), "{printed}");
         }
     }
-    assert_eq!(shown["spoken"], brief["spoken"]);
     assert_eq!(shown["spoken"].as_str().unwrap().len(), 6 * 5 + 5);
     for (number, role) in ["notary", "government", "institute"].iter().enumerate() {
         let member = &shown["members"][number];

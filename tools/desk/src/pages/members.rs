@@ -54,7 +54,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                                 }
                             }))
                             (field(&msg.threshold(), &msg.threshold_hint(), &html! {
-                                input name="threshold" type="number" min="1" value=(policy.threshold) required;
+                                input name="threshold" type="number" min="1" placeholder=(policy.threshold);
                             }))
                             button { (msg.go_on()) }
                         }))
@@ -76,7 +76,8 @@ struct Plan {
 
 #[derive(Debug, Serialize)]
 struct Policy {
-    threshold: u32,
+    /// `None` keeps the present threshold.
+    threshold: Option<u32>,
 }
 
 /// Drafts a change.
@@ -91,7 +92,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         let plan = Plan {
             remove: form.number("leaves").into_iter().collect(),
             policy: Policy {
-                threshold: form.number("threshold").unwrap_or_default(),
+                threshold: form.number("threshold"),
             },
         };
         let text = toml::to_string(&plan).map_err(|error| folder::file_error(&path, &error))?;

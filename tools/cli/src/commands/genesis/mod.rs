@@ -26,7 +26,7 @@ use uses::Uses;
 /// The examples in `cairn genesis new --help`.
 const EXAMPLE: &str = r#"Examples:
   cairn genesis new --name "Suzhou housing" --card notary.card --card housing.card \
-      --card institute.card --office-granters --out genesis.bin
+      --card institute.card --card health.card --out genesis.bin
   cairn genesis new --plan plan.toml --card notary.card --out genesis.bin
 
 A plan with all possible keys:
@@ -34,6 +34,7 @@ A plan with all possible keys:
   rules_version = 9               # the edition of the rules (default: the newest)
   created_at_ms = 1790000000000   # (default: now)
   beacons = ["quicknet"]          # public beacons for lotteries (default: all known ones)
+  # mandate_policy = "none"       # no granters: nobody can ever grant a mandate or erase a body
 
   [[member]]                      # one for each institution without a card
   raft_id = 1
@@ -56,10 +57,10 @@ A plan with all possible keys:
   region = "suzhou"
   reasons = ["exposure"]
   statuses = ["yellow", "red"]
-  max_duration_days = 14
-  approver_role = "health"        # role that must approve each order (default: none)
+  max_duration_days = 14          # how long an order may hold, or "none"
+  approver_role = "health"        # the role that must approve each order, or "none"
 
-  [mandate_policy]                # optional: without it, nobody can ever grant a mandate or erase a body
+  [mandate_policy]                # the granters (default: the members' offices, with the policy's threshold)
   granters = ["…"]                # authors that are no authority: a key, a name that only one of them has,
                                   # or { institution = "Housing office", role = "government" }
   required = 2                    # how many of them must sign
@@ -72,7 +73,7 @@ A plan with all possible keys:
   group_hash = "…"                # for a drand network: groupHash in its chain info,
   scheme = "…"                    # and schemeID, which must be bls-unchained-g1-rfc9380
 
-  [policy]                        # optional: threshold, min_roles, detect_only
+  [policy]                        # threshold (required for three members), min_roles, detect_only
   [limits]                        # optional: the limits that cairn genesis show prints"#;
 
 /// `cairn genesis …`
@@ -91,10 +92,9 @@ pub enum Command {
         /// order
         #[arg(long, value_name = "FILE")]
         card: Vec<PathBuf>,
-        /// Make the members' offices the granters, of whom as many must sign as the quorum policy requires. A
-        /// ledger without granters can never grant a mandate or erase a body
-        #[arg(long)]
-        office_granters: bool,
+        /// How many members a certificate needs (default: as in the plan, or a safe number); three members have no default
+        #[arg(long, value_name = "N")]
+        threshold: Option<u32>,
         /// The new genesis file; an existing file is never overwritten
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
@@ -102,8 +102,9 @@ pub enum Command {
     /// Show a genesis: its chain id, members, policy, limits, authors and mandates
     #[command(
         after_help = "Example:\n  cairn genesis show genesis.bin --card member.card\n\nEach founding institution runs \
-                      this with its own card. Otherwise the maker of the genesis could have put other keys under its \
-                      name. If they differ, the command shows no digits, and ends with exit code 10."
+                      this with its own card, because the maker of the genesis could have put other keys under its \
+                      name. The command prints the digits for the telephone only if the card matches. If the card \
+                      differs, the command exits with 10."
     )]
     Show {
         /// The genesis file
@@ -116,8 +117,11 @@ pub enum Command {
         /// A further key under that name which your institution holds, in hex as the error prints it; repeat the flag
         #[arg(long, value_name = "KEY", value_parser = |text: &str| hex::decode(text), requires = "card")]
         accept: Vec<Vec<u8>>,
+        /// Print the digits for the telephone without comparing a card; for newcomers and others who are no founders
+        #[arg(long, conflicts_with = "card")]
+        not_founder: bool,
     },
-    /// Check a genesis; with --chain-id, also that it is the expected one
+    /// Check a genesis's format and policy; with --chain-id, also that it is the expected one
     #[command(after_help = "Example:\n  cairn genesis check genesis.bin --chain-id 5c0f…e1")]
     Check {
         /// The genesis file
@@ -133,18 +137,16 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             plan,
             name,
             card,
-            office_granters,
+            threshold,
             out,
         } => {
             let sources = Sources {
                 plan,
                 name: name.unwrap_or_default(),
                 cards: card,
+                threshold,
             };
-            let chain = match office_granters {
-                true => genesis::create_with_office_granters(sources, &out)?,
-                false => genesis::create(sources, &out)?,
-            };
+            let chain = genesis::create(sources, &out)?;
             output::print(global, &Summary::of(&chain, &out), |summary| {
                 let next = format!(
                     "each institution runs: cairn genesis show {} --card member.card",
@@ -154,10 +156,12 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             });
             Ok(())
         }
-        Command::Show { file, card, accept } => {
+        Command::Show { file, card, accept, not_founder } => {
             let chain = session::read_genesis(&file)?;
             let cards = own_cards::compare(&chain, &card, &accept)?;
-            let view = GenesisView::of(&chain, cards, &accept);
+            // A founder who reads out the digits vouches for the keys under its name.
+            let digits = (not_founder || !cards.is_empty()).then(|| output::spoken(&chain.id));
+            let view = GenesisView::of(&chain, digits, cards, &accept);
             output::print(global, &view, GenesisView::table);
             Ok(())
         }
@@ -168,8 +172,6 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 #[derive(Debug, Serialize)]
 struct Summary {
     chain_id: String,
-    /// Digits to compare the chain id by telephone.
-    spoken: String,
     file: String,
     members: usize,
     policy: Policy,
@@ -179,34 +181,25 @@ struct Summary {
     uses: Uses,
     /// Beacons whose rounds somebody knows in advance.
     private_beacons: Vec<Beacon>,
-    /// What a ledger without granters cannot do, and how to name them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    warning: Option<&'static str>,
 }
-
-const WITHOUT_GRANTERS: &str = "this ledger has no granters, so nobody can ever grant a mandate for health codes or \
-    erase a body. To name them, make the genesis again before it is used, with --office-granters";
 
 impl Summary {
     fn of(chain: &Chain, file: &Path) -> Summary {
         let private = chain.genesis.beacons.iter().filter(|beacon| beacon.private);
         Summary {
             chain_id: chain.id.to_string(),
-            spoken: output::spoken(&chain.id),
             file: file.display().to_string(),
             members: chain.members.members.len(),
             policy: Policy::of(chain),
             losses: Losses::of(losses::of(&chain.members)),
             uses: Uses::of(&chain.genesis),
             private_beacons: private.map(|beacon| Beacon::of(beacon, 0)).collect(),
-            warning: (chain.genesis.mandate_policy.is_none()).then_some(WITHOUT_GRANTERS),
         }
     }
 
     fn table(&self) -> Vec<(String, String)> {
         let mut lines = vec![
             line("chain id", &self.chain_id),
-            line("by telephone", &self.spoken),
             line("file", &self.file),
             line("certified by", self.policy.label(self.members)),
         ];
@@ -214,7 +207,6 @@ impl Summary {
         lines.extend(self.uses.lines());
         let private = self.private_beacons.iter();
         lines.extend(private.map(|beacon| line("lotteries may use", beacon.whose())));
-        lines.extend(self.warning.iter().map(|warning| line("warning", warning)));
         lines
     }
 }
@@ -232,7 +224,8 @@ fn check(global: &Global, file: &Path) -> Result<(), Failure> {
     }
     output::print(global, &Summary::of(&chain, file), |summary| {
         let mut lines = summary.table();
-        lines.push(line("checked", "valid; a node can start with it"));
+        let checked = "the format and the policy are valid; a founder compares its keys with cairn genesis show --card";
+        lines.push(line("checked", checked));
         lines
     });
     Ok(())

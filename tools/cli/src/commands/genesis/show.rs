@@ -15,15 +15,16 @@ use serde::Serialize;
 use super::uses::Uses;
 use crate::certificate::{node_label, role_label};
 use crate::commands::status_label::label;
-use crate::output::{count, line, spoken, timestamp};
+use crate::output::{count, line, timestamp};
 use crate::review::Losses;
 
 /// A genesis, as it is printed.
 #[derive(Debug, Serialize)]
 pub struct GenesisView {
     chain_id: String,
-    /// Digits to compare the chain id by telephone.
-    spoken: String,
+    /// Digits to compare the chain id by telephone. A founder gets them only for a card that matches.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    spoken: Option<String>,
     name: String,
     created_at: String,
     rules_version: u32,
@@ -44,8 +45,7 @@ pub struct GenesisView {
     accepted_keys: Vec<String>,
 }
 
-const NOT_CHECKED: &str = "whether these are the institutions' own keys. Before a new ledger starts,\n\
-    each institution runs this command with --card and its own card";
+const NO_DIGITS: &str = "for the digits, add --card with your institution's card, or --not-founder";
 
 #[derive(Debug, Serialize)]
 struct MatchingCard {
@@ -124,7 +124,7 @@ impl Policy {
 
 impl GenesisView {
     /// Converts a valid genesis, which matches these cards.
-    pub fn of(chain: &Chain, cards: Vec<Match>, accepted: &[Vec<u8>]) -> GenesisView {
+    pub fn of(chain: &Chain, spoken: Option<String>, cards: Vec<Match>, accepted: &[Vec<u8>]) -> GenesisView {
         let genesis = &chain.genesis;
         let card = |card: Match| MatchingCard {
             file: card.path.display().to_string(),
@@ -133,7 +133,7 @@ impl GenesisView {
         };
         GenesisView {
             chain_id: chain.id.to_string(),
-            spoken: spoken(&chain.id),
+            spoken,
             name: genesis.name.clone(),
             created_at: timestamp(genesis.created_at_ms),
             rules_version: genesis.rules_version,
@@ -155,13 +155,15 @@ impl GenesisView {
     pub fn table(&self) -> Vec<(String, String)> {
         let mut lines = vec![
             line("chain id", &self.chain_id),
-            line("by telephone", &self.spoken),
-            self.cards_line(),
+            line("by telephone", self.spoken.as_deref().unwrap_or(NO_DIGITS)),
+        ];
+        lines.extend(self.cards_line());
+        lines.extend([
             line("name", &self.name),
             line("created", &self.created_at),
             line("rules", self.rules_version),
             line("certified by", self.policy.label(self.members.len())),
-        ];
+        ]);
         lines.extend(self.losses.line());
         let member = |m: &Member| {
             let name = format!("{} ({}), node {}", m.institution, m.role, m.raft_id);
@@ -204,9 +206,9 @@ impl GenesisView {
         lines
     }
 
-    fn cards_line(&self) -> (String, String) {
+    fn cards_line(&self) -> Option<(String, String)> {
         if self.matching_cards.is_empty() {
-            return line("not checked", NOT_CHECKED);
+            return None;
         }
         let card = |it: &MatchingCard| {
             let matches = format!("{} matches member {}", it.file, it.raft_id);
@@ -220,7 +222,7 @@ impl GenesisView {
             count => format!("you have accepted {}", many(count as u64, "other key")),
         };
         let cards = joined(&self.matching_cards, card);
-        line("your card", format!("{cards}\n{others}"))
+        Some(line("your card", format!("{cards}\n{others}")))
     }
 
     fn author_label(&self, key: &str) -> String {

@@ -130,7 +130,8 @@ pub struct Propose {
     /// Number and new address of a member whose node has moved; repeat the flag
     #[arg(long = "move", value_name = "N=HOST:PORT", value_parser = parse_move, group = "change")]
     moves: Vec<(u64, String)>,
-    /// How many members a certificate needs from then on (default: as many as now)
+    /// How many members a certificate needs from then on (default: as many as now); required for a change to three
+    /// members
     #[arg(long, value_name = "N", group = "change")]
     threshold: Option<u32>,
     /// Only prepare the change: new nodes catch up, and cairn member activate makes it; needs edition 5

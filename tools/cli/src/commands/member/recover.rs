@@ -39,7 +39,7 @@ pub struct Recover {
     #[arg(long, value_name = "FILE", required = true)]
     card: Vec<PathBuf>,
     /// Number of members that a certificate needs (default: as before, or a safe number if the
-    /// number of members changes)
+    /// number of members changes); required for a change to three members
     #[arg(long, value_name = "N")]
     threshold: Option<u32>,
     #[command(flatten)]

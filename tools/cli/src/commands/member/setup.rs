@@ -48,8 +48,8 @@ pub struct Init {
     /// Address at which the other members reach its node; "" if the node can only dial out
     #[arg(long, value_name = "HOST:PORT")]
     address: String,
-    /// Where the node listens for clients
-    #[arg(long, value_name = "IP:PORT", default_value = "0.0.0.0:7401")]
+    /// Where the node listens for clients. With the default, the node also serves metrics at 127.0.0.1:7701
+    #[arg(long, value_name = "IP:PORT", default_value_t = setup::DEFAULT_GRPC)]
     grpc: SocketAddr,
     /// The node's data folder, on its machine; a relative path starts at its settings
     #[arg(long, value_name = "DIR", default_value = "/var/lib/cairn")]

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use cairn_client::text;
+use cairn_client::{form as forms, text};
 use cairn_json::words::word;
 use cairn_ledger::hash::Hash;
+use cairn_office::language::Both;
 use cairn_office::lottery::state::Proven;
 use cairn_proto::schema::{Enum, Field, Kind, Mark, Schema};
 use maud::{Markup, html};
@@ -80,7 +81,14 @@ impl Inputs<'_> {
     fn some(&self, schema: &Schema, fields: &[Field], path: &str) -> Markup {
         html! {
             @for field in fields {
-                (self.field(field, schema.mark(field), &format!("{path}.{}", field.name)))
+                @let path = format!("{path}.{}", field.name);
+                (self.field(field, schema.mark(field), &path))
+                @if forms::is_required(schema, field) {
+                    label.box {
+                        input type="checkbox" name=(none_box(&path)) value="true"; " "
+                        (field_label(self.msg, field)) (Both::of("：无", ": none").told(self.msg.0))
+                    }
+                }
             }
         }
     }
@@ -193,6 +201,11 @@ impl Inputs<'_> {
     }
 }
 
+/// The name of the box that states that the field at `path` has no value.
+fn none_box(path: &str) -> String {
+    format!("{path}-none")
+}
+
 /// The fields of a message that were filled in, as JSON. Files become their hashes; the office keeps them
 /// among its documents.
 pub fn read(
@@ -201,7 +214,9 @@ pub fn read(
     schema: &'static Schema,
     documents: &mut Vec<Hash>,
 ) -> Result<Map<String, Value>, DeskError> {
-    message(folder, form, schema, BODY, documents)
+    let mut fields = message(folder, form, schema, BODY, documents)?;
+    forms::resolve_limits(schema, &mut fields)?;
+    Ok(fields)
 }
 
 fn message(
@@ -227,7 +242,9 @@ fn message(
                 }
                 (!all.is_empty()).then_some(Value::Array(all))
             }
-            _ => one(folder, form, field, schema.mark(field), &path, documents)?,
+            // A value overrides the box, because a limit is the safer reading.
+            _ => one(folder, form, field, schema.mark(field), &path, documents)?
+                .or_else(|| form.is_set(&none_box(&path)).then(|| forms::NONE.into())),
         };
         fields.extend(value.map(|value| (field.name.to_owned(), value)));
     }

@@ -3,8 +3,10 @@
 //! `cairn_ledger::genesis` decides whether the genesis is valid, and only a valid one is written.
 //!
 //! - `plan`: the plan, and how it and the cards become a genesis.
+//! - `or_none`: keys of a plan whose value may be "none".
 //! - `own_cards`: whether a genesis has an institution as its cards say.
 
+mod or_none;
 #[doc(hidden)]
 pub mod own_cards;
 mod plan;
@@ -31,21 +33,15 @@ pub struct Sources {
     pub name: String,
     /// Cards of members. They are numbered in this order, after those in the plan.
     pub cards: Vec<PathBuf>,
+    /// How many members a certificate needs. It overrides the plan. Three members have no default.
+    pub threshold: Option<u32>,
 }
 
 /// Creates a genesis in a new file. An existing one is never replaced, because data folders and
 /// pinned chain ids depend on it.
+///
+/// The members' offices are the granters, unless the plan lists other granters or says "none".
 pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
-    create_with(from, out, false)
-}
-
-/// Like [`create`], with the members' offices as the granters. As many of them must sign as the quorum policy
-/// requires members.
-pub fn create_with_office_granters(from: Sources, out: &Path) -> Result<Chain, Failure> {
-    create_with(from, out, true)
-}
-
-fn create_with(from: Sources, out: &Path, has_office_granters: bool) -> Result<Chain, Failure> {
     let whose = match &from.plan {
         Some(plan) => plan.display().to_string(),
         None => "the cards".to_owned(),
@@ -56,7 +52,7 @@ fn create_with(from: Sources, out: &Path, has_office_granters: bool) -> Result<C
         None => Plan::named(from.name),
     };
     let cards = from.cards.iter().map(|path| card::read(path));
-    let genesis = plan.genesis(cards.collect::<Result<_, _>>()?, has_office_granters);
+    let genesis = plan.genesis(cards.collect::<Result<_, _>>()?, from.threshold);
     let bytes = canonical::encode(&genesis.map_err(failed)?);
     let chain = Chain::from_bytes(&bytes).map_err(|error| failed(error.to_string()))?;
     address::check_members(&chain.members.members, &[])

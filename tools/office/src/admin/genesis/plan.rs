@@ -12,6 +12,8 @@ use cairn_ledger::policy;
 use cairn_proto::v1::{self, Role};
 use serde::{Deserialize, Serialize};
 
+use super::or_none::OrNone;
+use crate::admin::members::losses;
 use crate::files::toml_file::hex_bytes;
 use crate::keys::card::{Author, AuthorRole, Contents, Member, role_word};
 
@@ -32,7 +34,7 @@ pub(super) struct Plan {
     author: Vec<Author>,
     #[serde(default)]
     mandate: Vec<Mandate>,
-    mandate_policy: Option<MandatePolicy>,
+    mandate_policy: Option<OrNone<MandatePolicy>>,
     beacons: Option<Vec<String>>,
     #[serde(default)]
     private_beacon: Vec<PrivateBeacon>,
@@ -101,8 +103,8 @@ struct Mandate {
     region: String,
     reasons: Vec<String>,
     statuses: Vec<Status>,
-    max_duration_days: u64,
-    approver_role: Option<AuthorRole>,
+    max_duration_days: Option<OrNone<u64>>,
+    approver_role: Option<OrNone<AuthorRole>>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -144,11 +146,12 @@ impl Plan {
         }
     }
 
-    /// Converts the plan to a genesis. The institutions of the `cards` get the next free numbers.
+    /// Converts the plan to a genesis. The institutions of the `cards` get the next free numbers. A `threshold`
+    /// overrides that of the plan.
     pub(super) fn genesis(
         self,
         cards: Vec<Contents>,
-        has_office_granters: bool,
+        threshold: Option<u32>,
     ) -> Result<v1::Genesis, String> {
         let mut members: Vec<_> = self.member.into_iter().map(Member::format).collect();
         members.sort_by_key(|member| member.raft_id);
@@ -165,15 +168,11 @@ impl Plan {
             });
         }
         authors.sort_by(|a, b| a.public_key.cmp(&b.public_key));
-        let policy = self.policy.format(members.len());
-        let mut mandate_policy = match (self.mandate_policy, has_office_granters) {
-            (None, false) => None,
-            (None, true) => Some(office_granters(&members, policy.threshold)?),
-            (Some(listed), false) => Some(listed.format(&authors)?),
-            (Some(_), true) => {
-                let conflict = "[mandate_policy] names the granters: remove it, or leave out --office-granters";
-                return Err(conflict.to_owned());
-            }
+        let policy = self.policy.format(members.len(), threshold)?;
+        let mut mandate_policy = match self.mandate_policy {
+            None => Some(office_granters(&members, &authors, policy.threshold)?),
+            Some(OrNone(Some(listed))) => Some(listed.format(&authors)?),
+            Some(OrNone(None)) => None,
         };
         if let Some(listed) = &mut mandate_policy {
             listed.granters.sort();
@@ -204,13 +203,29 @@ impl Plan {
     }
 }
 
-fn office_granters(members: &[v1::Member], required: u32) -> Result<v1::MandatePolicy, String> {
-    let office = |member: &v1::Member| match member.office_key.is_empty() {
-        true => Err(format!(
-            "{} has no office_key, so its office cannot be a granter: add that key",
+/// The default granters. With these, the granters follow later changes of members.
+fn office_granters(
+    members: &[v1::Member],
+    authors: &[v1::Author],
+    required: u32,
+) -> Result<v1::MandatePolicy, String> {
+    let office = |member: &v1::Member| {
+        let is_authority = |author: &v1::Author| {
+            author.public_key == member.office_key && author.role() == Role::Authority
+        };
+        let obstacle = if member.office_key.is_empty() {
+            "has no office_key"
+        } else if authors.iter().any(is_authority) {
+            "has an office_key with the role authority"
+        } else {
+            return Ok(member.office_key.clone());
+        };
+        Err(format!(
+            "{} {obstacle}, so the members' offices cannot be the granters. Give that member a suitable office_key, or \
+             list the granters under [mandate_policy]. For a ledger that can never grant a mandate or erase a body, \
+             write mandate_policy = \"none\" at the top of the plan",
             member.institution
-        )),
-        false => Ok(member.office_key.clone()),
+        ))
     };
     let granters = members.iter().map(office).collect::<Result<_, _>>()?;
     Ok(v1::MandatePolicy { granters, required })
@@ -293,12 +308,19 @@ impl PrivateBeacon {
 }
 
 impl Policy {
-    fn format(self, members: usize) -> v1::QuorumPolicy {
-        v1::QuorumPolicy {
-            threshold: (self.threshold).unwrap_or_else(|| policy::default_threshold(members)),
+    fn format(self, members: usize, threshold: Option<u32>) -> Result<v1::QuorumPolicy, String> {
+        let threshold = match threshold.or(self.threshold) {
+            Some(stated) => stated,
+            None => {
+                losses::check_default_threshold(members).map_err(|error| error.to_string())?;
+                policy::default_threshold(members)
+            }
+        };
+        Ok(v1::QuorumPolicy {
+            threshold,
             min_roles: self.min_roles.unwrap_or(2),
             detect_only: self.detect_only,
-        }
+        })
     }
 }
 
@@ -361,13 +383,22 @@ impl Mandate {
         self.reasons.sort();
         let authority = self.authority.key(authors, |role| role == Role::Authority);
         let at = |problem| format!("mandate for {}: authority: {problem}", self.region);
+        let missing = |key: &str, choices: &str| {
+            format!("mandate for {}: {key} is missing: write {choices}", self.region)
+        };
+        let OrNone(max_days) = self.max_duration_days.ok_or_else(|| {
+            missing("max_duration_days", "a number, or \"none\" if an order may hold for ever")
+        })?;
+        let OrNone(approver_role) = self.approver_role.ok_or_else(|| {
+            missing("approver_role", "a role such as \"health\", or \"none\" if the authority may give orders alone")
+        })?;
         Ok(v1::Mandate {
             authority: authority.map_err(at)?,
             region: self.region,
             reasons: self.reasons,
             statuses: ascending(self.statuses),
-            max_duration_ms: self.max_duration_days.saturating_mul(DAY_MS),
-            approver_role: self.approver_role.map_or(0, |role| role.format().into()),
+            max_duration_ms: max_days.map_or(0, |days| days.saturating_mul(DAY_MS)),
+            approver_role: approver_role.map_or(0, |role| role.format().into()),
         })
     }
 }
@@ -380,7 +411,7 @@ mod tests {
     use super::*;
 
     fn genesis(plan: &str) -> Result<v1::Genesis, String> {
-        parse_toml::<Plan>(plan).unwrap().genesis(Vec::new(), false)
+        parse_toml::<Plan>(plan).unwrap().genesis(Vec::new(), None)
     }
 
     const PLAN: &str = r#"
@@ -406,8 +437,8 @@ mod tests {
     "#;
 
     #[test]
-    fn the_offices_become_granters_only_if_the_plan_names_none_and_each_has_a_key() {
-        let plan = |office_keys: [&str; 3], more: &str| {
+    fn the_offices_are_the_granters_unless_the_plan_lists_others() {
+        let plan = |office_keys: [&str; 4], more: &str| {
             let member = |(number, key)| {
                 format!(
                     "[[member]]\nraft_id = {number}\ninstitution = 'M{number}'\nrole = 'notary'\ncosign_key = 'aa'\n\
@@ -416,18 +447,21 @@ mod tests {
                 )
             };
             let members: String = (1..).zip(office_keys).map(member).collect();
-            let plan: Plan = parse_toml(&format!("name = 't'\n{members}{more}")).unwrap();
-            Ok::<_, String>(plan.genesis(Vec::new(), true)?.mandate_policy.unwrap())
+            let genesis = genesis(&format!("name = 't'\n{members}{more}"))?;
+            Ok::<_, String>(genesis.mandate_policy.unwrap())
         };
-        let keys = ["03", "01", "02"];
+        let keys = ["03", "01", "04", "02"];
         let granted = plan(keys, "").unwrap();
-        assert_eq!(granted.granters, [&[1_u8][..], &[2], &[3]]);
+        assert_eq!(granted.granters, [&[1_u8][..], &[2], &[3], &[4]]);
         assert_eq!(granted.required, 3);
-        assert_eq!(plan(keys, "[policy]\nthreshold = 2").unwrap().required, 2);
-        let own = plan(keys, "[mandate_policy]\ngranters = ['01']\nrequired = 1");
-        assert!(own.unwrap_err().contains("[mandate_policy]"));
-        let without = plan(["01", "", "03"], "").unwrap_err();
+        assert_eq!(plan(keys, "[policy]\nthreshold = 4").unwrap().required, 4);
+        let listed = format!("[mandate_policy]\ngranters = ['{}']\nrequired = 1", "05".repeat(32));
+        assert_eq!(plan(keys, &listed).unwrap().granters, [&[5_u8; 32][..]]);
+        let without = plan(["01", "", "03", "04"], "").unwrap_err();
         assert!(without.contains("M2 has no office_key"), "{without}");
+        let authority = "[[author]]\npublic_key = '04'\nname = 'M3'\nrole = 'authority'";
+        let error = plan(keys, authority).unwrap_err();
+        assert!(error.contains("M3 has an office_key with the role authority"), "{error}");
     }
 
     #[test]

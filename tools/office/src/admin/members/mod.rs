@@ -64,7 +64,8 @@ pub struct Edits {
     pub rotate: Vec<PathBuf>,
     /// Numbers of members with their new addresses.
     pub addresses: Vec<(u64, String)>,
-    /// How many members a certificate needs from then on.
+    /// How many members a certificate needs from then on. A change to three members or fewer has to state it, here or
+    /// in the plan.
     pub threshold: Option<u32>,
 }
 
@@ -94,11 +95,15 @@ pub fn next_with(
         None => Plan::default(),
     };
     plan.add_edits(edits, &in_force)?;
+    let states_threshold = plan.states_threshold();
     let mut next = plan.next(in_force.clone())?;
     for card in &change.cards {
         next.members.push(card::read(card)?.member);
     }
     check_addresses(&in_force, &next)?;
+    if !states_threshold && next.members.len() != in_force.members.len() {
+        losses::check_default_threshold(next.members.len())?;
+    }
     Ok(next)
 }
 

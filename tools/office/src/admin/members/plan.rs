@@ -69,6 +69,10 @@ impl Plan {
         Ok(())
     }
 
+    pub(super) fn states_threshold(&self) -> bool {
+        self.policy.threshold.is_some()
+    }
+
     /// Applies the plan to the member set `set`.
     pub(super) fn next(self, mut set: v1::MemberSet) -> Result<v1::MemberSet, Failure> {
         set.epoch += 1;

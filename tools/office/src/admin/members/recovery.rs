@@ -16,7 +16,7 @@ use cairn_ledger::{members, policy};
 use cairn_proto::v1;
 
 use super::proposal::name_offices_by_id;
-use super::{check_addresses, in_force};
+use super::{check_addresses, in_force, losses};
 use crate::keys::card;
 
 /// Timeout for each node. Some are expected to be down.
@@ -28,7 +28,7 @@ pub struct Recovery {
     /// Cards of the institutions, with their new keys. Members are numbered in this order.
     pub cards: Vec<PathBuf>,
     /// Number of members that a certificate needs. None: as before, or a safe number if the number
-    /// of members changes.
+    /// of members changes. A change to three members or fewer has no default.
     pub threshold: Option<u32>,
 }
 
@@ -85,7 +85,10 @@ pub async fn prepare(
     next.policy.get_or_insert_default().threshold = match recovery.threshold {
         Some(threshold) => threshold,
         None if count == before.members.len() => agreed,
-        None => policy::default_threshold(count),
+        None => {
+            losses::check_default_threshold(count)?;
+            policy::default_threshold(count)
+        }
     };
     Ok(Restart {
         session,

@@ -4,11 +4,11 @@
 //! member.card            for the other institutions; no secrets
 //! office.key, seed.key   stay in the office
 //! ROLE.key               a further author's key; with ROLE-tag.key for a notary or a registrar
-//! node/                  goes to the node, as /etc/cairn: node.toml, keys/network.key, keys/cosign.key
+//! node/                  goes to the node, as /etc/cairn: node.toml, initial.card, keys/network.key, keys/cosign.key
 //! ```
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
@@ -28,6 +28,10 @@ use crate::keys::public_part::PublicPart;
 pub const CARD: &str = "member.card";
 /// The name of the subfolder that goes to the node.
 pub const NODE: &str = "node";
+/// Where a node listens for clients by default.
+pub const DEFAULT_GRPC: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 7401);
+/// The copy of the card beside the node's settings. A founder's node compares it with the genesis before its first start.
+const INITIAL_CARD: &str = "initial.card";
 /// The port for other members of a node that only dials out.
 const DEFAULT_PORT: u16 = 7601;
 
@@ -41,7 +45,7 @@ pub struct NewMember {
     /// Where the other members reach its node. Empty: the node only dials out.
     pub address: String,
     /// Where its node listens for clients.
-    pub grpc: std::net::SocketAddr,
+    pub grpc: SocketAddr,
     /// Its node's data folder.
     pub data: PathBuf,
 }
@@ -134,6 +138,7 @@ pub fn init_with_authors(
     };
     let tables = Vec::from_iter(authors.iter().map(table));
     card::write(&card, &tables, &out.join(CARD))?;
+    card::write(&card, &tables, &out.join(NODE).join(INITIAL_CARD))?;
     Ok((card, authors))
 }
 
@@ -236,6 +241,8 @@ fn settings(member: &NewMember, joining: Option<&Joining>) -> String {
         let raft_id = joining.raft_id;
         format!("raft_id = {raft_id}\n# Has no effect once the node has joined.\njoining = true\n")
     });
+    // A node on another port may share its machine with other nodes, which cannot all serve metrics on one port.
+    let metrics_comment = if member.grpc == DEFAULT_GRPC { "" } else { "# " };
     format!(
         "# Paths are relative to this file. All settings: reference/settings.md in the manual.\n\
          genesis = \"genesis.bin\"\n\
@@ -247,7 +254,7 @@ fn settings(member: &NewMember, joining: Option<&Joining>) -> String {
          # For clients.\n\
          grpc = \"{}\"\n\
          # For Prometheus, whose alerts tell you when the node needs you.\n\
-         # metrics = \"127.0.0.1:7701\"\n\
+         {metrics_comment}metrics = \"127.0.0.1:7701\"\n\
          {joining}",
         member.grpc
     )

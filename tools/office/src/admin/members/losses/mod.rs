@@ -4,6 +4,7 @@
 //! the policy needs it, because offices sign every remedy by that policy.
 
 use cairn_client::drafts;
+use cairn_client::failure::Failure;
 use cairn_ledger::{epochs, policy};
 use cairn_proto::v1::{self, EntryKind, Role};
 
@@ -11,6 +12,25 @@ use crate::text::language::Both;
 use crate::text::terms;
 
 const MEMBER_ROLES: [Role; 3] = [Role::Notary, Role::Government, Role::Institute];
+
+/// Fails if so few `members` have no safe policy, so that the caller has to state a threshold.
+pub(crate) fn check_default_threshold(members: usize) -> Result<(), Failure> {
+    // The rules have their own errors for a ledger without members, and for a single member with the default policy.
+    if !(2..=3).contains(&members) {
+        return Ok(());
+    }
+    let fewer = members - 1;
+    Err(Failure::Failed(format!(
+        "no policy is safe for {members} members, so there is no default threshold. With {members} of {members}, \
+         nothing is certified while a node is down, and the loss of one office key is final. With {fewer} of \
+         {members}, one institution can fork the ledger, so that policy needs detect_only = true in a plan. Use four \
+         members, or state the threshold (docs/security.md, Choose a policy)"
+    ))
+    .in_chinese(format!(
+        "只有 {members} 家成员机构时，没有安全的签名规则。要求 {members} 家都签名，则一个节点停机就无法认证，\
+         丢失一把机构签名密钥就无法补救；要求更少，则一家机构就能造成分叉。请保留四家成员机构，或者填写至少几家签名。"
+    )))
+}
 
 /// The warnings about the members that a change, a preparation or a restart proposes. Needs no node.
 pub fn of_draft(entry: &v1::SignedEntry) -> Vec<Both> {
