@@ -268,8 +268,9 @@ pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
         load_plan(&layout)?;
     }
     if delete {
+        let outcome = if layout.is_testnet() { "is deleted" } else { "holds no cluster" };
         layout.delete()?;
-        println!("{} is deleted", layout.root().display());
+        println!("{} {outcome}", layout.root().display());
     }
     Ok(())
 }

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! <data>/<name>/cluster.json          who takes part, ports, chain id
+//!               .cairn-testnet        marks the directory as one that the testnet may delete
 //!               plan.toml genesis.bin
 //!               keys/                 authors, seed keys, tag keys, the testnet's beacon
 //!               nodes/<raft_id>/      node.toml, network and cosigning key, node.log, pid, data/
@@ -14,12 +15,16 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 
 use super::{installation, shell};
 
 /// What the system takes for a socket, as `unix(7)` has it.
 const MAX_SOCKET_PATH: usize = 107;
+
+/// The file that shows that the testnet created a directory.
+const MARKER: &str = ".cairn-testnet";
+const MARKER_TEXT: &str = "cairn-testnet created this directory, and may delete it with all that it contains.\n";
 
 /// The folder of one cluster.
 #[derive(Debug, Clone)]
@@ -176,10 +181,12 @@ impl Layout {
 
     /// Makes the cluster's folder, for its owner only: keys, receipts and commands lie in it.
     pub(crate) fn create_root(&self) -> anyhow::Result<()> {
+        self.refuse_foreign()?;
         if let Some(data) = self.root.parent() {
             std::fs::create_dir_all(data).with_context(|| cannot_create(data))?;
         }
-        create_private(&self.root)
+        create_private(&self.root)?;
+        std::fs::write(self.root.join(MARKER), MARKER_TEXT).with_context(|| cannot_create(&self.root))
     }
 
     /// Makes the folders.
@@ -193,20 +200,38 @@ impl Layout {
         Ok(())
     }
 
-    /// Removes the cluster's folder, if it is one.
+    /// Removes the cluster's directory. Fails if something else is in its place, other than an empty directory.
     pub(crate) fn delete(&self) -> anyhow::Result<()> {
-        if !self.root.exists() {
-            return Ok(());
-        }
-        let ours = ["cluster.json", "keys", "commands.log"];
-        if !ours.iter().any(|name| self.root.join(name).exists()) {
-            bail!(
-                "{} does not look like a testnet's folder; remove it yourself",
-                self.root.display()
-            );
+        if !self.is_testnet() {
+            return self.refuse_foreign();
         }
         std::fs::remove_dir_all(&self.root)
             .with_context(|| format!("cannot remove {}", self.root.display()))
+    }
+
+    /// Whether the testnet created the directory. Testnets of release 0.1.4 and earlier have no marker, and are
+    /// recognised by their complete layout.
+    pub(crate) fn is_testnet(&self) -> bool {
+        let files = [self.cluster_file(), self.plan(), self.genesis()];
+        let directories = [self.root.join("keys"), self.root.join("nodes")];
+        let is_complete = files.iter().all(|file| file.is_file())
+            && directories.iter().all(|directory| directory.is_dir());
+        is_complete || self.root.join(MARKER).is_file()
+    }
+
+    /// Fails if the cluster's place holds something that the testnet did not create.
+    pub(crate) fn refuse_foreign(&self) -> anyhow::Result<()> {
+        let is_vacant = match std::fs::read_dir(&self.root) {
+            Ok(mut entries) => entries.next().is_none(),
+            Err(_) => !self.root.exists(),
+        };
+        ensure!(
+            is_vacant || self.is_testnet(),
+            "{} exists and is not a testnet's directory, so it was left as it is. Choose another name for the \
+             cluster, or another place with --data DIR",
+            self.root.display()
+        );
+        Ok(())
     }
 }
 
@@ -291,10 +316,18 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let layout = Layout::new(folder.path(), "x").unwrap();
         layout.delete().unwrap();
-        std::fs::create_dir(layout.root()).unwrap();
-        std::fs::write(layout.root().join("precious"), "").unwrap();
-        assert!(layout.delete().is_err());
-        layout.create(&[1]).unwrap();
+        layout.create_root().unwrap();
+        layout.delete().unwrap();
+        assert!(!layout.root().exists());
+
+        // A directory without the marker counts only when it has all parts of the layout.
+        for part in ["keys/own.key", "cluster.json", "genesis.bin", "plan.toml", "nodes/1/node.toml"] {
+            let path = layout.root().join(part);
+            assert_eq!(layout.delete().is_err(), layout.root().exists());
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::write(path, "").unwrap();
+            assert!(layout.key("own").exists(), "deleted before {part}");
+        }
         layout.delete().unwrap();
         assert!(!layout.root().exists());
     }

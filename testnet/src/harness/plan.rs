@@ -42,13 +42,20 @@ impl ClusterPlan {
     pub(crate) fn load(layout: &Layout) -> anyhow::Result<Option<ClusterPlan>> {
         let path = layout.cluster_file();
         match fs::read(&path) {
-            Ok(bytes) => Ok(Some(serde_json::from_slice(&bytes).with_context(|| {
-                format!(
-                    "{} is damaged; {} --delete",
-                    path.display(),
-                    layout.stop_command()
-                )
-            })?)),
+            Ok(bytes) => {
+                let plan = serde_json::from_slice(&bytes);
+                if plan.is_err() {
+                    // Another application may have a file of this name.
+                    layout.refuse_foreign()?;
+                }
+                Ok(Some(plan.with_context(|| {
+                    format!(
+                        "{} is damaged; {} --delete",
+                        path.display(),
+                        layout.stop_command()
+                    )
+                })?))
+            }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error).with_context(|| format!("cannot read {}", path.display())),
         }

@@ -2,6 +2,7 @@
 #![allow(clippy::print_stderr, clippy::unwrap_used)]
 
 mod auditing;
+mod directories;
 mod faults;
 mod long;
 mod manual;

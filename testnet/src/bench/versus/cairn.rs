@@ -1,6 +1,5 @@
 //! One run of a new cluster of Cairn.
 
-use std::fs;
 use std::time::Duration;
 
 use anyhow::Context as _;
@@ -21,8 +20,7 @@ pub(super) async fn run(
     options: &Options,
     time: Duration,
 ) -> anyhow::Result<Run> {
-    // `clear` saw that it is ours.
-    fs::remove_dir_all(layout.root())?;
+    layout.delete()?;
     layout.create_root()?;
     let ports = PortBlock::reserve(NODES)?;
     let authors = Authors::new(options.authors);

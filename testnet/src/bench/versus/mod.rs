@@ -11,7 +11,6 @@ mod etcd;
 mod growth;
 mod system;
 
-use std::fs;
 use std::process::Command;
 use std::time::Duration;
 
@@ -74,7 +73,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         () = interrupted() => Err(anyhow!("interrupted")),
     };
     done?;
-    Ok(fs::remove_dir_all(layout.root())?)
+    layout.delete()
 }
 
 async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> anyhow::Result<()> {
