@@ -38,6 +38,8 @@ pub enum Cause {
     WrongUser,
     Settings,
     Genesis,
+    /// A founder's card and the genesis differ.
+    CardDiffers,
     FolderUnusable,
     FolderInUse,
     KeyAccess,

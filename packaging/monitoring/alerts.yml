@@ -278,7 +278,7 @@ groups:
             data folder a disk of its own, without a network in between.
           runbook: docs/disks.md#a-slow-disk
 
-      # 0 is a node that never made a backup. It may be new, so it has two days.
+      # 0 is a node that never made a backup to another disk. It may be new, so it has two days.
       - alert: CairnBackupMissing
         expr: >-
           max_over_time(cairn_last_backup_timestamp_seconds[2d]) == 0
@@ -286,7 +286,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.instance }} has never made a backup.
+          summary: Node {{ $labels.instance }} has never made a backup to another disk.
           description: >-
             If too many members lose their disks, the ledger can only continue from a backup. Have one made every day:
             systemctl enable --now cairn-backup.timer
@@ -300,7 +300,7 @@ groups:
           summary: The last backup of node {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
           description: >-
             Backups were made, and are not made any more. Look at the log of the timer or cron job that makes them, make
-            one by hand, and see that its target has space.
+            one by hand, and see that its target has space and is not on the ledger's own disk.
           runbook: docs/backups.md#make-backups
       # With one a week, the first failure is reported.
       - alert: CairnBackupUnverified
@@ -338,7 +338,7 @@ groups:
           summary: Node {{ $labels.instance }} holds proof that a member signed two versions of the ledger.
           description: >-
             An institution, or whoever has its key, may have tried to show people different histories. Restart and
-            delete nothing. Save the proof with: cairn audit evidence --node HOST:PORT --out evidence.txt
+            delete nothing. Save the proof with: cairn audit evidence --node https://HOST:PORT --out evidence.txt
             It names the member. Then compare what all nodes certify with cairn checkpoint compare, and talk to each
             other. This alert ends a day after the node is restarted, once all is settled.
           runbook: docs/emergencies.md#a-member-signed-two-histories

@@ -268,7 +268,11 @@ pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
         load_plan(&layout)?;
     }
     if delete {
-        let outcome = if layout.is_testnet() { "is deleted" } else { "holds no cluster" };
+        let outcome = if layout.is_testnet() {
+            "is deleted"
+        } else {
+            "holds no cluster"
+        };
         layout.delete()?;
         println!("{} {outcome}", layout.root().display());
     }

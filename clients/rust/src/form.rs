@@ -128,7 +128,10 @@ fn blank_fields(text: &mut String, schema: &Schema, path: &str, mark: &str) {
             (Kind::Enum(of), _) => format!("\"\"  # {}", enum_values(of)),
             _ => "0".to_owned(),
         };
-        if let Some(limit) = limits(schema).iter().find(|limit| limit.field == field.name) {
+        if let Some(limit) = limits(schema)
+            .iter()
+            .find(|limit| limit.field == field.name)
+        {
             comment(text, &format!("Required: write {}.", limit.advice));
         }
         let _ = writeln!(text, "{mark}{} = {value}", field.name);
@@ -314,7 +317,11 @@ mod tests {
         for kind in kinds::all() {
             let form = blank(kind);
             if kind.kind == v1::EntryKind::MandateGrant {
-                assert!(read(&form).unwrap_err().contains("max_duration_ms is not filled in"));
+                assert!(
+                    read(&form)
+                        .unwrap_err()
+                        .contains("max_duration_ms is not filled in")
+                );
                 continue;
             }
             let (read, body) = read(&form).unwrap_or_else(|error| panic!("{error}\n{form}"));

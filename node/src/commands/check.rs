@@ -1,7 +1,7 @@
 //! `cairn-node check`: runs the checks of the start, and shows what the node would start as.
 
 use crate::config::setup::{self, Setup};
-use crate::config::{Config, Flags, Role};
+use crate::config::{Config, Flags, Role, initial_card};
 use crate::disk::mount;
 use crate::monitoring::next_keys;
 use crate::peers::address::PeerAddress;
@@ -26,7 +26,7 @@ pub(super) fn run(flags: Flags, is_strict: bool) -> anyhow::Result<()> {
         Role::Member(_) => {
             let setup = Setup::load(&config)?;
             verdict = setup.verdict();
-            (setup.chain.clone(), member_lines(&setup))
+            (setup.chain.clone(), member_lines(&config, &setup))
         }
         Role::Replica(follow) => {
             let sources = RemoteSource::all(follow)?.into_iter();
@@ -69,7 +69,7 @@ pub(super) fn run(flags: Flags, is_strict: bool) -> anyhow::Result<()> {
 }
 
 /// What `check` prints of a member itself, and of its peers.
-fn member_lines(setup: &Setup) -> (Vec<String>, Vec<String>) {
+fn member_lines(config: &Config, setup: &Setup) -> (Vec<String>, Vec<String>) {
     let (raft_id, listen) = (setup.settings.raft_id, &setup.settings.listen);
     let mut peers = vec![format!("peers      {listen} (listens)")];
     for (raft_id, address) in &setup.settings.peers {
@@ -77,12 +77,12 @@ fn member_lines(setup: &Setup) -> (Vec<String>, Vec<String>) {
         peers.push(format!("           {address} ({raft_id}, {member})"));
     }
     let mut own = vec![format!("member     {raft_id} ({})", setup.member(raft_id))];
-    own.extend(card_lines(setup));
+    own.extend(card_lines(config, setup));
     (own, peers)
 }
 
-/// What the members list for this node besides its two keys, which the start compares. It has no other key of its card.
-fn card_lines(setup: &Setup) -> Vec<String> {
+/// What the members list for this node besides its two keys, and whether its card was compared with that.
+fn card_lines(config: &Config, setup: &Setup) -> Vec<String> {
     let members = setup.epochs.newest();
     let Some(own) = setup.epochs.member(setup.settings.raft_id) else {
         return Vec::new();
@@ -98,8 +98,10 @@ fn card_lines(setup: &Setup) -> Vec<String> {
     let role = own.role().as_str_name().trim_start_matches("ROLE_");
     let address = address.map_or("without an address".to_owned(), |it| format!("at {it}"));
     let mut lines = vec![format!("listed as  {}, {address}", role.to_lowercase())];
-    if members.epoch == 0 && mount::is_unused(&setup.data) {
-        let rest = "           the office compares its other keys: cairn genesis show genesis.bin --card member.card";
+    if let Some(card) = initial_card::to_compare(config, setup) {
+        lines.push(format!("card       {} matches the genesis", card.display()));
+    } else if members.epoch == 0 && mount::is_unused(&setup.data) {
+        let rest = "card       not compared, so the office has to do that: cairn genesis show genesis.bin --card member.card";
         lines.push(rest.to_owned());
     }
     lines

@@ -179,6 +179,13 @@ fn run_checks(config: &Config, report: &mut Report) -> anyhow::Result<()> {
             report.add(CHECK, "certificate", warning, None);
         }
     }
+    for (setting, address) in machine::clear_text_listeners(config) {
+        let warning = format!(
+            "{setting} listens on {address} without TLS, so restricted values and health codes can be read on the \
+             network: set tls, or let only a proxy with TLS reach this address (docs/network.md, TLS and proxies)"
+        );
+        report.add(CHECK, "TLS", warning, None);
+    }
     for key in machine::readable_tls_keys(config) {
         let at = key.display();
         let warning = format!(
@@ -214,6 +221,9 @@ fn check_backups(data: &Path, report: &mut Report) {
             "one was made and one was verified recently".to_owned(),
             None,
         ),
+    }
+    for warning in backups::abandoned(data) {
+        report.add(CHECK, "backups", warning, None);
     }
 }
 

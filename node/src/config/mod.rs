@@ -12,10 +12,12 @@
 //! - `memory`: the memory budget.
 //! - `places`: finds the data folder and the socket in unusable settings.
 //! - `setup`: checks genesis, keys and settings against each other, and `key_refusal` says why they do not fit.
+//! - `initial_card`: compares a founder's card with the genesis, before the first start.
 //! - `unlisted`: looks further for keys that the data folder does not list.
 
 mod addresses;
 mod hints;
+pub mod initial_card;
 mod key_refusal;
 pub mod keys;
 mod memory;

@@ -9,8 +9,14 @@ use cairn_platform::own_file;
 
 use super::data_folder::write_durably;
 
-/// The file with time and height of the last backup.
+/// The file with time and height of the last backup that would survive the loss of the ledger's disk.
 const BACKUP: &str = "backup";
+
+/// The file with time and height of the last backup on the ledger's own disk.
+const LOCAL_BACKUP: &str = "backup-local";
+
+/// The file that lists the manifests of the abandoned backups that the last backup has kept.
+const ABANDONED: &str = "backup-abandoned";
 
 /// The file with the rate that the last rehearsal measured.
 const REHEARSAL: &str = "rehearsal";
@@ -68,6 +74,34 @@ pub fn record_backup(data: &Path, at_ms: u64, height: u64) -> anyhow::Result<()>
     record_success(data, Job::Backup, at_ms, height)
 }
 
+pub fn local_backup(data: &Path) -> Option<Run> {
+    run(data, LOCAL_BACKUP)
+}
+
+pub fn record_local_backup(data: &Path, at_ms: u64, height: u64) -> anyhow::Result<()> {
+    write(data, LOCAL_BACKUP, &format!("{at_ms} {height}"))
+}
+
+/// The last backup, wherever it is.
+pub fn any_backup(data: &Path) -> Option<Run> {
+    let runs = backup(data).into_iter().chain(local_backup(data));
+    runs.max_by_key(|run| run.at_ms)
+}
+
+/// The manifests of the abandoned backups that the last backup has kept.
+pub fn abandoned(data: &Path) -> Vec<String> {
+    let text = own_file::read_to_string(data.join(ABANDONED)).unwrap_or_default();
+    let lines = text.lines().filter(|line| !line.is_empty());
+    lines.map(str::to_owned).collect()
+}
+
+pub fn record_abandoned(data: &Path, manifests: &[String]) -> anyhow::Result<()> {
+    if abandoned(data) == manifests {
+        return Ok(());
+    }
+    write(data, ABANDONED, &manifests.join("\n"))
+}
+
 pub fn verification(data: &Path) -> Option<Run> {
     run(data, VERIFICATION)
 }
@@ -97,7 +131,11 @@ pub fn failure(data: &Path, job: Job) -> Option<String> {
 }
 
 fn last_success_ms(data: &Path, job: Job) -> u64 {
-    run(data, job.file()).unwrap_or_default().at_ms
+    let last = match job {
+        Job::Backup => any_backup(data),
+        Job::Verification => verification(data),
+    };
+    last.unwrap_or_default().at_ms
 }
 
 /// The stored files that were ever found damaged. The next backup reads them before it uses them again.

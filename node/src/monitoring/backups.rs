@@ -25,7 +25,15 @@ pub fn making(data: &Path) -> Option<Fault> {
             format!("the last backup failed: {error}"),
         ));
     }
-    match last_runs::backup(data).map(days_since) {
+    let is_recent = |run| days_since(run) < OLD_BACKUP_DAYS;
+    let last = last_runs::backup(data);
+    if !last.is_some_and(is_recent) && last_runs::local_backup(data).is_some_and(is_recent) {
+        return Some(Cause::BackupMissing.fault(
+            "最近的备份与账本在同一块磁盘上，可能一起丢失。请备份到另一块磁盘。",
+            "the recent backups are on the ledger's own disk, and would be lost with it: back up to another disk",
+        ));
+    }
+    match last.map(days_since) {
         None => Some(Cause::BackupMissing.fault(
             "这个节点还没有做过备份。请设置备份，见 cairn-node backup --help。",
             "this node has made no backup yet: set one up, see cairn-node backup --help",
@@ -36,6 +44,18 @@ pub fn making(data: &Path) -> Option<Fault> {
         )),
         Some(_) => None,
     }
+}
+
+/// What the operator has to decide about each abandoned backup that is kept.
+pub fn abandoned(data: &Path) -> Vec<String> {
+    let describe = |manifest: &String| {
+        format!(
+            "an abandoned backup is kept, because it may be the only copy of blocks that a disaster recovery dropped. \
+             Erasures do not reach it. When nobody needs those blocks, delete {manifest}, and the next backup removes \
+             its files"
+        )
+    };
+    last_runs::abandoned(data).iter().map(describe).collect()
 }
 
 /// Why it is unknown whether the backups can be restored.

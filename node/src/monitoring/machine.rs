@@ -1,6 +1,7 @@
 //! All faults of a running node, including those of its machine: disk, backup and certificates.
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -65,6 +66,19 @@ pub(super) fn certificate_faults(config: &Config) -> impl Iterator<Item = Fault>
         text: format!("the certificate: {error:#}"),
         text_zh: format!("TLS 证书有问题，或快到期。请更换：{error:#}"),
     })
+}
+
+/// The listeners that serve other machines' clients without TLS, each with the name of its setting. The listeners for
+/// auditors and replicas always have TLS.
+pub fn clear_text_listeners(config: &Config) -> Vec<(&'static str, SocketAddr)> {
+    if config.tls.is_some() {
+        return Vec::new();
+    }
+    let offices = config.offices.map(|address| ("offices", address));
+    let listeners = [("grpc", config.grpc)].into_iter().chain(offices);
+    listeners
+        .filter(|(_, address)| !address.ip().to_canonical().is_loopback())
+        .collect()
 }
 
 /// The result of checking a certificate, and a warning if clients may not trust it, which depends on

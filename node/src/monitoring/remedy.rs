@@ -193,6 +193,11 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
             "Copy the genesis file from another member. If it is the same, upgrade this program",
             vec![Node("check"), Start],
         ),
+        Cause::CardDiffers => (
+            "The maker of the genesis may have replaced your keys. Have the office compare the card that it sent. If \
+             that card matches, install it as initial.card. Otherwise tell the other institutions, and start no node",
+            vec![on_office_computer("cairn genesis show genesis.bin --card member.card"), Node("check")],
+        ),
         Cause::FolderUnusable => ("Correct what the message names; no data are lost", vec![Node("check --strict"), Start]),
         Cause::FolderInUse => ("If that process is this node, it runs already", vec![Node("status")]),
         Cause::KeyAccess => (
@@ -273,7 +278,8 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
             "Name a folder on another disk, or a bucket, as BACKUP_TO in /etc/cairn/backup.env (docs/backups.md)",
             vec![Shell("systemctl enable --now cairn-backup.timer".to_owned()), BACKUP],
         ),
-        Cause::BackupMissing | Cause::BackupOld => ("Have this done every day (docs/backups.md)", vec![BACKUP]),
+        Cause::BackupMissing => ("Have this done every day, to another disk or a bucket (docs/backups.md)", vec![BACKUP]),
+        Cause::BackupOld => ("Have this done every day (docs/backups.md)", vec![BACKUP]),
         Cause::BackupFailed => ("Remove the cause that the message names", vec![BACKUP]),
         Cause::VerificationFailed => ("A new backup replaces damaged files", vec![BACKUP, VERIFY]),
         Cause::BackupUnverified => ("Have this done every week (docs/backups.md)", vec![VERIFY]),

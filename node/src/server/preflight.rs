@@ -20,7 +20,7 @@ use socket2::{Domain, Socket, Type};
 use crate::api::Site;
 use crate::cause::Cause;
 use crate::config::setup::{self, Setup};
-use crate::config::{Config, Role};
+use crate::config::{Config, Role, initial_card};
 use crate::disk::data_folder::{self, DataError, DataFolder};
 use crate::disk::{self, mount, owners};
 use crate::log;
@@ -172,7 +172,11 @@ fn ledger(config: &Config, depth: Depth) -> anyhow::Result<(Hash, String)> {
             RemoteSource::all(follow).map_err(|error| Cause::TlsFiles.error(error))?;
         }
     }
-    let verdict = Setup::read(config).map_or(setup::FITS, |it| it.verdict());
+    let mut verdict = setup::FITS;
+    if let Ok(member) = Setup::read(config) {
+        initial_card::check(config, &member)?;
+        verdict = member.verdict();
+    }
     let (name, id) = (&chain.genesis.name, chain.id);
     Ok((id, format!("{name}, chain {id}: {verdict}")))
 }

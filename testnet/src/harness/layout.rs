@@ -24,7 +24,8 @@ const MAX_SOCKET_PATH: usize = 107;
 
 /// The file that shows that the testnet created a directory.
 const MARKER: &str = ".cairn-testnet";
-const MARKER_TEXT: &str = "cairn-testnet created this directory, and may delete it with all that it contains.\n";
+const MARKER_TEXT: &str =
+    "cairn-testnet created this directory, and may delete it with all that it contains.\n";
 
 /// The folder of one cluster.
 #[derive(Debug, Clone)]
@@ -186,7 +187,8 @@ impl Layout {
             std::fs::create_dir_all(data).with_context(|| cannot_create(data))?;
         }
         create_private(&self.root)?;
-        std::fs::write(self.root.join(MARKER), MARKER_TEXT).with_context(|| cannot_create(&self.root))
+        std::fs::write(self.root.join(MARKER), MARKER_TEXT)
+            .with_context(|| cannot_create(&self.root))
     }
 
     /// Makes the folders.
@@ -321,7 +323,13 @@ mod tests {
         assert!(!layout.root().exists());
 
         // A directory without the marker counts only when it has all parts of the layout.
-        for part in ["keys/own.key", "cluster.json", "genesis.bin", "plan.toml", "nodes/1/node.toml"] {
+        for part in [
+            "keys/own.key",
+            "cluster.json",
+            "genesis.bin",
+            "plan.toml",
+            "nodes/1/node.toml",
+        ] {
             let path = layout.root().join(part);
             assert_eq!(layout.delete().is_err(), layout.root().exists());
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();

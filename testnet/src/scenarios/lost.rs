@@ -124,6 +124,12 @@ fn lose_disks(rig: &mut Operator) {
 
 /// The survivor must name that entry as the only uncertified one.
 fn save_uncertified(rig: &Operator) {
+    // An entry that was saved earlier may exist nowhere else.
+    fs::create_dir(rig.path("used")).unwrap();
+    fs::write(rig.path("used/0001.draft"), "earlier").unwrap();
+    assert!(rig.try_node(SURVIVOR, "uncertified --out used").is_err());
+    assert_eq!(fs::read(rig.path("used/0001.draft")).unwrap(), b"earlier");
+
     let said = rig.node_ok(SURVIVOR, "uncertified --out left");
     assert!(
         said.contains("1 entries above") && said.contains("evidence"),

@@ -24,7 +24,10 @@ pub fn check(location: &str, ledger: &str, data: &Path) -> anyhow::Result<Option
         ensure!(full_path.join(ledger).is_dir(), "{inside}");
         return Ok(Some(inside));
     }
-    let same = fs::metadata(&existing_part)?.dev() == fs::metadata(&data)?.dev();
+    let device = fs::metadata(&existing_part)?.dev();
+    // The state may have a disk of its own.
+    let is_on_device = |path: &PathBuf| fs::metadata(path).is_ok_and(|found| found.dev() == device);
+    let same = [data.join("ledger"), data].iter().any(is_on_device);
     Ok(same.then(|| {
         format!(
             "{location} is on the same disk as the ledger, so both can be lost at once. Mount the backup's \

@@ -90,8 +90,11 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         );
     }
     let ledger = store::folder_name(&chain.id);
-    if let Some(risk) = location::check(&destination.to, &ledger, &config.data)? {
-        log::print_warning(&risk);
+    let risk = location::check(&destination.to, &ledger, &config.data)?;
+    if let Some(risk) = &risk {
+        log::print_warning(&format!(
+            "{risk}. Until then, doctor and the alerts count no backup"
+        ));
     }
     let _lock = backup_lock::acquire(&config.data)?;
     let member = config.member()?.raft_id;
@@ -102,18 +105,27 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         !damage::has_staged(&config.data),
         "no backup was made, because the node first has to put a damaged table back: start it, and back up again"
     );
-    let made = make_backup(config, destination, &chain, &mut store, began).await;
+    let made = make_backup(
+        config,
+        destination,
+        &chain,
+        &mut store,
+        risk.is_some(),
+        began,
+    )
+    .await;
     // systemd does not start the job for damage that is found while the job runs.
     put_back::mend(config, &store, known).await;
     made
 }
 
-/// The caller has the lock of backups.
+/// The caller has the lock of backups. `is_local`: whether the backup would be lost with the ledger's disk.
 async fn make_backup(
     config: &Config,
     destination: &Destination,
     chain: &Chain,
     store: &mut Store,
+    is_local: bool,
     began: Instant,
 ) -> anyhow::Result<()> {
     let member = config.member()?.raft_id;
@@ -134,8 +146,12 @@ async fn make_backup(
     store.put_epochs(member, &epochs).await?;
     store.put_manifest(&manifest).await?;
 
-    let previous = last_runs::backup(&config.data).map(|it| it.at_ms);
-    last_runs::record_backup(&config.data, manifest.made_ms, height)?;
+    let previous = last_runs::any_backup(&config.data).map(|run| run.at_ms);
+    if is_local {
+        last_runs::record_local_backup(&config.data, manifest.made_ms, height)?;
+    } else {
+        last_runs::record_backup(&config.data, manifest.made_ms, height)?;
+    }
 
     if let Some(why) = behind::reason(status.as_ref()) {
         let time = date(header.timestamp_ms);
@@ -164,13 +180,6 @@ async fn make_backup(
         log::print(format_args!("the last   {} before", HumanDuration(since)));
     }
     log::print(format_args!("in         {}", destination.to));
-    if destination.retention.keeps_all() {
-        // The files of an interrupted backup may have erased bodies. But a store need not allow deleting.
-        if let Err(error) = store.prune(member, &[]).await {
-            log::print_warning(&format!("{error:#}"));
-        }
-        return Ok(());
-    }
     // A bucket may show a member only its own folder.
     let found = match store.backups(None).await {
         Ok(found) => found,
@@ -181,7 +190,13 @@ async fn make_backup(
     let history = History::of(chain, found, &config.data);
     destination
         .retention
-        .apply(store, &history, &manifest, verified.map(|it| it.height))
+        .apply(
+            store,
+            &history,
+            &manifest,
+            verified.map(|run| run.height),
+            &config.data,
+        )
         .await
 }
 

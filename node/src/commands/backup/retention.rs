@@ -1,12 +1,18 @@
 //! Deletes a node's old backups, and those that its institution made under former numbers.
+//!
+//! The highest abandoned backup of each number stays, because it may be the only copy of the blocks that a disaster
+//! recovery dropped. Only `--include-former` deletes it.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
+use anyhow::ensure;
 use indicatif::HumanBytes;
 
 use super::history::{Backup, History, Standing};
 use super::manifest::Manifest;
 use super::store::Store;
+use crate::disk::last_runs;
 use crate::{log, member_sets};
 
 const DAY_MS: u64 = 86_400_000;
@@ -17,26 +23,30 @@ pub struct Retention {
     /// Afterwards, delete all of this node's backups but the newest N
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     keep: Option<u32>,
-    /// Let --keep also count and delete the backups of this institution's former numbers
+    /// Let --keep also count and delete the backups of this institution's former numbers, even the highest
+    /// abandoned one
     #[arg(long, requires = "keep")]
     include_former: bool,
-    /// Afterwards, delete older backups of this node and of its institution's former numbers; the newest good one stays
+    /// Afterwards, delete older backups of this node and of its institution's former numbers; the newest good one
+    /// and the highest abandoned one stay
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..))]
     keep_days: Option<u32>,
 }
 
 impl Retention {
-    pub fn keeps_all(&self) -> bool {
+    fn keeps_all(&self) -> bool {
         self.keep.is_none() && self.keep_days.is_none()
     }
 
-    /// Prunes after the backup `new`. Those at the height `verified` stay.
+    /// Prunes after the backup `new`. Those at the height `verified` stay. Even if all backups stay, this removes the
+    /// files that no manifest lists, because they may have erased bodies.
     pub async fn apply(
         &self,
         store: &Store,
         history: &History,
         new: &Manifest,
         verified: Option<u64>,
+        data: &Path,
     ) -> anyhow::Result<()> {
         let (epochs, me) = (&history.epochs, new.member);
         // A node that was replaced leaves its successors alone.
@@ -57,18 +67,30 @@ impl Retention {
             .chain([me]);
         let numbers = numbers.filter(|it| is_own(*it, member_sets::institution(epochs, *it)));
         let mut heights = BTreeMap::from_iter(numbers.map(|member| (member, Vec::new())));
-        for old in self.expired(&own, new, verified) {
+        let expired = self.expired(&own, new, verified);
+        for old in &expired {
             heights.entry(old.member).or_default().push(old.height);
         }
+        let kept = highest_abandoned(&own).into_values();
+        let kept = kept.filter(|backup| !expired.iter().any(|old| std::ptr::eq(*old, *backup)));
+        let kept = Vec::from_iter(kept.map(|backup| store.manifest_location(backup)));
+        last_runs::record_abandoned(data, &kept)?;
+        let mut failures = Vec::new();
         let (mut backups, mut freed) = (0, 0);
         for (member, heights) in heights {
             match store.prune(member, &heights).await {
                 Ok((count, bytes)) => (backups, freed) = (backups + count, freed + bytes),
-                Err(error) if member == me => return Err(error),
+                Err(error) if !heights.is_empty() || (member == me && !self.keeps_all()) => {
+                    failures.push(format!("{error:#}"));
+                }
+                // A store need not allow deleting, or let this node read the directory of a former number.
                 Err(error) => log::print_warning(&format!(
-                    "the backups of the former number {member} stay, with all their bodies: {error:#}"
+                    "the files of member {member} stay, with all their bodies: {error:#}"
                 )),
             }
+        }
+        if self.keeps_all() {
+            return Ok(());
         }
         log::print(format_args!(
             "removed    {backups} older backups, {}",
@@ -84,6 +106,11 @@ impl Retention {
                  since. To delete them, add --keep-days or --include-former"
             ));
         }
+        ensure!(
+            failures.is_empty(),
+            "the backup was made, but old backups stay, with all their bodies: {}",
+            failures.join("; ")
+        );
         Ok(())
     }
 
@@ -100,10 +127,13 @@ impl Retention {
         verified: Option<u64>,
     ) -> Vec<&'a Manifest> {
         let mut counted = 0_u32;
+        let abandoned = highest_abandoned(own);
         let is_expired = |(place, backup): &(u32, &&Backup)| {
             let it = &backup.manifest;
+            let is_only_copy = abandoned.values().any(|highest| std::ptr::eq(*highest, it));
             // The new one is not the best if this node is behind.
             let stays = *place == 0
+                || (is_only_copy && !self.include_former)
                 || (it.member, it.height) == (new.member, new.height)
                 || (backup.standing == Standing::Present && Some(it.height) == verified);
             // No checksum covers the first of these times.
@@ -120,6 +150,16 @@ impl Retention {
             .map(|(_, it)| &it.manifest)
             .collect()
     }
+}
+
+/// The highest abandoned backup of each member number. `own` is in the order of a [`History`].
+fn highest_abandoned<'a>(own: &[&'a Backup]) -> BTreeMap<u64, &'a Manifest> {
+    let abandoned = own
+        .iter()
+        .filter(|backup| backup.standing == Standing::Abandoned);
+    abandoned
+        .map(|backup| (backup.manifest.member, &backup.manifest))
+        .collect()
 }
 
 #[cfg(test)]
@@ -147,6 +187,32 @@ mod tests {
     }
 
     #[test]
+    fn the_highest_abandoned_backup_of_each_number_outlives_keep_days() {
+        let all = [
+            (Standing::Abandoned, 1, 20),
+            (Standing::Abandoned, 4, 25),
+            (Standing::Abandoned, 1, 30),
+            (Standing::Present, 1, 10),
+            (Standing::Present, 7, 99),
+        ];
+        let all = all.map(|(standing, member, height)| Backup {
+            manifest: Manifest::new(&Hash::ZERO, member, height, height * DAY_MS),
+            standing,
+            institution: None,
+        });
+        let retention = Retention {
+            keep: None,
+            include_former: false,
+            keep_days: Some(30),
+        };
+        let expired = retention.expired(&all.each_ref(), &all[4].manifest, None);
+        assert_eq!(
+            Vec::from_iter(expired.iter().map(|old| old.height)),
+            [10, 20]
+        );
+    }
+
+    #[test]
     fn the_new_the_best_and_the_verified_backup_stay_whatever_their_age() {
         let all = [
             (Standing::Abandoned, 1, 90, 38),
@@ -163,7 +229,7 @@ mod tests {
         for (keep, keep_days, verified, expected) in [
             (None, Some(30), None, &[20, 10][..]),
             (None, Some(38), None, &[10]),
-            (None, Some(1), Some(10), &[20, 90]),
+            (None, Some(1), Some(10), &[20]),
             (Some(1), None, Some(90), &[20, 10, 90]),
             (Some(4), Some(38), None, &[10, 90]),
         ] {

@@ -114,6 +114,11 @@ impl Store {
             .join(format!("{height:020}.json"))
     }
 
+    /// Where the operator finds a backup's manifest.
+    pub fn manifest_location(&self, backup: &Manifest) -> String {
+        self.display_path(&self.manifest(backup.member, backup.height))
+    }
+
     fn display_path(&self, path: &Path) -> String {
         let below = path.as_ref();
         let below = match self

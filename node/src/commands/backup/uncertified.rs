@@ -7,9 +7,10 @@
 use std::fs;
 use std::path::PathBuf;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::stopped::Stopped;
 use cairn_ledger::{canonical, entry, hash, signers};
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::{Memory, RocksDatabaseVersions, StateStore, wait_until_closed};
 
@@ -22,7 +23,7 @@ use crate::log;
 /// Which entries, and where they go.
 #[derive(Debug, clap::Args)]
 pub struct UncertifiedArgs {
-    /// The folder for the entries, one file each
+    /// The directory for the entries, one file each; a file with another content is never replaced
     #[arg(long, value_name = "FOLDER")]
     out: PathBuf,
     /// Only entries after this block (default: the newest certified one)
@@ -49,8 +50,18 @@ pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()
     // Some entries have restricted bodies.
     make_private(&args.out)?;
     let left = stopped.entries_above(above)?;
+    let file_of = |number: u32| args.out.join(format!("{number:04}.draft"));
+    // The entries that another node or another run has saved may exist nowhere else.
     for (number, signed) in (1..).zip(&left) {
-        let file = args.out.join(format!("{number:04}.draft"));
+        let file = file_of(number);
+        ensure!(
+            !file.exists() || own_file::read(&file)? == entry::write_draft(signed),
+            "{} exists and has another content, so nothing was saved: choose an empty directory",
+            file.display()
+        );
+    }
+    for (number, signed) in (1..).zip(&left) {
+        let file = file_of(number);
         fs::write(&file, entry::write_draft(signed))
             .with_context(|| format!("cannot write {}", file.display()))?;
         let description = describe(stopped.state(), signed)?;

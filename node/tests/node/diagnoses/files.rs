@@ -13,7 +13,9 @@ use crate::fixture::eventually;
 /// Every kind of file, with `N` for a number. For one that an intact member may lack, a content that it can have.
 const KINDS: &[(&str, Option<&str>)] = &[
     ("backup", None),
+    ("backup-abandoned", Some("/mnt/backup/manifest.json")),
     ("backup-failure", Some("0\nthere is no folder")),
+    ("backup-local", Some("1000 1")),
     ("backup.lock", None),
     ("checkpoint", None),
     ("damaged-in-backup", Some("00ff00ff")),

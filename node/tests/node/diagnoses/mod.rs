@@ -86,6 +86,8 @@ async fn walk(it: &mut Operator, cause: Cause) -> bool {
         | Cause::SlowDisk
         | Cause::Memory
         | Cause::OpenFiles => return false,
+        // It needs a card from `cairn member init`. `operators::cards` of the testnet has it.
+        Cause::CardDiffers => return false,
         // They have no command, and pass by themselves.
         Cause::Leaving
         | Cause::Recovering

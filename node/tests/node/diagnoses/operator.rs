@@ -49,7 +49,8 @@ impl Operator {
     pub fn new() -> Operator {
         Operator {
             cluster: Cluster::with_threshold(4),
-            backups: tempfile::tempdir().unwrap(),
+            // A backup on the ledger's own disk does not count.
+            backups: tempfile::tempdir_in("/dev/shm").unwrap(),
             documents: 0,
             diagnosed: None,
         }

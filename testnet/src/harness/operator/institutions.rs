@@ -130,7 +130,11 @@ impl Operator {
         let cards = String::from_iter(founders.iter().map(|it| format!(" --card {}", it.card())));
         let policy = plan.parse::<toml::Table>().unwrap().remove("policy");
         let states_threshold = policy.is_some_and(|policy| policy.get("threshold").is_some());
-        let threshold = if founders.len() == 3 && !states_threshold { " --threshold 3" } else { "" };
+        let threshold = if founders.len() == 3 && !states_threshold {
+            " --threshold 3"
+        } else {
+            ""
+        };
         let made = self.json(&format!(
             "genesis new --plan plan.toml --out genesis.bin{cards}{threshold}"
         ));

@@ -3,8 +3,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use cairn_testnet::until;
+use cairn_testnet::{Operator, until};
 
+use super::findings::findings;
 use super::{says, with_members};
 
 fn files(folder: &Path) -> Vec<PathBuf> {
@@ -117,6 +118,14 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
     // Only its own data folder shows the disaster recovery so far.
     says(&rig.node(1, "backups --from backups"), "abandoned");
     rig.node_ok(1, "backup --to backups");
+    let abandoned = format!("member-1/backups/{last:020}.json");
+    let names_abandoned = |rig: &Operator| {
+        let findings = findings(rig, "", "backups");
+        findings
+            .iter()
+            .any(|finding| finding["detail"].as_str().unwrap().contains(&abandoned))
+    };
+    assert!(names_abandoned(&rig));
     let ledger = files(&rig.path("backups")).remove(0);
     rig.ok("member rekey 3/member.card --out new-9");
     for data in ["with-epochs", "as-an-earlier-release-wrote-it"] {
@@ -139,5 +148,6 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
     says(&rig.node(2, &prune_former), "removed    0 older");
     rig.node(1, &prune_former);
     assert_eq!(files(&ledger.join("member-1/files")), Vec::<PathBuf>::new());
+    assert!(!names_abandoned(&rig));
     says(&rig.node(1, "backups --from backups --verify"), "is intact");
 }

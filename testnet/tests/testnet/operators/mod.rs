@@ -2,7 +2,9 @@
 
 mod addresses;
 mod backups;
+mod cards;
 mod conventions;
+mod findings;
 mod founders;
 mod keys;
 mod members;

@@ -57,7 +57,16 @@ fn every_review_says_whose_loss_would_stop_the_ledger() {
     let (key, second) = (scene.key("notary"), scene.key("government"));
     let out = scene.path("new.draft");
     assert!(warns(&node.args(&[
-        "member", "propose", "--remove", "3", "--threshold", "3", "--key", &key, "--out", &out
+        "member",
+        "propose",
+        "--remove",
+        "3",
+        "--threshold",
+        "3",
+        "--key",
+        &key,
+        "--out",
+        &out
     ])));
     assert!(warns(
         &node.args(&["entry", "sign", &out, "--key", &second, "--yes"])

@@ -156,7 +156,12 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             });
             Ok(())
         }
-        Command::Show { file, card, accept, not_founder } => {
+        Command::Show {
+            file,
+            card,
+            accept,
+            not_founder,
+        } => {
             let chain = session::read_genesis(&file)?;
             let cards = own_cards::compare(&chain, &card, &accept)?;
             // A founder who reads out the digits vouches for the keys under its name.

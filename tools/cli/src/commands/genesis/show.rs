@@ -124,7 +124,12 @@ impl Policy {
 
 impl GenesisView {
     /// Converts a valid genesis, which matches these cards.
-    pub fn of(chain: &Chain, spoken: Option<String>, cards: Vec<Match>, accepted: &[Vec<u8>]) -> GenesisView {
+    pub fn of(
+        chain: &Chain,
+        spoken: Option<String>,
+        cards: Vec<Match>,
+        accepted: &[Vec<u8>],
+    ) -> GenesisView {
         let genesis = &chain.genesis;
         let card = |card: Match| MatchingCard {
             file: card.path.display().to_string(),

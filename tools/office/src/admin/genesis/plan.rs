@@ -384,13 +384,22 @@ impl Mandate {
         let authority = self.authority.key(authors, |role| role == Role::Authority);
         let at = |problem| format!("mandate for {}: authority: {problem}", self.region);
         let missing = |key: &str, choices: &str| {
-            format!("mandate for {}: {key} is missing: write {choices}", self.region)
+            format!(
+                "mandate for {}: {key} is missing: write {choices}",
+                self.region
+            )
         };
         let OrNone(max_days) = self.max_duration_days.ok_or_else(|| {
-            missing("max_duration_days", "a number, or \"none\" if an order may hold for ever")
+            missing(
+                "max_duration_days",
+                "a number, or \"none\" if an order may hold for ever",
+            )
         })?;
         let OrNone(approver_role) = self.approver_role.ok_or_else(|| {
-            missing("approver_role", "a role such as \"health\", or \"none\" if the authority may give orders alone")
+            missing(
+                "approver_role",
+                "a role such as \"health\", or \"none\" if the authority may give orders alone",
+            )
         })?;
         Ok(v1::Mandate {
             authority: authority.map_err(at)?,
@@ -455,13 +464,19 @@ mod tests {
         assert_eq!(granted.granters, [&[1_u8][..], &[2], &[3], &[4]]);
         assert_eq!(granted.required, 3);
         assert_eq!(plan(keys, "[policy]\nthreshold = 4").unwrap().required, 4);
-        let listed = format!("[mandate_policy]\ngranters = ['{}']\nrequired = 1", "05".repeat(32));
+        let listed = format!(
+            "[mandate_policy]\ngranters = ['{}']\nrequired = 1",
+            "05".repeat(32)
+        );
         assert_eq!(plan(keys, &listed).unwrap().granters, [&[5_u8; 32][..]]);
         let without = plan(["01", "", "03", "04"], "").unwrap_err();
         assert!(without.contains("M2 has no office_key"), "{without}");
         let authority = "[[author]]\npublic_key = '04'\nname = 'M3'\nrole = 'authority'";
         let error = plan(keys, authority).unwrap_err();
-        assert!(error.contains("M3 has an office_key with the role authority"), "{error}");
+        assert!(
+            error.contains("M3 has an office_key with the role authority"),
+            "{error}"
+        );
     }
 
     #[test]

@@ -242,7 +242,11 @@ fn settings(member: &NewMember, joining: Option<&Joining>) -> String {
         format!("raft_id = {raft_id}\n# Has no effect once the node has joined.\njoining = true\n")
     });
     // A node on another port may share its machine with other nodes, which cannot all serve metrics on one port.
-    let metrics_comment = if member.grpc == DEFAULT_GRPC { "" } else { "# " };
+    let metrics_comment = if member.grpc == DEFAULT_GRPC {
+        ""
+    } else {
+        "# "
+    };
     format!(
         "# Paths are relative to this file. All settings: reference/settings.md in the manual.\n\
          genesis = \"genesis.bin\"\n\
