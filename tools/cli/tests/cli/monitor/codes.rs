@@ -75,7 +75,7 @@ fn edition_6_reports_what_edition_7_prevents() {
                     rule-not-enforced recognition-changed";
     assert_eq!(later(&replayed), expected);
     let public = Auditor::of(&ledger).once(&[&Node::start(&ledger).url], &["--no-replay"], 0);
-    let expected = "appeal-filed rule-not-enforced order-not-recognised recognition-changed";
+    let expected = "rule-not-enforced appeal-filed order-not-recognised recognition-changed";
     assert_eq!(later(&public), expected);
 }
 
