@@ -175,19 +175,27 @@ fn a_message_goes_to_its_own_person_and_has_no_secret() {
     assert!(!fs::exists(office.path("out")).unwrap());
 }
 
+/// An office whose list also has person 5, for a lottery without a correction.
+fn office_with_everybody(lottery: &Lottery) -> Office {
+    let office = Office::of(lottery);
+    let line = format!("张小5,{},everybody,{},\n", identity(5), mobile(5));
+    office.write("list.csv", families(mobile) + &line);
+    office
+}
+
 #[test]
 fn nobody_is_told_of_a_prize_that_is_not_certain_without_a_warning() {
     let mut drawn = Lottery::open(Ledger::current()).contributed();
     drawn.publish_all();
     drawn.object();
     let contested = drawn.ranking()[0];
-    for (number, text) in texts(&office_of(&drawn), "winners") {
+    for (number, text) in texts(&office_with_everybody(&drawn), "winners") {
         assert!(text.contains("结果有待公证处确认"), "{text}");
         assert_eq!(text.contains("异议"), number == contested, "{text}");
     }
 
     drawn.void();
-    let voided = office_of(&drawn);
+    let voided = office_with_everybody(&drawn);
     assert!(fails(&voided, "sms", &sms_flags("winners"), 3).contains("no winners"));
     let all = texts(&voided, "all");
     assert!(
@@ -195,7 +203,7 @@ fn nobody_is_told_of_a_prize_that_is_not_certain_without_a_warning() {
         "{all:?}"
     );
 
-    let test = texts(&office_of(&Lottery::test_draw()), "all");
+    let test = texts(&office_with_everybody(&Lottery::test_draw()), "all");
     assert!(
         test.values()
             .all(|text| text.starts_with("测试摇号，结果无效")),

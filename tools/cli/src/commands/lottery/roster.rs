@@ -99,7 +99,10 @@ fn columns(typed: &str) -> Result<List<String>, String> {
 pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let mut published = list::all(args.columns);
-    published.extend(args.tier_column.clone());
+    // A list of results has the tier from the ledger.
+    if args.workbook.and_then(Titled::results).is_none() {
+        published.extend(args.tier_column.clone());
+    }
     let list = args.list.with(ColumnNames {
         tier: args.tier_column,
         weight: args.weight_column,

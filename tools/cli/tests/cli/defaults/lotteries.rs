@@ -280,7 +280,7 @@ fn a_scan_succeeds_only_if_every_code_was_redeemed() {
 
     // A code that follows a rejected one is still redeemed.
     office.write("scans.txt", format!("garbage\n{}\n", code_of(1)));
-    assert_contains(&office.fails("redeem", &redeem, 1), "1 of 2");
+    assert_contains(&office.incomplete("redeem", &redeem).1, "1 of 2");
     let serial = lottery.ranking()[1].to_string();
     let receipts = office.path("receipts.csv");
     let checked = office.run("check", &["--receipts", &receipts, "--serial", &serial]);
@@ -386,10 +386,9 @@ fn a_void_ends_the_whole_lottery_only_on_purpose() {
 
     let out = live.path("all.draft");
     let drop_all = [&void[..], &absent, &["--out", &out]].concat();
-    assert_contains(
-        &fails(&live.args(&drop_all), 1),
-        "add --too-few-contributors",
-    );
+    let error = fails(&live.args(&drop_all), 1);
+    assert_contains(&error, "this void ends the lottery");
+    assert_contains(&error, "add --too-few-contributors");
     assert!(!fs::exists(&out).unwrap());
     live.run(&[&drop_all[..], &["--too-few-contributors"]].concat());
     assert!(fs::exists(&out).unwrap());

@@ -270,36 +270,3 @@ fn with_a_private_beacon_the_holder_of_its_key_is_named() {
         );
     }
 }
-
-#[test]
-fn members_read_that_a_void_leaves_too_few_contributors() {
-    let mut lottery = Lottery::opened(Ledger::in_edition(NEWEST_RULES), |rules| {
-        rules.seed_profile = v1::SeedProfile::Closed.into();
-        rules.contributors.truncate(2);
-    });
-    lottery.fill();
-    lottery.freeze();
-    lottery.contribute(&MEMBERS[..1]);
-    lottery.ledger.advance_to(now_ms());
-    let live = Live::of(lottery.ledger);
-    let (key, letter) = (live.key("notary"), live.write("letter", "Nobody came."));
-    live.run(&["evidence", "record", "--key", &key, "--file", &letter]);
-    let (id, out) = (lottery.id.to_string(), live.path("void.draft"));
-    let void = [
-        "lottery",
-        "void",
-        &id,
-        "--reason",
-        "absent",
-        "--absent",
-        "Institution 2",
-        "--document",
-        &letter,
-        "--key",
-        &key,
-        "--out",
-        &out,
-    ];
-    let notes = stderr_of(&cairn(&live.args(&void)).assert().success());
-    assert_says(&notes, &["this void ends the lottery"]);
-}

@@ -52,13 +52,15 @@ impl Office {
         [stdout_of(&done), stderr_of(&done)]
     }
 
-    /// What a command prints for programs although work is left, and its error output.
+    /// The first result that a command prints for programs although work is left, and its error output.
     pub fn incomplete(&self, command: &str, more: &[&str]) -> (Value, String) {
         let arguments = [more, &["-o", "json"]].concat();
         let done = cairn(&self.arguments(command, &arguments)).assert().code(1);
         let error = stderr_of(&done);
         assert!(error.contains("INCOMPLETE"), "{error}");
-        (serde_json::from_str(&stdout_of(&done)).unwrap(), error)
+        let results = stdout_of(&done);
+        let first = results.lines().next().unwrap();
+        (serde_json::from_str(first).unwrap(), error)
     }
 
     /// Why a command fails, with this exit code.
