@@ -3,7 +3,8 @@
 use std::os::unix::fs::PermissionsExt as _;
 
 use cairn_keys::{Purpose, Secret};
-use cairn_ledger::own_values;
+use cairn_ledger::log::{self, TreeId};
+use cairn_ledger::{index, own_values};
 
 use super::*;
 use crate::fake::genesis::OFFICES;
@@ -21,30 +22,28 @@ fn output(args: &[&str]) -> String {
     stdout_of(&cairn(args).assert().success())
 }
 
-#[test]
-fn a_name_means_the_namesake_with_values_and_is_ambiguous_if_there_are_two() {
+/// A ledger on which a second author has the name of `HEALTH`, and that name.
+fn with_namesake() -> (Ledger, String) {
     let mut ledger = Ledger::current();
-    let first = ledger.chain.genesis.authors.iter();
-    let mut second = first
-        .into_iter()
-        .find(|one| one.public_key == public(HEALTH))
-        .unwrap()
-        .clone();
-    second.public_key = public(NAMESAKE);
+    let mut authors = ledger.chain.genesis.authors.iter();
+    let first = authors.find(|one| one.public_key == public(HEALTH));
+    let second = v1::Author {
+        public_key: public(NAMESAKE),
+        ..first.unwrap().clone()
+    };
     ledger.submit(
         EntryKind::AuthorRegister,
         &OFFICES,
         &second.public_key,
         &second,
     );
-    let get = [
-        "kv",
-        "get",
-        NAME,
-        "--author",
-        &second.name,
-        "--allow-revoked",
-    ];
+    (ledger, second.name)
+}
+
+#[test]
+fn a_name_means_the_namesake_with_values_and_is_ambiguous_if_there_are_two() {
+    let (mut ledger, name) = with_namesake();
+    let get = ["kv", "get", NAME, "--author", &name, "--allow-revoked"];
     cairn(&Node::start(&ledger).args(&get)).assert().code(3);
 
     record_by(&mut ledger, NAMESAKE, "revoked", 1);
@@ -87,25 +86,29 @@ fn at_a_single_node_an_author_is_found_by_its_name_without_reading_all_blocks() 
 
 #[test]
 fn a_reader_with_several_nodes_does_not_let_one_institution_choose_the_author() {
-    let mut ledger = Ledger::current();
+    let (mut ledger, name) = with_namesake();
+    record_by(&mut ledger, NAMESAKE, "revoked", 1);
     record(&mut ledger, "valid", 1);
-    let mut authors = ledger.chain.genesis.authors.iter();
-    let author = authors.find(|one| one.public_key == public(HEALTH));
     let node = Node::start(&ledger);
-    let other = Node::start(&ledger).of_member(2);
-    let get = node.args(&["kv", "get", NAME, "--author", &author.unwrap().name]);
-    let reads_the_log = |more: &[&str]| {
-        let scans = || {
-            node.requests::<v1::StreamBlocksRequest>().len()
-                + node.requests::<v1::ListEntriesRequest>().len()
-        };
-        let before = scans();
-        assert_eq!(json(&[&get, more].concat())["text"], "valid");
-        scans() > before
-    };
-    assert!(reads_the_log(&["--node", &dead_url()]));
-    assert!(!reads_the_log(&["--node", &other.url]));
-    assert!(!reads_the_log(&[]));
+    node.hook(|backend, request: v1::ListLeavesRequest| {
+        if !request.kinds.contains(&EntryKind::AuthorRegister.into()) {
+            return backend.list_leaves(request);
+        }
+        let ledger = &backend.ledger;
+        let root = log::root(&ledger.state, &TreeId::LEDGER, request.tree_size).unwrap();
+        let signer = key(backend.member);
+        Ok(index::sign(
+            &signer,
+            &ledger.chain.id,
+            &root,
+            &request,
+            Vec::new(),
+        ))
+    });
+    let dead = dead_url();
+    let get = node.args(&["kv", "get", NAME, "--author", &name, "--node", &dead]);
+    let error = fails(&get, 1);
+    assert!(error.contains("several authors"), "{error}");
 }
 
 #[test]
