@@ -66,18 +66,22 @@ fn keys<'a>(approvers: &'a [PyRef<'_, Key>]) -> Vec<&'a dyn Signer> {
 
 #[pymethods]
 impl Session {
-    /// Connects to the first node that answers, and checks that it serves this ledger.
+    /// Connects to the first node that answers, and checks that it serves this ledger. `limits` are the timeout and
+    /// the maximum age, in seconds.
     #[staticmethod]
     fn connect(
         py: Python<'_>,
         nodes: Vec<String>,
         chain_id: &str,
-        timeout: f64,
+        limits: (f64, Option<f64>),
         authority: Option<Vec<u8>>,
         identity: Option<(Vec<u8>, Vec<u8>)>,
         replicas: Vec<String>,
     ) -> PyResult<Session> {
+        let (timeout, max_age) = limits;
         let timeout = Duration::try_from_secs_f64(timeout);
+        let max_age = max_age.filter(|seconds| *seconds != f64::INFINITY);
+        let max_age = max_age.map(Duration::try_from_secs_f64).transpose();
         let settings = Settings {
             nodes,
             tls: Tls {
@@ -86,6 +90,7 @@ impl Session {
             },
             pin: id(py, "the chain id", chain_id)?,
             timeout: timeout.map_err(|_| usage(py, "the timeout must be seconds"))?,
+            max_age: max_age.map_err(|_| usage(py, "max_age must be seconds, or None"))?,
         };
         let settings = settings.with_replicas(replicas);
         nodes::show_failed(log_warning);
@@ -264,19 +269,14 @@ impl Session {
         kv::list(py, &self.session, author, prefix, own_key, allow_revoked)
     }
 
-    /// The number of entries under the newest certificate, and until when nothing newer was certified.
-    fn size(&self, py: Python<'_>) -> PyResult<(u64, u64)> {
+    /// The number of entries under the newest certificate.
+    fn size(&self, py: Python<'_>) -> PyResult<u64> {
         let checkpoint = self.wait(py, self.session.checkpoint_without_going_back())?;
-        Ok((checkpoint.header().tree_size, checkpoint.latest_as_of_ms()))
+        Ok(checkpoint.header().tree_size)
     }
 
-    /// A trust file for gates, and until when nothing newer was certified.
-    fn trust_file(
-        &self,
-        py: Python<'_>,
-        days: u64,
-        previous: Option<&[u8]>,
-    ) -> PyResult<(Vec<u8>, u64)> {
+    /// A trust file for gates.
+    fn trust_file(&self, py: Python<'_>, days: u64, previous: Option<&[u8]>) -> PyResult<Vec<u8>> {
         let source = pass::export_for(days).map_err(|error| pass_error(py, &error))?;
         let present = previous.map(|file| pass::read_trust(&self.session.chain.id, file));
         let present = present
@@ -291,8 +291,7 @@ impl Session {
         for notice in &next.notices {
             log_warning(&notice.to_string());
         }
-        let as_of_ms = next.trust.own().newest().latest_as_of_ms();
-        Ok((next.trust.write().to_vec(), as_of_ms))
+        Ok(next.trust.write().to_vec())
     }
 
     /// Verified entries from a leaf on, as JSON, and the leaf after them.

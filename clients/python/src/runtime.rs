@@ -6,7 +6,6 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::cause::Cause;
-use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::failure::Failure;
 use cairn_json::pass::PassError;
 use pyo3::call::PyCallArgs;
@@ -87,8 +86,6 @@ pub fn log_warning(text: &str) {
 pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     let (class, reason) = match (failure.kind(), failure.cause()) {
         (_, Some(Cause::Undecided(_))) | (Failure::Unknown(_), _) => ("Unknown", ""),
-        // What did not exist then may exist now.
-        (Failure::NotFound(_), _) if failure.cause_key() == OLD_ANSWER => ("Unknown", ""),
         (Failure::Refused { reason, .. }, _) => ("Refused", reason.as_str()),
         // The only answer of a node that has this kind.
         (kind @ Failure::QuorumNotMet(_), _) if kind.cause_key() == APPROVAL_MISSING => {

@@ -1,18 +1,87 @@
-//! Tells whether an answer is old: from a node that is behind, or from a ledger that certifies nothing.
+//! Decides whether a response is recent enough to say what holds now.
 //!
-//! What an old answer says was so at its time. What happened since is unknown.
+//! A response is as old as its certificate. It is stale if the node is behind, or if the ledger has no quorum: what
+//! the response says was true at its time, and what has happened since is unknown.
 
 use std::cell::RefCell;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
+use cairn_ledger::duration;
+
+use crate::cause::Cause;
+use crate::failure::Failure;
 use crate::system;
+use crate::text::timestamp;
+
+/// The default of [`Settings::max_age`](crate::settings::Settings::max_age).
+pub const MAX_AGE: Duration = Duration::from_secs(30);
 
 /// Members renew the newest certificate every 3 s, also on an idle ledger.
-const RENEWED_WITHIN_MS: u64 = 20_000;
+pub(crate) const RENEWED_WITHIN_MS: u64 = 20_000;
 
-/// Whether an answer that was the latest one at `latest_as_of_ms` is old at `now_ms`.
+/// Whether the members should have renewed, by `now_ms`, a certificate that was the latest one at `latest_as_of_ms`.
 pub fn is_old(latest_as_of_ms: u64, now_ms: u64) -> bool {
     now_ms.saturating_sub(latest_as_of_ms) > RENEWED_WITHIN_MS
+}
+
+/// The time of a response's certificate, and this machine's time when the response arrived. A response does not
+/// become stale while a long job works on it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Age {
+    as_of_ms: u64,
+    received_ms: u64,
+}
+
+impl Age {
+    /// The age of a response that arrives now.
+    pub(crate) fn now(as_of_ms: u64) -> Age {
+        Age {
+            as_of_ms,
+            received_ms: system::now_ms(),
+        }
+    }
+
+    /// The time as of which the response holds, if the members should have renewed its certificate since.
+    pub fn old_since_ms(self) -> Option<u64> {
+        is_old(self.as_of_ms, self.received_ms).then_some(self.as_of_ms)
+    }
+
+    /// Fails if the response is older than `max_age`. `None` accepts any age.
+    ///
+    /// A certificate from the future fails too, because a clock that is behind makes stale responses look recent.
+    pub fn check(self, max_age: Option<Duration>) -> Result<(), Failure> {
+        let distance_ms = self.received_ms.abs_diff(self.as_of_ms);
+        if max_age.is_none_or(|max_age| Duration::from_millis(distance_ms) <= max_age) {
+            return Ok(());
+        }
+        let time = timestamp(self.as_of_ms);
+        let distance = duration::label(distance_ms);
+        let message = if self.as_of_ms > self.received_ms {
+            format!(
+                "the current state is unknown: the newest certificate is dated {time}, which is {distance} ahead of \
+                 this machine's clock. Set the clock"
+            )
+        } else {
+            format!(
+                "the current state is unknown: the newest certificate is from {time}, {distance} ago. The node is \
+                 behind, the ledger has no quorum, or this machine's clock is ahead"
+            )
+        };
+        Err(Failure::Unknown(message).because(Cause::OldAnswer(self.as_of_ms)))
+    }
+
+    /// Turns a "not found" into "unknown" if this response is older than `max_age`: what was absent then may exist
+    /// now. Other failures are returned unchanged.
+    pub fn check_absence(self, failure: Failure, max_age: Option<Duration>) -> Failure {
+        let is_absence = matches!(failure.kind(), Failure::NotFound(_)) && !failure.is_retryable();
+        match self.check(max_age) {
+            Err(stale) if is_absence => {
+                stale.map(|message| format!("{message} (as of that certificate: {failure})"))
+            }
+            _ => failure,
+        }
+    }
 }
 
 tokio::task_local! {
@@ -20,36 +89,21 @@ tokio::task_local! {
     static OBSERVED: RefCell<Vec<LastAnswer>>;
 }
 
-/// Does `work`, and also returns the time as of which its result holds, if that is old. A front end that
-/// runs its steps this way cannot forget an age.
+/// Does `work`, and also returns the age of its result, so that a front end that accepts stale responses cannot
+/// forget to show their age.
 ///
-/// The last answer of each session counts that `work` opens in this task. Work with a session for each
-/// node is as recent as the best of them.
-pub async fn observe<T>(work: impl Future<Output = T>) -> (T, Option<u64>) {
+/// The last response of each session counts that `work` opens in this task. Work with a session for each node is as
+/// recent as the best of them.
+pub async fn observe<T>(work: impl Future<Output = T>) -> (T, Option<Age>) {
     let observed = async {
         let result = work.await;
         let sessions = OBSERVED.with(RefCell::take);
-        let newest = sessions.iter().filter_map(LastAnswer::get).max();
-        (result, newest.and_then(Age::old_since_ms))
+        (result, sessions.iter().filter_map(LastAnswer::get).max())
     };
     OBSERVED.scope(RefCell::default(), observed).await
 }
 
-/// The age of an answer. The most recent one is the greatest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Age {
-    as_of_ms: u64,
-    /// Decided when the answer came: it does not get old while a long job works on it.
-    was_old: bool,
-}
-
-impl Age {
-    fn old_since_ms(self) -> Option<u64> {
-        self.was_old.then_some(self.as_of_ms)
-    }
-}
-
-/// The age of a session's last answer.
+/// The age of a session's last response.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LastAnswer(Arc<Mutex<Option<Age>>>);
 
@@ -62,28 +116,47 @@ impl LastAnswer {
     }
 
     pub fn set(&self, as_of_ms: u64) {
-        let was_old = is_old(as_of_ms, system::now_ms());
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Age { as_of_ms, was_old });
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Age::now(as_of_ms));
     }
 
-    pub fn old_since_ms(&self) -> Option<u64> {
-        self.get()?.old_since_ms()
-    }
-
-    fn get(&self) -> Option<Age> {
+    pub fn get(&self) -> Option<Age> {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
+    use crate::cause_key::OLD_ANSWER;
 
     #[test]
     fn an_answer_is_old_when_members_should_have_confirmed_a_newer_one() {
         assert!(!is_old(1_000, 0), "by a clock that is behind");
         assert!(!is_old(1_000, 21_000));
         assert!(is_old(1_000, 21_001));
+    }
+
+    #[test]
+    fn a_certificate_may_be_thirty_seconds_before_or_after_the_clock() {
+        let check = |as_of_ms, max_age| {
+            let received_ms = 100_000;
+            Age {
+                as_of_ms,
+                received_ms,
+            }
+            .check(max_age)
+        };
+        for as_of_ms in [70_000, 100_000, 130_000] {
+            check(as_of_ms, Some(MAX_AGE)).unwrap();
+        }
+        for as_of_ms in [0, 69_999, 130_001] {
+            let failure = check(as_of_ms, Some(MAX_AGE)).unwrap_err();
+            assert_eq!(failure.cause_key(), OLD_ANSWER);
+            assert!(failure.is_retryable());
+            assert!(failure.to_string().contains("clock"), "{failure}");
+            check(as_of_ms, None).unwrap();
+        }
     }
 
     #[tokio::test]
@@ -96,7 +169,7 @@ mod tests {
                     answers.iter().for_each(|as_of_ms| session.set(*as_of_ms));
                 }
             };
-            observe(work).await.1
+            observe(work).await.1.and_then(Age::old_since_ms)
         };
         assert_eq!(age(&[]).await, None);
         assert_eq!(age(&[&[now, 5]]).await, Some(5));

@@ -187,7 +187,7 @@ impl Session {
             // Proofs are refused if one entry lacks its certificate. Each earlier entry would then wait again.
             let size = match are_covered {
                 true => u64::MAX,
-                false => self.checkpoint().await?.header().tree_size,
+                false => self.at_any_age().checkpoint().await?.header().tree_size,
             };
             let covered = queue.claimed.iter().take_while(|it| it.1.leaf_index < size);
             match &queue.claimed[..covered.count()] {

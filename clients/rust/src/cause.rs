@@ -33,8 +33,7 @@ pub enum Cause {
     OtherLedger,
     /// The entry was submitted, but it is not known yet what became of it.
     Undecided(Hash),
-    /// The answer is old: this was so at this time, in milliseconds since 1970, and perhaps not any
-    /// more.
+    /// The newest certificate is too old to say what holds now. It is from this time, in milliseconds since 1970.
     OldAnswer(u64),
     /// The node's answer is wrong or incomplete.
     WrongAnswer,

@@ -15,7 +15,7 @@ use crate::failure::Failure;
 pub const NO_ANSWER: &str = "NO_ANSWER";
 /// No node has a recent certificate, or one has less than was seen before.
 pub const NODE_BEHIND: &str = "NODE_BEHIND";
-/// It was not found in an old answer, and may exist by now.
+/// The newest certificate is too old to say what holds now.
 pub const OLD_ANSWER: &str = "OLD_ANSWER";
 /// The entry is recorded, and its certificate is missing.
 pub const NOT_CERTIFIED: &str = "NOT_CERTIFIED";
@@ -39,7 +39,7 @@ impl Failure {
             | Failure::QuorumNotMet(message) => annotated_key(message).unwrap_or(self.reason()),
             Failure::Usage(_) | Failure::Rejected(_) => self.reason(),
             Failure::Caused { failure, cause } => match (failure.cause_key(), cause) {
-                (_, Cause::OldAnswer(_)) if failure.is_absence() => OLD_ANSWER,
+                (_, Cause::OldAnswer(_)) => OLD_ANSWER,
                 (key, _) if key != failure.reason() => key,
                 (key, cause) => key_of(cause).unwrap_or(key),
             },
@@ -52,16 +52,11 @@ impl Failure {
         match self {
             Failure::Unknown(_) => true,
             Failure::Caused { failure, cause } => match cause {
-                Cause::Undecided(_) => true,
-                Cause::OldAnswer(_) if failure.is_absence() => true,
+                Cause::Undecided(_) | Cause::OldAnswer(_) => true,
                 _ => failure.is_retryable(),
             },
             failure => matches!(failure.cause_key(), NODE_BEHIND | NOT_CERTIFIED),
         }
-    }
-
-    fn is_absence(&self) -> bool {
-        matches!(self.kind(), Failure::NotFound(_))
     }
 }
 
@@ -77,14 +72,14 @@ macro_rules! keys {
     ($($cause:pat => $key:expr,)*) => {
         /// The keys that this crate gives, for tests of their translations.
         #[doc(hidden)]
-        pub const ALL: &[&str] = &[NO_ANSWER, NODE_BEHIND, OLD_ANSWER, NOT_CERTIFIED, $($key),*];
+        pub const ALL: &[&str] = &[NO_ANSWER, NODE_BEHIND, NOT_CERTIFIED, $($key),*];
 
-        /// None for a cause that only says where to look, or when.
+        /// None for a cause that only says where to look.
         fn key_of(cause: &Cause) -> Option<&'static str> {
             match cause {
                 $($cause => Some($key),)*
                 Cause::NeedsIntent(intent) => Some(intent.key),
-                Cause::StateOf(_) | Cause::OldAnswer(_) => None,
+                Cause::StateOf(_) => None,
             }
         }
     };
@@ -101,6 +96,7 @@ keys! {
     Cause::OnlyTls => "ONLY_TLS",
     Cause::OtherLedger => "OTHER_LEDGER",
     Cause::Undecided(_) => UNDECIDED,
+    Cause::OldAnswer(_) => OLD_ANSWER,
     Cause::WrongAnswer => WRONG_ANSWER,
     Cause::NoLottery => "LOTTERY_NOT_FOUND",
     Cause::TwoLogs => HISTORY_CHANGED,

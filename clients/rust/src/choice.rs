@@ -9,13 +9,14 @@
 
 use std::cell::RefCell;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use futures::StreamExt as _;
 use futures::future::BoxFuture;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use crate::age::{LastAnswer, is_old};
+use crate::age::{Age, LastAnswer, RENEWED_WITHIN_MS, is_old};
 use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link, Nodes, Patience, is_retryable};
@@ -74,11 +75,15 @@ pub(crate) struct Choice {
     all_old_ms: AtomicU64,
     /// When the ledger was created: all that is known of a node without a certificate.
     created_ms: u64,
+    /// The other nodes are asked if a certificate is older than this.
+    recent_ms: u64,
     last_answer: LastAnswer,
 }
 
 impl Choice {
-    pub fn new(nodes: Nodes, created_ms: u64) -> Choice {
+    pub fn new(nodes: Nodes, created_ms: u64, max_age: Option<Duration>) -> Choice {
+        let renewed_within = Duration::from_millis(RENEWED_WITHIN_MS);
+        let recent = max_age.map_or(renewed_within, |max_age| max_age.min(renewed_within));
         let unknown = (0..nodes.links()).map(|_| AtomicU64::new(NOT_ASKED));
         Choice {
             as_of_ms: unknown.clone().collect(),
@@ -86,6 +91,7 @@ impl Choice {
             nodes,
             all_old_ms: AtomicU64::new(0),
             created_ms,
+            recent_ms: recent.as_millis() as u64,
             last_answer: LastAnswer::observed(),
         }
     }
@@ -183,7 +189,7 @@ impl Choice {
     ) -> Result<Link, Failure> {
         let link = self.nodes.link();
         let (as_of_ms, now_ms) = (self.as_of(link), system::now_ms());
-        if !is_old(as_of_ms, now_ms) || (as_of_ms != NOT_ASKED && self.all_are_old(now_ms)) {
+        if self.is_recent(as_of_ms, now_ms) || (as_of_ms != NOT_ASKED && self.all_are_old(now_ms)) {
             return Ok(link);
         }
         let (link, ()) = self
@@ -204,9 +210,9 @@ impl Choice {
         let (mut link, mut newest) = self.nodes.until_answered(what, &ask, patience).await?;
         let before_ms = self.note_time(link, newest.as_of_ms);
         let (now_ms, went_back) = (system::now_ms(), is_old(newest.as_of_ms, before_ms));
-        if is_old(newest.as_of_ms, now_ms) && (went_back || !self.all_are_old(now_ms)) {
+        if !self.is_recent(newest.as_of_ms, now_ms) && (went_back || !self.all_are_old(now_ms)) {
             let mut answers = self.nodes.ask_each(self.nodes.alternatives(link), &ask);
-            while is_old(newest.as_of_ms, now_ms) {
+            while !self.is_recent(newest.as_of_ms, now_ms) {
                 match answers.next().await {
                     Some(Some((other, answer))) => {
                         self.note_time(other, answer.as_of_ms);
@@ -249,9 +255,13 @@ impl Choice {
         self.last_answer.set(system::now_ms());
     }
 
-    /// The time as of which the last answer holds, if it was old.
-    pub fn old_since_ms(&self) -> Option<u64> {
-        self.last_answer.old_since_ms()
+    /// The age of the last response.
+    pub fn last_age(&self) -> Option<Age> {
+        self.last_answer.get()
+    }
+
+    fn is_recent(&self, as_of_ms: u64, now_ms: u64) -> bool {
+        now_ms.saturating_sub(as_of_ms) <= self.recent_ms
     }
 
     fn answered(&self, link: Link) {
@@ -294,7 +304,7 @@ mod tests {
     async fn in_an_outage_none_of_several_calls_takes_the_answer_of_a_node_that_went_back() {
         const OUTAGE_MS: u64 = 1_000_000;
         let settings = Settings::new(Hash::ZERO, ["a.invalid:1", "b.invalid:1"]);
-        let choice = Choice::new(Nodes::new(&settings).unwrap(), 0);
+        let choice = Choice::new(Nodes::new(&settings).unwrap(), 0, None);
         let first = choice.nodes.link().index();
         let ask = |first_ms: u64| {
             choice.ask_newest("asking", move |link| async move {

@@ -2,20 +2,17 @@
 //!
 //! Programs use the reason. The message tells people what is wrong, where, and what to do next.
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::NotSigned;
 use tonic::Code;
 use tonic_types::StatusExt as _;
 
-use crate::age;
 use crate::annotations::{self, Annotations};
 use crate::cause::Cause;
-use crate::system;
 
 /// Why an operation failed.
 ///
 /// Match on [`Failure::kind`], because [`Failure::Caused`] can wrap every other variant. Ask
-/// [`Failure::is_retryable`] before you rely on a `NotFound`: it may follow from an old answer.
+/// [`Failure::is_retryable`] before you rely on a `NotFound`: the entry may still be pending.
 #[derive(Debug, thiserror::Error)]
 #[doc(alias = "Error")]
 pub enum Failure {
@@ -89,15 +86,6 @@ impl Failure {
     pub fn because(self, cause: Cause) -> Failure {
         let failure = Box::new(self);
         Failure::Caused { failure, cause }
-    }
-
-    /// Adds the age of the answer from which this follows, if that is old.
-    pub fn as_of(self, checkpoint: &CertifiedCheckpoint) -> Failure {
-        let as_of_ms = checkpoint.latest_as_of_ms();
-        match age::is_old(as_of_ms, system::now_ms()) {
-            true => self.because(Cause::OldAnswer(as_of_ms)),
-            false => self,
-        }
     }
 
     /// The last cause that was added, if there is one.

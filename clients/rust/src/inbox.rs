@@ -182,6 +182,7 @@ async fn verify(
             })
         }
         Content::Tags(tags) => {
+            let session = session.at_any_age();
             let state = session.map_message(lottery::NAMESPACE, &tags.lottery_id);
             let state: Option<v1::LotteryState> = state.await?;
             let rules = state.and_then(|state| state.rules);

@@ -86,7 +86,8 @@ async fn earlier(
         reason: reject_reason(reason).to_owned(),
         message,
     };
-    let found = session.map_value(NAMESPACE, raw).await?;
+    // The ledger rejects a second use of the key, so a stale response does no harm.
+    let found = session.at_any_age().map_value(NAMESPACE, raw).await?;
     let edition = found.checkpoint.header().rules_version;
     idempotency::check_edition(edition).map_err(refused)?;
     let Some(id) = found.value.and_then(|id| Hash::from_slice(&id)) else {

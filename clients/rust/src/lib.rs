@@ -128,7 +128,7 @@
 // | | `epochs` | changes of members, and restarts |
 // | | `opinions` | asks a second node where an answer has no proof |
 // | | `failed_nodes` | names the nodes whose answers were false |
-// | | `choice`, `age` | which node answers; whether an answer is old |
+// | | `choice`, `age` | which node answers; whether a response is recent enough |
 // | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
 // | | `hosts` | the nodes behind a name with several addresses |
 // | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |

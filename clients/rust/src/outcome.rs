@@ -88,7 +88,7 @@ impl Session {
             _ if claim.entry_id != id.0[..] => Ok(None),
             EntryState::Certified => self.prove_certified(id, claim).await.map(Some),
             EntryState::Rejected => {
-                let newest = self.checkpoint().await?;
+                let newest = self.at_any_age().checkpoint().await?;
                 if claim.height > newest.header().height {
                     return Ok(Verdict::Open);
                 }

@@ -10,11 +10,10 @@ use cairn_ledger::{lottery, verify};
 use cairn_proto::v1;
 use serde_json::Value;
 
-use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
 use crate::session::{Session, false_proof, lottery_client, rejected};
-use crate::{age, entries, system};
+use crate::{entries, system};
 
 /// A verified proof.
 #[derive(Debug)]
@@ -74,7 +73,6 @@ pub async fn applicant(
     serial: u64,
 ) -> Result<Proof, Failure> {
     let found = match of_applicant(session, lottery_id, serial).await {
-        // Without `kind()`, so that an absence with a cause, such as an old answer, keeps it.
         Err(Failure::NotFound(node_message)) => {
             return Err(absent(session, lottery_id, serial, &node_message).await?);
         }
@@ -139,17 +137,8 @@ async fn absent(
     node_message: &str,
 ) -> Result<Failure, Failure> {
     let key = lottery_id.as_bytes();
-    let found = session.proven_message::<v1::LotteryState>(lottery::NAMESPACE, key);
-    let (found, checkpoint) = found.await?;
+    let found: Option<v1::LotteryState> = session.map_message(lottery::NAMESPACE, key).await?;
     let node = session.node();
-    let is_absent = found.as_ref().is_none_or(|lottery| lottery.rows <= serial);
-    if is_absent && age::is_old(checkpoint.latest_as_of_ms(), system::now_ms()) {
-        let message = format!(
-            "{node} has only an old certificate, and may be behind; by it, lottery {lottery_id} has \
-             no serial {serial}"
-        );
-        return Ok(Failure::Unknown(message).with_key(OLD_ANSWER));
-    }
     Ok(match found {
         None => Failure::NotFound(format!("there is no lottery {lottery_id}")),
         Some(lottery) if lottery.rows <= serial => Failure::NotFound(format!(

@@ -59,7 +59,9 @@ impl Session {
             key: Bytes::copy_from_slice(key),
         };
         let ask = |link| self.map_receipt_of(link, &request);
-        self.choice().ask_newest("asking the map", ask).await
+        let (receipt, value) = self.choice().ask_newest("asking the map", ask).await?;
+        self.check_age(&value.checkpoint)?;
+        Ok((receipt, value))
     }
 
     /// Like [`Session::map_value`], but asks no replica: see [`Session::retry_at_member`].
@@ -77,7 +79,9 @@ impl Session {
             self.choice().nodes.member_channel(link).await?;
             self.map_receipt_of(link, request).await
         };
-        Ok(self.choice().ask_newest("asking the map", ask).await?.1)
+        let (_, value) = self.choice().ask_newest("asking the map", ask).await?;
+        self.check_age(&value.checkpoint)?;
+        Ok(value)
     }
 
     async fn map_receipt_of(

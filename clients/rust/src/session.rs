@@ -31,7 +31,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::age::is_old;
+use crate::age::{Age, is_old};
 use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
 use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
@@ -54,18 +54,24 @@ const LEDGER_TIME_TIMEOUT: Duration = Duration::from_secs(3);
 /// If the first node is silent for this time, a new session also asks the others.
 const FIRST_NODE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The nodes to ask, and what is known about the chain.
-#[derive(Debug)]
+/// The nodes to ask, and what is known about the chain. Clones share both.
+///
+/// A read of something that can change, such as a value of the map or the newest checkpoint, fails if its certificate
+/// is older than [`Settings::max_age`]. Receipts and the outcomes of entries never become stale.
+#[derive(Debug, Clone)]
 pub struct Session {
     /// The chain that the caller pinned.
     pub chain: Arc<Chain>,
     /// The pinned chain, with the members that this session has verified so far.
-    pub(crate) pinned: Mutex<Pinned>,
-    choice: Choice,
+    pub(crate) pinned: Arc<Mutex<Pinned>>,
+    choice: Arc<Choice>,
     /// The latest time in a verified certificate, in milliseconds since 1970.
-    ledger_ms: AtomicU64,
+    ledger_ms: Arc<AtomicU64>,
     /// The largest log in a verified certificate.
-    tree_size: AtomicU64,
+    tree_size: Arc<AtomicU64>,
+    max_age: Option<Duration>,
+    /// A certificate from this time or later is accepted at any age, because the caller asks about nothing later.
+    period_end_ms: Option<u64>,
     /// Stores entries before they are sent.
     pub(crate) outbox: Option<Arc<dyn Outbox>>,
 }
@@ -83,12 +89,15 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
     let (link, chain) = first_genesis(&nodes, settings.pin).await?;
     nodes.use_link(link);
     let chain = Arc::new(chain);
+    let choice = Choice::new(nodes, chain.genesis.created_at_ms, settings.max_age);
     Ok(Session {
-        pinned: Mutex::new(Pinned::new(chain.clone())),
-        choice: Choice::new(nodes, chain.genesis.created_at_ms),
+        pinned: Arc::new(Mutex::new(Pinned::new(chain.clone()))),
+        choice: Arc::new(choice),
         chain,
-        ledger_ms: AtomicU64::new(0),
-        tree_size: AtomicU64::new(0),
+        ledger_ms: Arc::default(),
+        tree_size: Arc::default(),
+        max_age: settings.max_age,
+        period_end_ms: None,
         outbox: None,
     })
 }
@@ -189,14 +198,39 @@ impl Session {
     /// The time as of which the last answer holds, if it was old: no node had a recent certificate, so what
     /// happened since is unknown. In milliseconds since 1970.
     pub fn old_since_ms(&self) -> Option<u64> {
-        self.choice.old_since_ms()
+        self.choice.last_age()?.old_since_ms()
     }
 
-    /// Adds the age of the last answer to a "not found" that follows from it, if it was old.
+    /// The same session, for work that states nothing about the present: it accepts certificates of any age.
+    #[must_use]
+    pub fn at_any_age(&self) -> Session {
+        self.for_period_ending(Some(0))
+    }
+
+    /// The same session, for questions about the time before `end_ms`: a certificate from that time or later is
+    /// accepted at any age. `None` stands for a period that lasts until now.
+    #[must_use]
+    pub fn for_period_ending(&self, end_ms: Option<u64>) -> Session {
+        Session {
+            period_end_ms: self.period_end_ms.into_iter().chain(end_ms).min(),
+            ..self.clone()
+        }
+    }
+
+    /// Fails if a response that has just arrived under this certificate is too old to say what holds now.
+    pub fn check_age(&self, certificate: &CertifiedCheckpoint) -> Result<(), Failure> {
+        let as_of_ms = certificate.latest_as_of_ms();
+        if self.period_end_ms.is_some_and(|end_ms| end_ms <= as_of_ms) {
+            return Ok(());
+        }
+        Age::now(as_of_ms).check(self.max_age)
+    }
+
+    /// Turns a "not found" into "unknown" if the last response was stale.
     pub(crate) fn with_age(&self, failure: Failure) -> Failure {
-        match (&failure, self.old_since_ms()) {
-            (Failure::NotFound(_), Some(as_of_ms)) => failure.because(Cause::OldAnswer(as_of_ms)),
-            _ => failure,
+        match self.choice.last_age() {
+            Some(age) => age.check_absence(failure, self.max_age),
+            None => failure,
         }
     }
 
@@ -219,15 +253,15 @@ impl Session {
         self.ledger_ms.load(Ordering::Relaxed)
     }
 
-    /// Fails if an answer that may change is under a much older certificate than its node has shown before.
-    /// [`Session::with_each_node`] then asks the next node.
+    /// Fails if a response that may change is stale, or is under a much older certificate than its node has shown
+    /// before. In the second case, [`Session::with_each_node`] asks the next node.
     #[doc(hidden)]
     pub fn check_not_outdated(&self, answer: &CertifiedCheckpoint) -> Result<(), Failure> {
         let shown_ms = self.choice.as_of(self.choice.nodes.link());
         if answer.header().tree_size >= self.known_tree_size()
             || !is_old(answer.latest_as_of_ms(), shown_ms)
         {
-            return Ok(());
+            return self.check_age(answer);
         }
         let (node, height) = (self.node(), answer.header().height);
         let failure = Failure::Unknown(format!(
@@ -414,7 +448,9 @@ impl Session {
     pub async fn checkpoint(&self) -> Result<CertifiedCheckpoint, Failure> {
         let ask = |link| self.checkpoint_of(link);
         let what = "asking for the newest checkpoint";
-        self.choice.ask_newest(what, ask).await
+        let checkpoint = self.choice.ask_newest(what, ask).await?;
+        self.check_age(&checkpoint)?;
+        Ok(checkpoint)
     }
 
     /// Like [`Session::checkpoint`], but asks the other nodes if its log is shorter than one that this session has
@@ -482,7 +518,7 @@ impl Session {
     pub async fn ledger_time_ms(&self) -> u64 {
         if self.ledger_ms.load(Ordering::Relaxed) == 0 {
             // Whoever needs the certificate itself asks again, and learns what is wrong.
-            let _ = timeout(LEDGER_TIME_TIMEOUT, self.checkpoint()).await;
+            let _ = timeout(LEDGER_TIME_TIMEOUT, self.at_any_age().checkpoint()).await;
         }
         self.ledger_ms.load(Ordering::Relaxed)
     }

@@ -5,6 +5,8 @@ use std::time::Duration;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
+use crate::age::MAX_AGE;
+
 /// The timeout of a call, unless the caller sets another one.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -23,6 +25,9 @@ pub struct Settings {
     pub pin: Hash,
     /// Overall timeout of a call, with all its retries.
     pub timeout: Duration,
+    /// How old the certificate of a response about the present may be, such as the latest value of a name. An older
+    /// response fails with the cause key `OLD_ANSWER`. `None` accepts any age.
+    pub max_age: Option<Duration>,
 }
 
 /// Certificates for TLS.
@@ -35,13 +40,14 @@ pub struct Tls {
 }
 
 impl Settings {
-    /// Settings for these nodes of the ledger `pin`, with the system's CAs and [`TIMEOUT`].
+    /// Settings for these nodes of the ledger `pin`, with the system's CAs, [`TIMEOUT`] and [`MAX_AGE`].
     pub fn new(pin: Hash, nodes: impl IntoIterator<Item = impl Into<String>>) -> Settings {
         Settings {
             nodes: nodes.into_iter().map(Into::into).collect(),
             tls: Tls::default(),
             pin,
             timeout: TIMEOUT,
+            max_age: Some(MAX_AGE),
         }
     }
 

@@ -112,7 +112,14 @@ pub async fn draft_of(
         EntryKind::LotteryOpen => {
             let edition = match genesis.rules_version {
                 NEWEST_RULES => NEWEST_RULES,
-                _ => session.checkpoint().await?.header().rules_version,
+                _ => {
+                    session
+                        .at_any_age()
+                        .checkpoint()
+                        .await?
+                        .header()
+                        .rules_version
+                }
             };
             lottery_rules::body(kind, &genesis.beacons, edition, fields)
         }

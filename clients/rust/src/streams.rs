@@ -250,7 +250,12 @@ impl<'a> Checkpoints<'a> {
                     let checkpoint = message.checkpoint.unwrap_or_default();
                     match self.session.certify(&checkpoint).await {
                         Ok(first)
-                            if must_be_new && self.session.check_not_outdated(&first).is_err() =>
+                            if must_be_new
+                                && self
+                                    .session
+                                    .at_any_age()
+                                    .check_not_outdated(&first)
+                                    .is_err() =>
                         {
                             Some(Status::unavailable("its stream begins in the past"))
                         }
@@ -305,7 +310,7 @@ impl<'a> Checkpoints<'a> {
 
     /// Finds out why nothing new arrives: the ledger is idle, the node is behind, or the stream is stuck.
     async fn check(&mut self) -> Result<Event, Failure> {
-        let newest = self.session.checkpoint().await?;
+        let newest = self.session.at_any_age().checkpoint().await?;
         self.check_at = next_check(self.session);
         let in_use = self.session.choice().nodes.link();
         let is_higher = self.is_higher(&newest);

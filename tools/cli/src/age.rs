@@ -1,38 +1,111 @@
-//! Describes an old answer: what it says was so at its time, and what happened since is unknown.
+//! Says which commands work with a stale response, and shows the age of such a response.
 //!
-//! `cairn_client::age` decides which answers are old. A command may say it itself: tables in a line, lists
-//! and texts on stderr (`output::note_age`), failures behind their message. If it does not, `main` does.
+//! Every other command fails in the session if the newest certificate is older than `--max-age`.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
-use cairn_client::age::is_old;
-use cairn_client::system;
+use cairn_client::age::Age;
 use cairn_client::text::timestamp;
 
-/// What to do about an old answer of a node.
-pub const OTHER_NODE: &str = "ask another node with --node";
+use crate::exit::Failure;
+use crate::global::seconds;
+use crate::output;
 
-/// Whether the command has described an age.
-static DESCRIBED: AtomicBool = AtomicBool::new(false);
+/// The commands and groups of commands that are needed during an outage, or whose results never become stale.
+const EXEMPT: [&str; 22] = [
+    "audit evidence",
+    "audit follow",
+    "audit replay",
+    "checkpoint",
+    "code order",
+    "entry check",
+    "entry draft",
+    "entry get",
+    "entry list",
+    "entry show",
+    "entry sign",
+    "entry status",
+    "entry submit",
+    "inbox",
+    "lottery receipt",
+    "lottery recompute",
+    "lottery watch",
+    "member",
+    "pass",
+    "proof",
+    "tlog",
+    "trust",
+];
 
-/// Whether the command has said that its answer is old.
-pub fn was_described() -> bool {
-    DESCRIBED.load(Ordering::Relaxed)
+/// The value of `--max-age`. `None` accepts any age.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct MaxAge(pub Option<Duration>);
+
+impl MaxAge {
+    /// Parses a number of seconds, or `any`.
+    pub fn parse(text: &str) -> Result<MaxAge, String> {
+        if text == "any" {
+            return Ok(MaxAge(None));
+        }
+        let max_age = seconds(text).map_err(|error| format!("{error}, or \"any\""))?;
+        Ok(MaxAge(Some(max_age)))
+    }
 }
 
-/// Says that `what`, such as "this list is", is as of this time.
+/// Whether a command, such as `["member", "show"]`, accepts a certificate of any age.
+pub fn is_exempt(command: &[&str]) -> bool {
+    EXEMPT
+        .iter()
+        .any(|exempt| command.starts_with(&Vec::from_iter(exempt.split(' '))))
+}
+
+/// Says that `what`, such as "this is", is as of this time.
 pub fn sentence(what: &str, as_of_ms: u64) -> String {
-    format!("{what} as of {}", describe(as_of_ms, OTHER_NODE))
-}
-
-/// A line of a table that says how old the answer is, and what to do about it. None if it is recent.
-pub fn as_of(as_of_ms: u64, advice: &str) -> Option<(String, String)> {
-    let is_old = is_old(as_of_ms, system::now_ms());
-    is_old.then(|| ("as of".to_owned(), describe(as_of_ms, advice)))
-}
-
-fn describe(as_of_ms: u64, advice: &str) -> String {
-    DESCRIBED.store(true, Ordering::Relaxed);
     let time = timestamp(as_of_ms);
-    format!("{time}: what happened since is unknown; {advice}")
+    format!("{what} as of {time}: what happened since is unknown")
+}
+
+/// Adds the age of a stale response to a command's result.
+///
+/// Exempt commands too must not report that something is absent if it may have been recorded since.
+pub fn apply(result: Result<(), Failure>, age: Age, max_age: MaxAge) -> Result<(), Failure> {
+    let result = result.map_err(|failure| age.check_absence(failure, max_age.0));
+    let Some(as_of_ms) = age.old_since_ms() else {
+        return result;
+    };
+    let sentence = sentence("this is", as_of_ms);
+    match result {
+        Ok(()) => {
+            output::note(format_args!("note: {sentence}"));
+            Ok(())
+        }
+        Err(failure) if depends_on_state(&failure) => {
+            Err(failure.map(|message| format!("{message}; {sentence}")))
+        }
+        Err(failure) => Err(failure),
+    }
+}
+
+/// Whether a newer response might not have this failure. A retryable failure says so already.
+fn depends_on_state(failure: &Failure) -> bool {
+    let is_about_ledger = matches!(
+        failure.kind(),
+        Failure::NotFound(_) | Failure::Refused { .. } | Failure::Failed(_)
+    );
+    is_about_ledger && !failure.is_retryable()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_exempt_command_exists() {
+        let top = crate::cli::command();
+        for exempt in EXEMPT {
+            let mut words = exempt.split(' ');
+            let found = words.try_fold(&top, |command, word| command.find_subcommand(word));
+            assert!(found.is_some(), "{exempt}");
+        }
+    }
 }

@@ -3,8 +3,6 @@
 use cairn_client::cause::Cause;
 use cairn_office::table::Asked;
 
-use crate::age::{self, OTHER_NODE};
-
 pub use cairn_client::failure::Failure;
 
 /// The exit code, as listed by `cairn --help`.
@@ -18,19 +16,6 @@ pub fn code(failure: &Failure) -> u8 {
         Failure::QuorumNotMet(_) => 11,
         Failure::Fork(_) => 12,
         Failure::Caused { failure, .. } => code(failure),
-    }
-}
-
-/// Adds the age of an old answer to a failure that a newer answer might not have.
-pub fn with_age(failure: Failure, as_of_ms: u64) -> Failure {
-    let depends_on_state = matches!(
-        failure.kind(),
-        Failure::NotFound(_) | Failure::Refused { .. } | Failure::Failed(_)
-    );
-    // A failure that may pass says so already.
-    match depends_on_state && !failure.is_retryable() {
-        true => failure.because(Cause::OldAnswer(as_of_ms)),
-        false => failure,
     }
 }
 
@@ -128,8 +113,10 @@ fn advice(cause: &Cause) -> Option<String> {
         Cause::NeedsIntent(intent) => format!("if that is intended, add --{}", intent.option),
         Cause::OtherLedger => "name a node of your ledger with --node".to_owned(),
         Cause::Undecided(id) => format!("check it with: cairn entry status {id}"),
-        Cause::OldAnswer(as_of_ms) => age::sentence("this is", *as_of_ms),
-        Cause::WrongAnswer => OTHER_NODE.to_owned(),
+        Cause::OldAnswer(_) => {
+"try other nodes with --node, or accept a stale response with --max-age SECONDS or --max-age any".to_owned()
+}
+        Cause::WrongAnswer => "ask another node with --node".to_owned(),
         Cause::NoLottery => "list all lotteries with: cairn lottery list".to_owned(),
         Cause::StateOf(lottery) => format!("see: cairn lottery show {lottery}"),
         Cause::TwoLogs => "compare the nodes with: cairn checkpoint compare".to_owned(),
@@ -199,7 +186,7 @@ mod tests {
         let failure = Failure::NotFound("m".into()).because(Cause::NoLottery);
         let text = message(&failure.because(Cause::OldAnswer(0)));
         assert!(text.starts_with("m; list all lotteries"), "{text}");
-        assert!(text.contains("; this is as of 1970-01-01"), "{text}");
+        assert!(text.contains("--max-age"), "{text}");
         let text = message(&Failure::Unknown("m".into()));
         assert!(
             text.starts_with("m; ") && text.contains("--timeout"),

@@ -10,6 +10,7 @@ use cairn_client::text;
 use cairn_ledger::hash::Hash;
 use clap::{Args, ValueEnum};
 
+use crate::age::MaxAge;
 use crate::exit::Failure;
 use crate::profile::Defaults;
 
@@ -86,6 +87,20 @@ pub struct Global {
         value_parser = seconds
     )]
     pub timeout: Duration,
+    /// Fail if a response about the present is older than this. "any" accepts every age. Members renew their
+    /// certificate every 3 seconds
+    #[arg(
+        long,
+        global = true,
+        value_name = "SECONDS",
+        env = "CAIRN_MAX_AGE",
+        default_value = "30",
+        value_parser = MaxAge::parse
+    )]
+    pub max_age: MaxAge,
+    /// Whether the command works with a certificate of any age.
+    #[arg(skip)]
+    pub accepts_any_age: bool,
     /// Output format
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
@@ -154,6 +169,7 @@ impl Global {
             tls,
             pin,
             timeout: self.timeout,
+            max_age: self.max_age.0.filter(|_| !self.accepts_any_age),
         };
         Ok(settings.with_replicas(&self.replicas))
     }

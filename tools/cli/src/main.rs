@@ -18,7 +18,7 @@
 //!   `author` finds the author that a flag names.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
 //!   bars, `certificate` formats certificates, `fields` bodies and values, `restart` restarts, `review` changes of
-//!   members, `versions` values under names, `disclosure` what becomes public, and `age` warns of old answers.
+//!   members, `versions` values under names, `disclosure` what becomes public, and `age` notes stale responses.
 //!   `result_file` writes a result to a file, which is private if the result is restricted.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
 
@@ -53,8 +53,8 @@ use std::sync::{Mutex, PoisonError};
 use cairn_client::file::text_file::refuse_key_in_arguments;
 use cairn_client::nodes;
 use cairn_office::key_file;
-use clap::FromArgMatches as _;
 use clap::parser::ValueSource;
+use clap::{ArgMatches, FromArgMatches as _};
 
 use cli::{Cli, Subject};
 use exit::Failure;
@@ -79,6 +79,7 @@ fn main() -> ExitCode {
     } = cli.unwrap_or_else(|error| error.exit());
     global.split_nodes();
     global.defaults = defaults;
+    global.accepts_any_age = age::is_exempt(&command_name(&matches));
     global.has_nodes = !global.replicas.is_empty()
         || matches.value_source("nodes") != Some(ValueSource::DefaultValue);
     // With JSON, the notes wait for success: scripts parse the stderr of a failure.
@@ -134,14 +135,17 @@ fn refuse_keys(command: &clap::Command) -> Result<(), String> {
     Ok(refuse_key_in_arguments(&Vec::from_iter(given))?)
 }
 
-/// Runs a command, and says if the answers that it used were old.
+/// The words that name the command, such as `["member", "show"]`.
+fn command_name(matches: &ArgMatches) -> Vec<&str> {
+    let levels = std::iter::successors(matches.subcommand(), |(_, inner)| inner.subcommand());
+    levels.map(|(name, _)| name).collect()
+}
+
+/// Runs a command, and says if the responses that it used were stale.
 async fn run(subject: Subject, global: &Global) -> Result<(), Failure> {
-    let (result, old_since_ms) = cairn_client::age::observe(Box::pin(subject.run(global))).await;
-    let Some(as_of_ms) = old_since_ms else {
-        return result;
-    };
-    if result.is_ok() && !age::was_described() {
-        output::note_age("this is", as_of_ms);
+    let (result, age) = cairn_client::age::observe(Box::pin(subject.run(global))).await;
+    match age {
+        Some(age) => age::apply(result, age, global.max_age),
+        None => result,
     }
-    result.map_err(|failure| exit::with_age(failure, as_of_ms))
 }

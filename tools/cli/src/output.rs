@@ -10,7 +10,6 @@
 use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
 
-use cairn_client::age::is_old;
 use cairn_client::system;
 use cairn_ledger::visible;
 use cairn_office::qr::Qr;
@@ -154,13 +153,6 @@ pub fn note(text: impl Display) {
 /// Prints the lines of a table for people to stderr.
 pub fn note_table(lines: &[(String, String)]) {
     emit_to_stderr(&pairs(lines));
-}
-
-/// Says on stderr how old an answer is. Nothing if it is recent.
-pub fn note_age(what: &str, as_of_ms: u64) {
-    if is_old(as_of_ms, system::now_ms()) {
-        note(format_args!("note: {}", age::sentence(what, as_of_ms)));
-    }
 }
 
 #[expect(

@@ -1,6 +1,8 @@
 //! Shows the versions under a name, for `cairn kv`, `cairn entry get` and `cairn proof`.
 
+use cairn_client::age::is_old;
 use cairn_client::kv::{Content, VerifiedName, Version};
+use cairn_client::system;
 use cairn_ledger::facts::{AUTHOR_REVOKED, ValueStanding};
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_ledger::visible;
@@ -32,10 +34,12 @@ pub fn standing(now: &ValueNow) -> Vec<(String, String)> {
     let Some(standing) = now.standing else {
         return Vec::new();
     };
-    let old = now
+    // `entry get` works at any age, but the latest version may have been replaced since.
+    let old_ms = now
         .as_of_ms()
-        .and_then(|as_of_ms| age::as_of(as_of_ms, age::OTHER_NODE));
-    let mut lines = Vec::from_iter(old);
+        .filter(|as_of_ms| is_old(*as_of_ms, system::now_ms()));
+    let mut lines =
+        Vec::from_iter(old_ms.map(|as_of_ms| line("stale", age::sentence("this is", as_of_ms))));
     lines.extend(match &now.latest {
         None => vec![line("warning", format!("{standing}; {ASK}"))],
         Some((_, as_of_ms)) if standing == ValueStanding::Latest => {

@@ -110,8 +110,11 @@ impl<'a> Monitor<'a> {
         options: Options,
         console: &'a dyn Console,
     ) -> Result<Monitor<'a>, Failure> {
-        // Replicas have no blocks.
-        let settings = &settings.without_replicas();
+        // Replicas have no blocks. A stale certificate is an event for the monitor, and not an error.
+        let settings = &Settings {
+            max_age: None,
+            ..settings.without_replicas()
+        };
         let mut peers: Vec<Peer> = Vec::new();
         for address in &settings.nodes {
             if peers.iter().all(|peer| peer.address != *address) {

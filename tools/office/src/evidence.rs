@@ -100,12 +100,16 @@ pub struct Record {
     pub certified_by_ms: u64,
 }
 
-/// Looks up a document.
+/// Looks up a document. A record never changes, so only an absence needs a recent certificate.
 pub async fn find(session: &Session, document: &Hash) -> Result<Found, Failure> {
-    let found = session.proven_message(NAMESPACE, document.as_bytes());
+    let any_age = session.at_any_age();
+    let found = any_age.proven_message(NAMESPACE, document.as_bytes());
     let (state, checkpoint): (Option<v1::EvidenceState>, _) = found.await?;
     let record = match state {
-        None => None,
+        None => {
+            session.check_age(&checkpoint)?;
+            None
+        }
         Some(state) => {
             let (_, entry) = session.receipt(EntryKey::Leaf(state.leaf_index)).await?;
             Some(Record {
@@ -153,6 +157,7 @@ async fn own_entry(
     document: &Bytes,
     author: &dyn Signer,
 ) -> Result<Option<EntryKey>, Failure> {
+    let session = &session.at_any_age();
     let state: Option<v1::EvidenceState> = session.map_message(NAMESPACE, document).await?;
     let Some(state) = state else {
         return Ok(None);

@@ -13,7 +13,7 @@ from typing import Any, Literal
 from . import _cairn
 from ._cairn import Key, Session
 from ._given import File, content_of, json_of, not_negative, value_of
-from .errors import Unknown, Usage
+from .errors import Usage
 from .proof import Listing, NamedValue, Proof, listing_of
 
 #: How many entries are read at once.
@@ -130,9 +130,8 @@ class Ledger:
         max_age: float | None,
         replicas: Sequence[str] = (),
     ) -> None:
-        self._max_age = max_age
         self.chain_id = chain_id.strip()
-        self._settings = (list(nodes), self.chain_id, timeout, authority, identity, list(replicas))
+        self._settings = (list(nodes), self.chain_id, (timeout, max_age), authority, identity, list(replicas))
         self._opened = (os.getpid(), Session.connect(*self._settings))
 
     @property
@@ -265,12 +264,10 @@ class Ledger:
 
     def list_values(self, author: str, prefix: str = "", *, own_key: Key | None = None, allow_revoked: bool = False) -> Listing:
         """Lists the latest values of an author whose names begin with `prefix`. `rests_on` says why no name is missing."""
-        # The age is checked first, because a long register takes longer than `max_age`.
-        self.size()
         return listing_of(json.loads(self._session.list_values(author, prefix, own_key, allow_revoked)))
 
     def _named(self, author: str, name: str, is_history: bool, own_key: Key | None, allow_revoked: bool) -> NamedValue:
-        proof = self._recent(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
+        proof = _proof(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
         return NamedValue(proof.file, proof.facts)
 
     def code(self, code: str) -> Proof:
@@ -287,7 +284,7 @@ class Ledger:
 
     def applicant(self, lottery_id: str, serial: int) -> Proof:
         """Proves the result of one row of a lottery. Serials count from 0."""
-        return self._recent(self._session.prove_applicant(lottery_id, not_negative("the serial", serial)))
+        return _proof(self._session.prove_applicant(lottery_id, not_negative("the serial", serial)))
 
     def value(self, namespace: str, key: str | bytes) -> Proof:
         """Proves a value of the ledger's map, or that a key has none.
@@ -296,22 +293,7 @@ class Ledger:
         misspelt, the proof is that there is no value.
         """
         content = _bytes(key) if isinstance(key, str) else key
-        return self._recent(self._session.prove_value(namespace, content))
-
-    def _recent(self, proven: tuple[bytes, str]) -> Proof:
-        """The proof, unless it is so old that it may not hold any more."""
-        proof = _proof(proven)
-        self._check_age(proof.latest_as_of_ms)
-        return proof
-
-    def _check_age(self, as_of_ms: int) -> None:
-        age = abs(time.time() - as_of_ms / 1000)
-        if self._max_age is not None and age > self._max_age:
-            raise Unknown(
-                f"the newest certificate is {age:.0f} s old, so this may have changed since: the ledger has no quorum, the "
-                "node is cut off, or this machine's clock is wrong",
-                cause="OLD_ANSWER",
-            )
+        return _proof(self._session.prove_value(namespace, content))
 
     def trust_file(self, days: int = 30, *, previous: bytes | File | None = None) -> bytes:
         """The ledger's members, rejections and recognitions, with which a `Gate` verifies passes for so many days.
@@ -321,15 +303,11 @@ class Ledger:
         call again without it.
         """
         present = None if previous is None else content_of(previous)
-        file, as_of_ms = self._session.trust_file(not_negative("days", days), present)
-        self._check_age(as_of_ms)
-        return file
+        return self._session.trust_file(not_negative("days", days), present)
 
     def size(self) -> int:
         """How many entries are recorded. Whoever only wants new ones follows the log from there."""
-        size, as_of_ms = self._session.size()
-        self._check_age(as_of_ms)
-        return size
+        return self._session.size()
 
     def entries(self, start_leaf: int = 0, *, bodies: bool = True) -> Iterator[dict[str, Any]]:
         """All verified entries from a leaf on, up to the newest.
@@ -343,7 +321,7 @@ class Ledger:
         while True:
             page, next_leaf = self._session.entries(start_leaf, PAGE, bodies)
             yield from map(json.loads, page)
-            if next_leaf == start_leaf and self.size() <= start_leaf:
+            if next_leaf == start_leaf:
                 return
             start_leaf = next_leaf
 

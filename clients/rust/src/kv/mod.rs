@@ -74,9 +74,6 @@ pub struct ReadOptions<'a> {
     pub own_key: Option<&'a dyn Signer>,
     /// Reads the values even if the author's key is revoked. Otherwise that fails with `AUTHOR_REVOKED`.
     pub allow_revoked: bool,
-    /// If an answer is from before this time, the other nodes are asked for a newer one.
-    #[doc(hidden)]
-    pub since_ms: u64,
 }
 
 /// Proves the latest version under a name, or that there is none. `author` is an author's id, or any key that it has
@@ -117,11 +114,9 @@ async fn read_version(
     check_name(name).map_err(Failure::Usage)?;
     let of_author = |id: Hash| {
         let ask = move |link| Box::pin(of_node(session, link, id, name, options));
-        let is_recent = move |proven: &Proven| {
-            proven.checkpoint().latest_as_of_ms() >= options.since_ms
-                && proven.name.latest().map_or(0, |it| it.state.version) >= version
-        };
-        newest(session, options.own_key, ask, is_recent)
+        let has_version =
+            move |proven: &Proven| proven.name.latest().map_or(0, |it| it.state.version) >= version;
+        newest(session, options.own_key, ask, has_version)
     };
     let proven = of_author(*author).await?;
     // Under an id that is nobody's, every name would be proven absent.
@@ -136,9 +131,9 @@ async fn id_of(session: &Session, key: &Hash) -> Result<Hash, Failure> {
     let owner: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, &key.0).await?;
     let id = owner.and_then(|owner| Hash::from_slice(&owner.author));
     id.ok_or_else(|| {
-        session.with_age(Failure::NotFound(format!(
+        Failure::NotFound(format!(
             "{key} is neither the id nor a key of an author; see them with: cairn author list"
-        )))
+        ))
     })
 }
 
@@ -197,6 +192,7 @@ where
         }
         answer = session.first_where(ask, covers).await?;
     }
+    session.check_age(answer.checkpoint())?;
     Ok(answer)
 }
 

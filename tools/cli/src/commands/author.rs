@@ -58,7 +58,6 @@ pub async fn run(global: &Global, Command::List { no_index }: Command) -> Result
     let header = ["name", "role", "key", "registered", "id"];
     output::rows(global, &views, &header, AuthorView::row);
     let as_of_ms = all.checkpoint.latest_as_of_ms();
-    output::note_age("this list is", as_of_ms);
     output::note(format_args!(
         "{}: {} up to block {}, which was the newest at {}",
         many(views.len() as u64, "author"),

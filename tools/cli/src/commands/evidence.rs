@@ -11,7 +11,6 @@ use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::exit::Failure;
@@ -198,7 +197,6 @@ impl FoundView {
             ]),
             None => {
                 lines.push(line("recorded", "no: its absence is proven"));
-                lines.extend(as_of(self.certificate.latest_as_of_ms, OTHER_NODE));
             }
         }
         lines.extend(self.certificate.summary());
@@ -220,8 +218,7 @@ async fn show(global: &Global, hash: &Hash, is_typed: bool) -> Result<(), Failur
                 }
                 false => "",
             };
-            let absent = Failure::NotFound(format!("{hash} is not recorded{advice}"));
-            Err(absent.as_of(&found.checkpoint))
+            Err(Failure::NotFound(format!("{hash} is not recorded{advice}")))
         }
     }
 }

@@ -87,7 +87,6 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                 known_here: NEWEST_RULES,
             };
             output::print(global, &view, RulesView::table);
-            output::note_age("this is", session.ledger_time_ms().await);
             Ok(())
         }
         Command::Propose(propose) => {

@@ -20,6 +20,8 @@ pub fn cairn(args: &[&str]) -> Command {
             command.env_remove(variable);
         }
     }
+    // Fake nodes do not renew their certificates. `defaults::freshness` tests the default.
+    command.env("CAIRN_MAX_AGE", "any");
     // An update has no default node, and would wait for this one.
     if !args.starts_with(&["trust", "update"]) {
         command.env("CAIRN_NODE", dead_url());

@@ -88,8 +88,8 @@ fn check_period(asked: &Asked) -> Result<(), Failure> {
 
 /// Checks that the id is an authority's. One whose key was revoked still is.
 async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
-    let author = session.proven_message::<v1::Author>(signers::NAMESPACE, id.as_bytes());
-    let (author, checkpoint) = author.await?;
+    let author = session.map_message::<v1::Author>(signers::NAMESPACE, id.as_bytes());
+    let author = author.await?;
     let (english, chinese) = match author {
         Some(author) if author.role() == v1::Role::Authority => return Ok(()),
         Some(v1::Author { name, .. }) => (
@@ -113,9 +113,7 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
             (english, format!("{id} 不是任何发码部门的 ID，请核对。"))
         }
     };
-    Err(Failure::NotFound(english)
-        .as_of(&checkpoint)
-        .in_chinese(chinese))
+    Err(Failure::NotFound(english).in_chinese(chinese))
 }
 
 /// Fetches the part that begins at `from_ms`, with its checkpoint if it is the last.

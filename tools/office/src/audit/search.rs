@@ -167,7 +167,7 @@ impl<'a> Search<'a> {
         let similar = nearest(names, typed).or(containing);
         let similar = similar.map_or(String::new(), |name| format!(", but one is \"{name}\""));
         let message = format!("no author is called \"{typed}\"{similar}; {LIST}");
-        Err(Failure::NotFound(message).as_of(&all.checkpoint))
+        Err(Failure::NotFound(message))
     }
 }
 

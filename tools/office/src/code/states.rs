@@ -168,10 +168,9 @@ async fn proven_page(
 /// The failure for a code that is proven to be absent.
 pub fn never_issued(code: &Hash, checkpoint: &CertifiedCheckpoint) -> Failure {
     let height = checkpoint.header().height;
-    let absent = Failure::NotFound(format!(
+    Failure::NotFound(format!(
         "code {code} was not issued; the certified map of block {height} proves it"
-    ));
-    absent.as_of(checkpoint)
+    ))
 }
 
 /// Decodes a code's state from a proven value.

@@ -30,7 +30,6 @@ pub(super) fn absent(lottery: &Proven, row: RowName) -> Failure {
     let why = no_such_row(&lottery.state, row);
     Failure::NotFound(format!("lottery {} has no {row}: {why}", lottery.id))
         .in_chinese(format!("名单上没有编号 {}。请核对编号。", row.value()))
-        .as_of(&lottery.checkpoint)
 }
 
 /// How people see several rows: `numbers 5, 10`.

@@ -65,7 +65,7 @@ impl Proven {
                 "there is no lottery {id}; the certified map of block {height} proves it"
             ))
             .in_chinese("账本上没有这次摇号。");
-            return Err(absent.because(Cause::NoLottery).as_of(&value.checkpoint));
+            return Err(absent.because(Cause::NoLottery));
         };
         let state: v1::LotteryState = canonical::decode(&bytes).map_err(|error| {
             Failure::InvalidProof(format!("the state of lottery {id} is malformed: {error}"))
@@ -250,7 +250,7 @@ impl Proven {
         let none = Failure::NotFound(message)
             .in_chinese("还没有中签者：这一次还没有摇号，或已作废。")
             .because(Cause::StateOf(id));
-        Err(none.as_of(&self.checkpoint))
+        Err(none)
     }
 
     /// Like [`Proven::expect_winners`], but also fails if an objection against the whole draw was upheld.
@@ -264,7 +264,7 @@ impl Proven {
             format!("lottery {id} has no winners: an objection against the whole draw was upheld");
         let none = Failure::NotFound(message)
             .in_chinese("对整次摇号的异议成立，这次摇号无效，没有中签者。");
-        Err(none.as_of(&self.checkpoint))
+        Err(none)
     }
 
     /// Fails if the notice period goes on in `stage`, whose step would begin the seed.
@@ -280,9 +280,7 @@ impl Proven {
             "the notice period of lottery {id} lasts until {until}: the roster is public and can be \
              corrected, and the seed cannot begin before. Run the same command again after that"
         );
-        Err(Failure::Failed(message)
-            .in_chinese("公示期还没有结束。请等公示期满再做这一步。")
-            .as_of(&self.checkpoint))
+        Err(Failure::Failed(message).in_chinese("公示期还没有结束。请等公示期满再做这一步。"))
     }
 
     /// Fails if the lottery is in another stage.
@@ -301,7 +299,7 @@ impl Proven {
         let failure = Failure::Failed(message)
             .in_chinese(zh)
             .because(Cause::StateOf(id));
-        Err(failure.as_of(&self.checkpoint))
+        Err(failure)
     }
 
     fn incomplete(&self, part: &str) -> Failure {

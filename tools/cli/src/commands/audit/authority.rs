@@ -1,7 +1,6 @@
 //! `cairn audit authority`: lists all acts of an authority in a period.
 
 use cairn_client::json::words;
-use cairn_client::session;
 use cairn_client::text::many;
 use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_office::audit::orders::{self, Ordered};
@@ -183,7 +182,7 @@ fn line(act: &Act) -> String {
 impl Authority {
     /// Lists the acts, and the period for which the list is complete.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
-        let session = session::connect(&global.settings()?).await?;
+        let session = self.period.connect(global).await?;
         let listed = self.period.list(&session).await?;
         let (asked, all) = (&listed.asked, &listed.acts);
         let orders = orders::of_acts(&session, &all.acts).await?;

@@ -2,13 +2,14 @@
 
 use cairn_client::author_search::AuthorKey;
 use cairn_client::duration::{Moment, parse_moment};
-use cairn_client::session::Session;
+use cairn_client::session::{self, Session};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_office::audit::acts::{self, Acts, Asked};
 use cairn_proto::v1::Role;
 use clap::Args;
 
 use crate::exit::Failure;
+use crate::global::Global;
 use crate::output::{self, ledger_time, timestamp};
 use crate::period::{self, End};
 
@@ -46,6 +47,12 @@ impl Listed {
 }
 
 impl Period {
+    /// Connects to the nodes. A period that has ended needs no recent certificate.
+    pub async fn connect(&self, global: &Global) -> Result<Session, Failure> {
+        let session = session::connect(&global.settings()?).await?;
+        Ok(session.for_period_ending(self.end.to_ms()))
+    }
+
     /// Fetches the acts of the period.
     pub async fn list(&self, session: &Session) -> Result<Listed, Failure> {
         let asked = Asked {

@@ -1,6 +1,5 @@
 //! `cairn audit spikes`: finds days on which an authority changed unusually many health codes.
 
-use cairn_client::session;
 use cairn_client::text::{date, many};
 use cairn_ledger::code::DAY_MS;
 use cairn_office::audit::spikes::{self, Unusual};
@@ -62,7 +61,7 @@ impl SpikeView {
 impl Spikes {
     /// Prints the unusual days.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
-        let session = session::connect(&global.settings()?).await?;
+        let session = self.period.connect(global).await?;
         let listed = self.period.list(&session).await?;
         let (acts, from_ms) = (&listed.acts, listed.asked.from_ms);
         let unusual = Unusual {

@@ -8,7 +8,6 @@ use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -50,7 +49,7 @@ pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
     let certificate = Certificate::of(&proven.checkpoint);
     let state = proven.mandate.ok_or_else(|| {
         let message = format!("{authority} had no mandate for {region}; the map proves it");
-        Failure::NotFound(message).as_of(&proven.checkpoint)
+        Failure::NotFound(message)
     })?;
     let mandate = state.mandate.unwrap_or_default();
     let rule = proven.rule;
@@ -74,15 +73,14 @@ pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
         latest_as_of: certificate.latest_as_of.clone(),
     };
     output::print(global, &view, |view| {
-        let mut lines = vec![line("mandate", view.mandate)];
-        lines.extend(as_of(certificate.latest_as_of_ms, OTHER_NODE));
-        lines.extend([
+        let mut lines = vec![
+            line("mandate", view.mandate),
             line("region", &view.region),
             line("reasons", view.reasons.join(", ")),
             line("statuses", view.statuses.join(", ")),
             line("approved by", &view.approver_role),
             line("orders hold", max_duration_label(view.max_duration_ms)),
-        ]);
+        ];
         lines.extend(
             view.check_ins
                 .map(|n| line("released after", many(n.into(), "check-in"))),

@@ -15,7 +15,6 @@ use clap::Args;
 use prost::Message as _;
 use serde::Serialize;
 
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::commands::status_label::{effective_label, label};
@@ -101,10 +100,6 @@ impl StatusView {
             line("valid from", ledger_time(self.valid_from_ms)),
             line("valid until", timestamp(self.valid_until_ms)),
         ];
-        // Behind the status, which may be another one by now.
-        if let Some(age) = as_of(self.certificate.latest_as_of_ms, OTHER_NODE) {
-            lines.insert(2, age);
-        }
         if self.lapses_at_ms > facts.at_ms {
             let lapses = timestamp(self.lapses_at_ms);
             lines.push(line("lapses", format!("{lapses}, then {}", self.on_lapse)));

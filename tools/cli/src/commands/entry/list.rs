@@ -254,7 +254,6 @@ impl List {
                 entries(tally.without_body)
             ));
         }
-        output::note_age("this list is", search.checkpoint().latest_as_of_ms());
         output::note(tally.statement(&filter, &search));
         Ok(())
     }

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::kv::{self, ListOptions, Listing, RestsOn, Version};
 use cairn_client::session::{self, Session};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::facts::AUTHOR_REVOKED;
 use cairn_office::kv::{ListingFile, Unlisted, check_complete, why_unlisted};
@@ -14,7 +13,6 @@ use cairn_office::lottery::announce::sms::page_address;
 use serde_json::json;
 
 use super::whose::{Whose, never_absent};
-use crate::age::{OTHER_NODE, as_of};
 use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::output::{self, count, line, many};
@@ -121,26 +119,15 @@ impl Args {
         options.allow_revoked = self.whose.allow_revoked;
         options.own_key = key.as_ref().map(|key| key as &dyn Signer);
         let author = self.whose.author(global, session, options.own_key).await?;
-
-        // A listing may take longer than --max-age, so the age counts from its start.
-        let since_ms = self.whose.since_ms();
-        let is_recent = |newest: &CertifiedCheckpoint| newest.latest_as_of_ms() >= since_ms;
-        let newest = session.first_where(|| Box::pin(session.checkpoint()), is_recent);
-        self.whose.check_age(newest.await?.latest_as_of_ms())?;
         let bar = progress::bar(global, 0, "entries");
         let listing = kv::list(session, &author, options, &bar).await;
         bar.finish();
-        let listing = listing?;
-        if listing.latest_as_of_ms < since_ms {
-            self.whose.check_age(listing.latest_as_of_ms)?;
-        }
-        Ok(listing)
+        listing
     }
 
     /// Whatever puts the values in doubt comes first.
     fn summary(&self, listing: &Listing, restricted: u64) -> Vec<(String, String)> {
-        let mut lines = Vec::from_iter(as_of(listing.latest_as_of_ms, OTHER_NODE));
-        lines.extend(
+        let mut lines = Vec::from_iter(
             listing
                 .author_revoked
                 .then(|| line("warning", AUTHOR_REVOKED)),

@@ -35,10 +35,10 @@ Examples:
     /// Prove the latest value under a name, or that there is none (exit code 3)
     #[command(after_help = "\
 Restricted values are shown to their author with --read-own, and on a node's auditor listener. Otherwise they are
-proven to be withheld or erased. An answer of any age is shown, unless --max-age is given.
+proven to be withheld or erased.
 
 Examples:
-  cairn kv get licence/17 --author \"Licensing Office\" --max-age 30 --out latest.proof
+  cairn kv get licence/17 --author \"Licensing Office\" --out latest.proof
   cairn kv get batch/2041 --read-own --key laboratory.key --value-out result.json")]
     Get(read::Get),
     /// Show all versions under a name, with a proof that none is missing

@@ -9,7 +9,6 @@ use cairn_ledger::entry::Signer;
 use clap::Args;
 
 use super::whose::{Whose, never_absent};
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::exit::Failure;
@@ -88,7 +87,6 @@ impl Name {
         let (session, proven) = proved.map_err(never_absent)?;
         let (mut facts, name) = (proven.facts(&session), proven.name);
         let as_of_ms = name.checkpoint.latest_as_of_ms();
-        self.whose.check_age(as_of_ms)?;
         let age = system::now_ms().saturating_sub(as_of_ms) as f64 / 1000.0;
         facts["age_seconds"] = age.into();
         if let Some(out) = &self.out {
@@ -98,20 +96,18 @@ impl Name {
         if shown == Shown::Warnings {
             revocation(&name)
                 .inspect(|(_, warning)| output::note(format_args!("warning: {warning}")));
-            output::note_age("this value is", as_of_ms);
         } else {
             output::print(global, &facts, |_| self.table(&name, shown, age));
         }
         match name.latest() {
             Some(_) => Ok(name),
-            None => Err(Failure::NotFound(absence(&name)).as_of(&name.checkpoint)),
+            None => Err(Failure::NotFound(absence(&name))),
         }
     }
 
     fn table(&self, name: &VerifiedName, shown: Shown, age: f64) -> Vec<(String, String)> {
         // Whatever puts the value in doubt comes before it.
-        let mut lines = Vec::from_iter(as_of(name.checkpoint.latest_as_of_ms(), OTHER_NODE));
-        lines.extend(revocation(name));
+        let mut lines = Vec::from_iter(revocation(name));
         lines.extend([line("name", &name.name), line("author", author(name))]);
         match name.latest() {
             None => lines.push(line(
@@ -140,7 +136,6 @@ impl Name {
         options.allow_revoked = self.whose.allow_revoked;
         options.own_key = key.as_ref().map(|key| key as &dyn Signer);
         let author = self.whose.author(global, &session, options.own_key).await?;
-        options.since_ms = self.whose.since_ms();
         let proven = kv::read(&session, &author, &self.name, options).await?;
         Ok((session, proven))
     }

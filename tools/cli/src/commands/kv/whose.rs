@@ -1,13 +1,9 @@
 //! The flags that say whose register is read, and how: shared by `get`, `history`, `list` and `link`.
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use cairn_client::author_search::AuthorKey;
-use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::session::Session;
-use cairn_client::system;
-use cairn_client::text::timestamp;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::namesakes;
@@ -15,7 +11,7 @@ use cairn_office::key_file;
 use clap::Args;
 
 use crate::exit::Failure;
-use crate::global::{Global, seconds};
+use crate::global::Global;
 use crate::progress;
 
 /// Whose register is read, and how.
@@ -33,9 +29,6 @@ pub struct Whose {
     /// Read the values even if the author's key is revoked, so that nobody keeps them up to date
     #[arg(long)]
     pub allow_revoked: bool,
-    /// Fail if the answer is older than this. Members renew their certificate every 3 seconds
-    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
-    max_age: Option<Duration>,
 }
 
 /// The id of the author with this id, key or name.
@@ -84,30 +77,5 @@ impl Whose {
                 Ok(Hash(key))
             }
         }
-    }
-
-    /// The time before which an answer is too old.
-    pub fn since_ms(&self) -> u64 {
-        self.max_age.map_or(0, |age| {
-            system::now_ms().saturating_sub(age.as_millis() as u64)
-        })
-    }
-
-    /// Fails if an answer as of this time is too old. If it is from the future, this machine's clock cannot tell.
-    pub fn check_age(&self, as_of_ms: u64) -> Result<(), Failure> {
-        let age_ms = system::now_ms().abs_diff(as_of_ms);
-        if self
-            .max_age
-            .is_none_or(|most| Duration::from_millis(age_ms) <= most)
-        {
-            return Ok(());
-        }
-        let message = format!(
-            "what holds now is unknown: the newest answer is as of {}, which is {:.1} s from this machine's clock, and \
-             more than --max-age",
-            timestamp(as_of_ms),
-            age_ms as f64 / 1000.0
-        );
-        Err(Failure::Unknown(message).with_key(OLD_ANSWER))
     }
 }

@@ -44,7 +44,6 @@ pub async fn run(global: &Global, args: Choices) -> Result<(), Failure> {
         output::note(format_args!("note: {TEST_DRAW}"));
     }
     assurance::warn(&list::facts(&session, &lottery).await?);
-    output::note_age("this list is", session.ledger_time_ms().await);
     let mut header = vec!["position", "number", "result", "unit"];
     if views.iter().any(|view| !view.changes.is_empty()) {
         header.push("changes");

@@ -100,7 +100,6 @@ impl ObjectionView {
 pub async fn list(global: &Global, args: List) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let listed = objections::list(&session, &args.id).await?;
-    output::note_age("this list is", session.ledger_time_ms().await);
     let lottery = &listed.lottery.state;
     let views = listed.objections.into_iter();
     let views: Vec<ObjectionView> = views.map(|o| ObjectionView::of(lottery, o)).collect();

@@ -63,7 +63,6 @@ pub async fn run(global: &Global, args: Promote) -> Result<(), Failure> {
             "note: all free prizes were passed on before; this is the last promotion, with those who moved \
              up",
         );
-        output::note_age("this is", session.ledger_time_ms().await);
     }
     let outcome = promoted.expect_complete();
     let left = promoted.vacated.len() - promoted.promoted.len();

@@ -124,10 +124,10 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
             None => Ok(()),
         },
     };
-    let (facts, issued) = match (serial, &args.out, &args.out_dir) {
+    let facts = match (serial, &args.out, &args.out_dir) {
         (Some(serial), Some(out), _) => {
             let receipt = applicant::find(&args.receipts, &args.id, serial)?;
-            let issued = issue(&issuer, receipt, out).await?;
+            issue(&issuer, receipt, out).await?;
             let row = state.map_or(RowName::Serial(serial), |state| RowName::of(state, serial));
             if state.is_some_and(|state| !takes_part(state, serial)) {
                 output::note(format_args!(
@@ -135,11 +135,10 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
                      be on the list again under another number"
                 ));
             }
-            let facts = Facts::default()
+            Facts::default()
                 .with("lottery_id", args.id.to_string())
                 .with_row(RowView::new(serial, row))
-                .with("file", out.display().to_string());
-            (facts, issued)
+                .with("file", out.display().to_string())
         }
         (_, _, Some(folder)) => {
             let bar = progress::bar(global, 0, "receipts");
@@ -149,11 +148,10 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
             }
             bar.finish();
             note_files(&issued, state);
-            let facts = Facts::default()
+            Facts::default()
                 .with("lottery_id", args.id.to_string())
                 .with("receipts", issued.receipts)
-                .with("folder", folder.display().to_string());
-            (facts, issued)
+                .with("folder", folder.display().to_string())
         }
         _ => {
             return Err(Failure::Usage(
@@ -161,9 +159,6 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
             ));
         }
     };
-    if let Some(as_of_ms) = issued.as_of_ms {
-        output::note_age("the proofs are", as_of_ms);
-    }
     facts.with("with_proof", args.with_proof).print(global);
     Ok(())
 }

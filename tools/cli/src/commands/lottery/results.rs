@@ -14,7 +14,6 @@ use serde::Serialize;
 use super::assurance;
 use super::preparation::TEST_DRAW;
 use super::rows::RowsView;
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -107,7 +106,6 @@ impl RankingView {
             lines.push(line("voided", told::attempt(facts).en));
         }
         lines.extend(assurance::draw_lines(facts));
-        lines.extend(as_of(self.certificate.latest_as_of_ms, OTHER_NODE));
         for (rank, name) in (1..).zip(self.rows.names()) {
             lines.push(line(&format!("rank {rank}"), name));
         }

@@ -138,7 +138,6 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
             lines = Some(list.lines());
         }
     }
-    output::note_age("this list is", session.ledger_time_ms().await);
     let Some(out) = out else {
         preview(global, &public);
         return Ok(());

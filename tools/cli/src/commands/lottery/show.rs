@@ -24,7 +24,6 @@ use super::opening::hearing_label;
 use super::preparation::{PreparationView, TEST_DRAW};
 use super::rows::removed_label;
 use super::waits::{what_comes_next, what_is_left};
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -61,7 +60,6 @@ pub async fn list(global: &Global) -> Result<(), Failure> {
     let lotteries = list::list(&session).await?;
     let views = lotteries.iter().map(|l| LotteryView::of(&session.chain, l));
     let views: Vec<LotteryView> = views.collect::<Result<_, _>>()?;
-    output::note_age("this list is", session.ledger_time_ms().await);
     let header = ["lottery", "stage", "rows", "winners", "title"];
     output::rows(global, &views, &header, |lottery| {
         let winners: u64 = lottery.tiers.iter().map(|tier| tier.winners).sum();
@@ -265,10 +263,6 @@ impl LotteryView {
             line("tickets", count(self.tickets)),
             line("roster root", &self.roster_root),
         ];
-        // Behind the stage, which may be another one by now.
-        if let Some(age) = as_of(self.certificate.latest_as_of_ms, OTHER_NODE) {
-            lines.insert(3, age);
-        }
         if !self.contact.is_empty() {
             lines.insert(2, line("contact", &self.contact));
         }

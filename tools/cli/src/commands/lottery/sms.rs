@@ -71,7 +71,6 @@ pub async fn run(global: &Global, args: Sms) -> Result<(), Failure> {
     let written = sms::write(&session, &lottery, &mailing, &args.out, &bar).await?;
     bar.finish();
     assurance::warn_about(&session, &args.id).await?;
-    output::note_age("these results are", session.ledger_time_ms().await);
     let facts = Facts::about_test(lottery.rules()?.test_draw)
         .with("lottery_id", args.id.to_string())
         .with("messages", written.messages)

@@ -17,7 +17,6 @@ use serde_json::Value;
 use super::journey::JourneyView;
 use super::rows::{Listed, RowView};
 use super::{assurance, verdict};
-use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::output::{count, line, many, timestamp};
 
@@ -157,10 +156,6 @@ impl Standing {
             None => "all contributors together, without a beacon".to_owned(),
         };
         let mut lines = vec![line("verdict", &self.label)];
-        // The verdict from a receipt begins with its time.
-        if self.node.is_some() {
-            lines.extend(as_of(self.certificate.latest_as_of_ms, OTHER_NODE));
-        }
         let name = self.row.name();
         lines.extend([
             self.attempt_line.clone(),

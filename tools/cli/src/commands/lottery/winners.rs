@@ -56,7 +56,6 @@ pub async fn run(global: &Global, args: Winners) -> Result<(), Failure> {
         ));
     }
     assurance::warn_about(&session, &args.id).await?;
-    output::note_age("this list is", session.ledger_time_ms().await);
     Facts::about_test(listed.test_draw)
         .with("lottery_id", args.id.to_string())
         .with("winners", listed.winners)

@@ -81,7 +81,6 @@ pub async fn run(global: &Global, args: Workbook) -> Result<(), Failure> {
     bar.finish();
     write_workbook(&list, &args.out)?;
     assurance::warn_about(&session, &args.id).await?;
-    output::note_age("this list is", session.ledger_time_ms().await);
     Facts::about_test(lottery.rules()?.test_draw)
         .with("lottery_id", args.id.to_string())
         .with("lines", list.lines())

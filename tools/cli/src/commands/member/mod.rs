@@ -215,7 +215,6 @@ async fn show(global: &Global, session: &Session) -> Result<(), Failure> {
     let waiting =
         Some(changes.await?.into_inner().waiting_epoch).filter(|it| *it == in_force.epoch + 1);
     print_members(global, &in_force, prepared.as_ref(), waiting, old_keys);
-    output::note_age("this is", session.ledger_time_ms().await);
     Ok(())
 }
 

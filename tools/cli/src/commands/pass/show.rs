@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use cairn_client::clock;
 use cairn_client::json::pass::Shown;
 use cairn_client::session::{self, Session, parse_hash};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::{PackError, Pass};
@@ -45,7 +44,7 @@ pub struct Show {
 pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let (receipt, value) = session.map_receipt(NAMESPACE, args.code.as_bytes()).await?;
-    let pass = pass(&session, &args, &receipt, &value.checkpoint)?;
+    let pass = pass(&session, &args, &receipt)?;
     let now_ms = clock::now_after(value.checkpoint.latest_as_of_ms(), "the proof")?;
     let view = Shown::of(&pass, &value, now_ms)
         .map_err(|error| Failure::InvalidProof(format!("code {}: {error}", args.code)))?;
@@ -66,22 +65,15 @@ pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
     }
     output::qr(global, &qr, false);
     output::event(global, &view, text);
-    output::note_age("the pass is", view.latest_as_of_ms);
     Ok(())
 }
 
-fn pass(
-    session: &Session,
-    args: &Show,
-    receipt: &v1::MapReceipt,
-    checkpoint: &CertifiedCheckpoint,
-) -> Result<Pass, Failure> {
+fn pass(session: &Session, args: &Show, receipt: &v1::MapReceipt) -> Result<Pass, Failure> {
     let pass = Pass::of_receipt(&session.chain, receipt).map_err(|error| match error {
         PackError::NeverIssued => Failure::NotFound(format!(
             "code {} was never issued, so it has no pass; the map proves it",
             args.code
-        ))
-        .as_of(checkpoint),
+        )),
         error => Failure::Failed(error.to_string()),
     })?;
     Ok(match args.salt {

@@ -76,7 +76,7 @@ pub async fn run(global: &Global, args: Changes) -> Result<(), Failure> {
     shown.retain(|change| change.epoch >= args.from_epoch);
     if shown.is_empty() {
         let message = format!("there is no change to scan: the ledger is in epoch {epoch}");
-        return Err(Failure::NotFound(message).as_of(&newest));
+        return Err(Failure::NotFound(message));
     }
     for part in shown.iter().flat_map(PartView::all_of) {
         match &args.png {

@@ -22,6 +22,7 @@ use cairn_client::session::Session;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 
+use crate::evidence;
 use crate::text::language::Language;
 
 /// What a report is about.
@@ -102,6 +103,12 @@ pub async fn write(
             let (page, checkpoint, states) = code::write(session, id, page).await?;
             return Ok(Report::of(page, checkpoint, states, states));
         }
+    };
+    let session = &match subject {
+        Subject::Document(hash) if evidence::find(session, hash).await?.record.is_some() => {
+            session.at_any_age()
+        }
+        _ => session.for_period_ending(period.to_ms),
     };
     let period = (period.since_ms, period.to_ms);
     let findings = findings::find(session, about, period, options.max_listed, progress).await?;

@@ -26,6 +26,8 @@ const PAGE: u32 = 100;
 /// The proven states of all lotteries that nodes list, oldest first. There is no proof that the
 /// list is complete, so the lists of two nodes are united.
 pub async fn list(session: &Session) -> Result<Vec<Proven>, Failure> {
+    // An empty list has no certificate of its own that would show its age.
+    session.checkpoint().await?;
     select(session, |_| true).await
 }
 

@@ -45,7 +45,7 @@ pub async fn read_ranking(
     if lottery.state.seed.is_empty() {
         let attempt = lottery.state.attempt;
         let message = format!("attempt {attempt} of lottery {lottery_id} was not drawn");
-        return Err(Failure::NotFound(message).as_of(&lottery.checkpoint));
+        return Err(Failure::NotFound(message));
     }
     let results = &lottery.state.results;
     let result = usize::try_from(tier)
@@ -78,7 +78,7 @@ async fn voided(session: &Session, lottery: &Proven, attempt: u32) -> Result<Pro
     if value.value.is_none() {
         let last = lottery.state.attempt;
         let message = format!("lottery {id} has no attempt {attempt}; its last one is {last}");
-        return Err(Failure::NotFound(message).as_of(&lottery.checkpoint));
+        return Err(Failure::NotFound(message));
     }
     Proven::of(&session.chain, id, receipt, value)
 }

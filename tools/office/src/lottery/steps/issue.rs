@@ -40,18 +40,15 @@ pub struct Issued {
     pub receipts: u64,
     /// Number of receipts that were left out, because a correction removed their rows.
     pub left_out: u64,
-    /// As of when the proofs in them show the results: the oldest one. None if they contain none.
-    pub as_of_ms: Option<u64>,
 }
 
 /// Writes the receipt of one applicant.
-pub async fn issue(issuer: &Issuer<'_>, receipt: Receipt, path: &Path) -> Result<Issued, Failure> {
+pub async fn issue(issuer: &Issuer<'_>, receipt: Receipt, path: &Path) -> Result<(), Failure> {
     let id = issuer.lottery_id;
-    let (mut proof, mut as_of_ms) = (None, None);
+    let mut proof = None;
     if let Some(session) = issuer.proofs {
         let found = applicant::fetch(session, &id, receipt.serial).await?;
-        let (_, checkpoint) = applicant::verify(&session.chain, &found, &id, &receipt)?;
-        as_of_ms = Some(checkpoint.latest_as_of_ms());
+        applicant::verify(&session.chain, &found, &id, &receipt)?;
         proof = Some(found);
     }
     let file = ReceiptFile {
@@ -61,12 +58,7 @@ pub async fn issue(issuer: &Issuer<'_>, receipt: Receipt, path: &Path) -> Result
         proof,
     };
     file.write(path).map_err(|error| failed(path, &error))?;
-    (issuer.written)(&file, path)?;
-    Ok(Issued {
-        receipts: 1,
-        left_out: 0,
-        as_of_ms,
-    })
+    (issuer.written)(&file, path)
 }
 
 /// Writes the receipts of all applicants in the list to a folder, as `receipt-N.json` with the serial,
@@ -99,10 +91,8 @@ pub async fn issue_all(
         let serial = receipt.serial;
         let path = folder.join(format!("receipt-{serial}.json"));
         let one = issue(issuer, receipt, &path).await;
-        let one = one.map_err(|failure| failure.during(&format!("serial {serial}")))?;
+        one.map_err(|failure| failure.during(&format!("serial {serial}")))?;
         issued.receipts += 1;
-        let times = issued.as_of_ms.into_iter().chain(one.as_of_ms);
-        issued.as_of_ms = times.min();
         progress.at(issued.receipts, total);
     }
     Ok(issued)

@@ -303,7 +303,7 @@ async fn free_prizes(
     let last = vacated.map(|place| place.leaf_index).max();
     last.map(|leaf| Free::PassedOn { leaf }).ok_or_else(|| {
         let name = &list.name;
-        Failure::NotFound(format!("no prize of tier \"{name}\" is free")).as_of(&lottery.checkpoint)
+        Failure::NotFound(format!("no prize of tier \"{name}\" is free"))
     })
 }
 

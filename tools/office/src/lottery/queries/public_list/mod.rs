@@ -70,7 +70,7 @@ pub async fn prepare(
         let nobody = Failure::NotFound(message)
             .in_chinese("还没有登记任何人。")
             .because(Cause::StateOf(*lottery_id));
-        return Err(nobody.as_of(&lottery.checkpoint));
+        return Err(nobody);
     }
     let rule = lottery.identity_rule()?;
     let table = list.table_of_rows(&lottery.rules()?.tiers, progress)?;
