@@ -148,7 +148,7 @@ class Parties(LedgerTest):
         def follow() -> None:
             for name, node in monitors.items():
                 files = ["--copy", f"{name}/copy.sqlite", "--config", f"{name}.toml"]
-                self.run_program("cairn", "audit", "follow", "--once", "--node", node, *files)
+                self.run_program("cairn", "audit", "follow", "--once", "--some-members", "--node", node, *files)
 
         # Compression hides a text that repeats itself.
         secret = new_value()[:8] * 12

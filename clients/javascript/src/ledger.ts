@@ -348,7 +348,8 @@ export class Ledger {
   /**
    * Puts a value under one of the author's own names, and waits until it is certified. If the latest version has this value,
    * nothing is recorded; without `ifVersion`, it takes up to 3 s to be sure of that. Throws `Refused` with the reason
-   * "VERSION_CONFLICT" if another value came first, and "VALUE_RESTRICTED" if it would publish the restricted latest value.
+   * "VERSION_CONFLICT" if `ifVersion` is out of date or another value came first, and "VALUE_RESTRICTED" for a public value over a
+   * restricted one without `ifVersion`.
    */
   async put(name: string, value: string | Bytes, key: Key, options: Putting): Promise<Written> {
     const { ifVersion, ...others } = { ...options };
@@ -357,7 +358,7 @@ export class Ledger {
   }
 
   /** Like `put` for many names. After a conflict, the others are recorded, and the error has the `names` that were not. */
-  putMany(values: Item[], key: Key, options: Pick<Putting, "public">): Promise<Written[]> {
+  putMany(values: Item[], key: Key, options: Omit<Putting, "ifVersion">): Promise<Written[]> {
     return this.#register.put(values, key, options);
   }
 
@@ -434,7 +435,7 @@ export class Ledger {
 
   #proves(field: string, isAsked: (facts: Facts) => boolean): Judge<Proof> {
     return (answer) => {
-      const proof = verify(String(JSON.parse(answer)[field]), this.chainId);
+      const proof = verify(String(JSON.parse(answer)[field]), this.chainId, undefined, Date.now());
       if (!isAsked(proof.facts)) throw new InvalidProof("the node proved something else");
       return proof;
     };

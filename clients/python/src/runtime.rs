@@ -99,7 +99,14 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
         _ => ("CairnError", ""),
     };
     let (cause, retryable) = (failure.cause_key(), failure.is_retryable());
-    new_error(py, class, (failure.to_string(), reason, cause, retryable))
+    let message = match failure.cause() {
+        Some(Cause::NeedsIntent(intent)) => {
+            let argument = intent.option.replace('-', "_");
+            format!("{failure}; if that is intended, pass {argument}=True")
+        }
+        _ => failure.to_string(),
+    };
+    new_error(py, class, (message, reason, cause, retryable))
 }
 
 /// The exception for a pass, a trust file or a gate that was not made.

@@ -29,7 +29,7 @@
 //!         name: "licence/17".to_owned(),
 //!         value: "valid".into(),
 //!         is_public: true,
-//!         // The name must be new. Repeating the call records nothing twice.
+//!         // The name must be new. A repeated call succeeds as long as this is the latest value.
 //!         if_version: Some(0),
 //!     };
 //!     let written = kv::put(session, &put, key).await?;
@@ -51,16 +51,16 @@
 //! This needs no node. It shows what held at the time of the file's certificate.
 //!
 //! ```
-//! use cairn_client::{ids::parse_hash, json::proof, system::now_ms};
+//! use cairn_client::{ids::parse_hash, json::proof};
 //!
 //! # let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../ledger/vectors/receipt.proof");
 //! let chain_id = parse_hash("0545b639a260949ad7ee575e76c138124efd4a451b2b1e9fafa161b665fb181d")?;
 //! let file = std::fs::read(path)?;
-//! let facts = proof::verify_at(&chain_id, &file, None, now_ms())?;
+//! let facts = proof::verify(&chain_id, &file, None)?;
 //! assert_eq!(facts["leaf_index"], 0);
 //!
 //! let other_ledger = parse_hash(&"00".repeat(32))?;
-//! assert!(proof::verify_at(&other_ledger, &file, None, now_ms()).is_err());
+//! assert!(proof::verify(&other_ledger, &file, None).is_err());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
@@ -80,9 +80,8 @@
 //!         if_version: Some(1),
 //!     };
 //!     match kv::put(session, &put, key).await {
-//!         Ok(written) if written.is_replaced => println!("revoked earlier, and changed since"),
 //!         Ok(_) => println!("revoked"),
-//!         Err(error) if error.cause_key() == "VERSION_CONFLICT" => println!("read it again: {error}"),
+//!         Err(error) if error.cause_key() == "VERSION_CONFLICT" => println!("version 1 was replaced: {error}"),
 //!         Err(error) if error.is_retryable() => println!("unknown, so repeat this call: {error}"),
 //!         Err(error) => return Err(error),
 //!     }

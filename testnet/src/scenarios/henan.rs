@@ -122,7 +122,7 @@ async fn next_door(scene: &mut Scene, order: &str, victim: &str) -> anyhow::Resu
     scene
         .gate(&pass, &trust, args!["--policy", policy], "ORDER_REJECTED")
         .await?;
-    let policy = scene.policy(&format!("rejections_of = [\"{NEIGHBOUR}\"]\n"))?;
+    let policy = scene.policy(&format!("region = \"{NEIGHBOUR}\"\n"))?;
     scene
         .gate(&pass, &trust, args!["--policy", policy], "accepted")
         .await?;
@@ -236,7 +236,14 @@ async fn erased(scene: &mut Scene, order: &str, victim: &str) -> anyhow::Result<
     Field(&ended["not_replayed"], "first_leaf").number()?;
     let copy = scene.layout.codes("copy.sqlite");
     let events = auditors
-        .rows(args!["audit", "follow", "--copy", copy, "--once"])
+        .rows(args![
+            "audit",
+            "follow",
+            "--copy",
+            copy,
+            "--once",
+            "--some-members"
+        ])
         .await?;
     if !events.iter().any(|event| event["type"] == "replay-resumed") {
         bail!("a new monitor does not resume its replay after the erasure");

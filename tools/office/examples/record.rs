@@ -29,7 +29,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
 
     // Anybody can verify the file, without a node.
     let file = std::fs::read("permit.proof")?;
-    let proven = proof::verify_at(&chain_id, &file, None, cairn_client::system::now_ms())?;
+    let proven = proof::verify(&chain_id, &file, None)?;
     assert_eq!(proven["envelope"]["subject"], document);
     println!("recorded as entry {id}");
     Ok(())

@@ -151,7 +151,7 @@ impl FirstDay {
             ("bodies-erased", 1),
         ];
         rig.wait(self.monitor.unwrap().finish(&events));
-        rig.ok("audit follow --once --copy late.sqlite");
+        rig.ok("audit follow --once --some-members --copy late.sqlite");
     }
 }
 

@@ -62,7 +62,7 @@ fn a_member_that_still_runs_with_its_old_cosigning_key_does_not_count_as_running
     for n in 1..=3 {
         until("runs with another cosigning key", || rig.node(n, "status"));
     }
-    let followed = rig.ok("audit follow --copy copy.sqlite --once");
+    let followed = rig.refused("audit follow --copy copy.sqlite --once");
     says(&followed, "would not show: Member-2, Member-3, Member-4");
     rig.propose("--remove 3 --threshold 3");
     let refused = rig.refused(LAST_SIGNS);

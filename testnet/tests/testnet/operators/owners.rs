@@ -48,7 +48,7 @@ fn no_command_leaves_files_that_their_user_cannot_use_or_calls_them_damaged() {
         "chmod 755 . ..; chmod a+x ../..; mkdir -m 1777 place; mkdir -m 700 gate monitor",
     );
     rig.ok("trust export --out gate/trust");
-    rig.ok("audit follow --once --copy monitor/copy");
+    rig.ok("audit follow --once --some-members --copy monitor/copy");
     run(0, "chown -R 992:993 gate monitor; chmod 640 gate/trust");
     rig.record();
     rig.ok("trust export --out newer");

@@ -172,7 +172,7 @@ cat > replica.toml <<END
 follow = { sources = ["https://node1:7551"], certificate = "tls.pem", key = "tls.key", ca = "tls.pem" }
 END
 secret settings 440 tls.{key,pem} {tls,member,replica}.toml
-says "" office audit follow --once --copy monitor/copy
+says "" office audit follow --once --some-members --copy monitor/copy
 says "" office trust export --out gate/trust
 record
 says "" office trust export --out gate/newer

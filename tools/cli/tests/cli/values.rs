@@ -324,7 +324,7 @@ fn a_released_copy_gets_texts_which_are_checked_and_erased() {
 }
 
 #[test]
-fn an_author_that_is_chosen_by_name_comes_with_its_namesakes() {
+fn an_audit_by_name_fails_with_the_ids_of_namesakes() {
     const NAMESAKE: u8 = 160;
     let mut ledger = Ledger::current();
     let mut authors = ledger.chain.genesis.authors.iter();
@@ -333,11 +333,11 @@ fn an_author_that_is_chosen_by_name_comes_with_its_namesakes() {
         .unwrap()
         .clone();
     let name = second.name.clone();
-    let warning = |ledger: &Ledger| {
+    let audit = |ledger: &Ledger, author: &str, exit_code: i32| {
         let node = Node::start(ledger);
-        let done = cairn(&node.args(&["audit", "authority", &name]))
+        let done = cairn(&node.args(&["audit", "authority", author]))
             .assert()
-            .success();
+            .code(exit_code);
         assert!(node.requests::<v1::ListEntriesRequest>().is_empty());
         assert!(node.requests::<v1::StreamBlocksRequest>().is_empty());
         stderr_of(&done)
@@ -350,7 +350,7 @@ fn an_author_that_is_chosen_by_name_comes_with_its_namesakes() {
     };
     let subject = &colleague.public_key;
     ledger.submit(EntryKind::AuthorRegister, &OFFICES, subject, &colleague);
-    assert!(!warning(&ledger).contains("other authors"));
+    audit(&ledger, &name, 0);
     second.public_key = public(NAMESAKE);
     ledger.submit(
         EntryKind::AuthorRegister,
@@ -359,11 +359,12 @@ fn an_author_that_is_chosen_by_name_comes_with_its_namesakes() {
         &second,
     );
     revoke(&mut ledger, NAMESAKE);
-    let [chosen, other] = [AUTHORITY, NAMESAKE].map(|author| hex::encode(public(author)));
+    let [first, other] = [AUTHORITY, NAMESAKE].map(|author| hex::encode(public(author)));
     assert_in_order(
-        &warning(&ledger),
-        &[&chosen, "other authors", &other, "and revoked"],
+        &audit(&ledger, &name, 1),
+        &["several authors", &first, &other, "and revoked"],
     );
+    audit(&ledger, &first, 0);
 }
 
 #[test]

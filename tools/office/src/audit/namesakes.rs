@@ -15,9 +15,8 @@ use crate::keys::card::role_word;
 
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///
-/// A node that hid a namesake would choose the register, so two institutions are asked. If only one answers, its index
-/// counts if it leads to a register, as for a list of values. Otherwise all blocks are read. A user who has
-/// given several nodes expects more than that, and is warned.
+/// A node that hid a namesake would choose the register, so two institutions are asked, or all blocks are read. A
+/// user who has given only one node relies on its index, as for a list of values, if that leads to a register.
 pub async fn with_register(
     session: &Session,
     name: &str,
@@ -33,15 +32,11 @@ pub async fn with_register(
     let all = match in_indexes(Needs::Two).await? {
         Some(all) => all,
         None => {
-            let found = in_indexes(Needs::One).await?.map(named).unwrap_or_default();
-            if let Some(id) = writer(session, &found, Needs::One, progress).await? {
-                if has_several_nodes {
-                    progress.note(&format!(
-                        "warning: \"{name}\" was taken to mean {id}. Only one institution has answered, and its node \
-                         could hide another author of this name; to be sure, name the author by its id"
-                    ));
+            if !has_several_nodes {
+                let found = in_indexes(Needs::One).await?.map(named).unwrap_or_default();
+                if let Some(id) = writer(session, &found, Needs::One, progress).await? {
+                    return Ok(id);
                 }
-                return Ok(id);
             }
             authors::list(session, progress).await?
         }
