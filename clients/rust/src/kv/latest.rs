@@ -70,7 +70,6 @@ pub(super) async fn of_names(
             // A node of 0.1.3 proves values only one by one.
             let options = ReadOptions {
                 own_key,
-                since_ms,
                 ..ReadOptions::default()
             };
             let mut reads = Vec::new();

@@ -122,7 +122,9 @@ fn check(writes: &[Write]) -> Result<(), Failure> {
 
 /// One call that puts values.
 pub struct Call<'a> {
-    session: &'a Session,
+    session: Session,
+    /// Whether every write specifies its version, so that the ledger rejects a write that rests on a stale response.
+    is_conditional: bool,
     writes: &'a [Write],
     key: &'a dyn Signer,
     progress: &'a dyn Progress,
@@ -141,12 +143,20 @@ type Placed = (usize, Row);
 impl<'a> Call<'a> {
     /// Checks the values, the ledger's edition and the key.
     pub async fn begin(
-        session: &'a Session,
+        session: &Session,
         writes: &'a [Write],
         key: &'a dyn Signer,
         progress: &'a dyn Progress,
     ) -> Result<Call<'a>, Failure> {
         check(writes)?;
+        let is_conditional = writes
+            .iter()
+            .all(|write| write.expected_version().is_some());
+        let session = &if is_conditional {
+            session.at_any_age()
+        } else {
+            session.clone()
+        };
         let now_ms = system::now_ms();
         let checkpoint = session.checkpoint().await?;
         Put::check_edition(checkpoint.header().rules_version)
@@ -158,7 +168,8 @@ impl<'a> Call<'a> {
         })?;
         clock::check_now(session).await?;
         Ok(Call {
-            session,
+            session: session.clone(),
+            is_conditional,
             writes,
             key,
             progress,
@@ -193,7 +204,7 @@ impl<'a> Call<'a> {
             if names.is_empty() {
                 break;
             }
-            let batch = latest::of_names(self.session, &self.author, &names, None, 0).await?;
+            let batch = latest::of_names(&self.session, &self.author, &names, None, 0).await?;
             search.advance(batch.versions.iter().map(Option::is_some));
         }
         for (at, decision) in search.refusals() {
@@ -252,7 +263,7 @@ impl<'a> Call<'a> {
 
     /// Waits until a node has a certificate from after the call began.
     async fn wait_for_certificate(&self, patience: &mut Patience) -> Result<(), Failure> {
-        let (session, began_ms) = (self.session, self.began_ms);
+        let (session, began_ms) = (&self.session, self.began_ms);
         let is_new = move |newest: &CertifiedCheckpoint| newest.latest_as_of_ms() >= began_ms;
         while patience.pause().await {
             let ask = move || session.checkpoint().boxed();
@@ -299,18 +310,25 @@ impl<'a> Call<'a> {
             let open = &open[rows.len()..];
             let batch = self.latest(open, since_ms).await?;
             let as_of_ms = batch.checkpoint.latest_as_of_ms();
-            // An old version would cause a conflict, and one before a lost race would be submitted again.
+            // A version from before a lost race would be submitted again.
             let has_winners = (open.iter().zip(&batch.versions))
                 .all(|((_, lost), latest)| *lost <= number(latest.as_ref()));
-            if is_old(as_of_ms, system::now_ms()) || !has_winners {
-                if !patience.pause().await {
-                    return Err(behind(self.session));
+            let is_stale = is_old(as_of_ms, system::now_ms());
+            if has_winners && (!is_stale || self.is_conditional) {
+                let mut decided = Vec::new();
+                for ((at, lost), latest) in open.iter().zip(batch.versions) {
+                    let row = self.row(&self.writes[*at], latest, as_of_ms, *lost);
+                    decided.push((*at, row.await?));
                 }
-                continue;
+                // The ledger checks a write again, but nothing corrects a stale "unchanged" or conflict.
+                let is_write = |(_, row): &Placed| row.decision.outcome.is_written();
+                if !is_stale || decided.iter().all(is_write) {
+                    rows.extend(decided);
+                    continue;
+                }
             }
-            for ((at, lost), latest) in open.iter().zip(batch.versions) {
-                let row = self.row(&self.writes[*at], latest, as_of_ms, *lost);
-                rows.push((*at, row.await?));
+            if !patience.pause().await {
+                return Err(behind(&self.session));
             }
         }
         Ok(rows)
@@ -325,7 +343,7 @@ impl<'a> Call<'a> {
             (write.put.name.clone(), known)
         }));
         let own_key = self.reads_own.then_some(self.key);
-        latest::of_names(self.session, &self.author, &names, own_key, since_ms).await
+        latest::of_names(&self.session, &self.author, &names, own_key, since_ms).await
     }
 
     async fn row(
@@ -335,7 +353,7 @@ impl<'a> Call<'a> {
         as_of_ms: u64,
         lost_version: u64,
     ) -> Result<Row, Failure> {
-        let session = self.session;
+        let session = &self.session;
         let mut earlier = v1::KvState::default();
         if let Some(version) = write.earlier_version(number(latest.as_ref())) {
             let key = earlier_key(&name_hash(&self.author.0, &write.put.name), version);
