@@ -26,7 +26,7 @@ mod _cairn {
     use crate::ledger::Session;
     #[pymodule_export]
     use crate::offline::{
-        approve, hash_bytes, hash_file, read_entry, show_entry, verify, write_draft,
+        approve, hash_bytes, hash_file, read_entry, show_entry, verify, write_draft, write_file,
     };
     #[pymodule_export]
     use crate::passes::{Gate, make_pass};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use cairn_client::drafts;
-use cairn_client::file::own_file;
+use cairn_client::file::{self, own_file};
 use cairn_client::ids::parse_hash;
 use cairn_json::{proof, write};
 use cairn_ledger::facts::ReadingTime;
@@ -11,6 +11,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Opening;
 use cairn_ledger::{admission, canonical, entry, hash};
 use cairn_proto::v1;
+use pyo3::exceptions::PyFileExistsError;
 use pyo3::prelude::*;
 use serde_json::{Map, Value};
 
@@ -110,6 +111,19 @@ pub fn read_entry(py: Python<'_>, draft: &[u8]) -> PyResult<Vec<u8>> {
 #[pyfunction]
 pub fn write_draft(py: Python<'_>, entry: &[u8]) -> PyResult<Vec<u8>> {
     Ok(entry::write_draft(&decoded(py, entry)?).to_vec())
+}
+
+/// Writes a file, unless that would replace one that cannot be created again.
+#[pyfunction]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
+pub fn write_file(path: PathBuf, content: &[u8]) -> PyResult<()> {
+    file::replace(&path, content).map_err(|error| match error.raw_os_error() {
+        Some(_) => of_file(&error, &path),
+        None => PyFileExistsError::new_err(format!("{}: {error}", path.display())),
+    })
 }
 
 /// An entry as JSON.

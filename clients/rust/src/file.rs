@@ -8,6 +8,7 @@ use cairn_platform::volume;
 pub use cairn_platform::{Locked, own_file, text_file};
 
 use crate::failure::Failure;
+use crate::irreplaceable::{self, Irreplaceable};
 use crate::system;
 
 /// Reads the bytes of a file that a program wrote. The failure names it.
@@ -63,7 +64,7 @@ fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
     ))
 }
 
-/// Replaces the content of a file, or creates it.
+/// Replaces the content of a file, or creates it. Fails if the file cannot be created again, such as a key.
 ///
 /// The bytes are written to a temporary file beside it, synced, and renamed. Until then the old
 /// content stays. Owner, permissions and symbolic links stay, too. Only devices, pipes, mounted files, and files in whose
@@ -77,6 +78,7 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
     if is_stream(path) || found.is_none() && path.is_symlink() {
         return fs::write(path, bytes);
     }
+    irreplaceable::check(path, || Ok(Irreplaceable::of(bytes)))?;
     let target = match found {
         Some(_) => fs::canonicalize(path)?,
         None => path.to_owned(),

@@ -138,7 +138,7 @@
 // | | `intent` | irreversible effects that the caller has to ask for |
 // | | `chinese` | the reason of an error in Chinese |
 // | | `annotations` | what is known about an error besides its message |
-// | | `file` | replacing files without damage |
+// | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
 // | | `ids`, `text` | what people type and read |
 // | | `progress`, `system` | progress of long jobs; time and random numbers |
 
@@ -175,6 +175,8 @@ mod inclusion;
 #[doc(hidden)]
 pub mod index;
 pub mod intent;
+#[doc(hidden)]
+pub mod irreplaceable;
 #[doc(alias = "idempotency")]
 pub mod keyed;
 #[doc(alias = "register")]

@@ -13,7 +13,7 @@
 //!   result as a table and as JSON. `cli` lists the subjects.
 //! - Input: `global` has the flags of every command, and `profile` reads defaults for flags from a file.
 //!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
-//!   `overwrite` refuses an `--out` that names an input.
+//!   `overwrite` refuses a result file that is also an input.
 //!   `period` has the flags for a period, and `held` reads a checkpoint from an earlier visit.
 //!   `author` finds the author that a flag names.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws

@@ -1,38 +1,54 @@
-//! Keeps every command from writing its result over a file that it reads and that nobody can make again.
+//! Keeps every command from writing its result over one of its own inputs.
+//!
+//! Keys, receipts and similar files are also protected by their content, in `cairn_client::irreplaceable`.
 
-use std::path::Path;
+use std::path::PathBuf;
 
 use clap::ArgMatches;
 
 use crate::exit::Failure;
 
-/// Flags that name such files, besides those of keys. Drafts, checkpoints and trust files may be updated in place.
-const PROTECTED: [&str; 5] = ["csv", "units", "receipts", "holders", "document"];
+/// The flags that name a result, besides `--out` and those that end with `-out`.
+const OUTPUTS: [&str; 7] = [
+    "for_audit",
+    "links",
+    "not_renewed",
+    "paper",
+    "png",
+    "receipt",
+    "svg",
+];
+/// The inputs that `--out` may update: an earlier checkpoint, a draft, and the codes of earlier runs.
+const UPDATED: [&str; 3] = ["draft", "held", "issued"];
 
-/// Fails if an output names the same file as a protected flag, however the two paths are spelled.
+/// Fails if a result names the same file as an input, however the two paths are spelled.
 pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
     if let Some((_, inner)) = matches.subcommand() {
         return check(inner);
     }
-    let files = |id: &str| {
-        let values = matches.try_get_raw(id).ok().flatten().into_iter().flatten();
-        let files = values.filter_map(|value| Path::new(value).canonicalize().ok());
-        files.collect::<Vec<_>>()
-    };
-    let is_protected = |id: &&str| PROTECTED.contains(id) || id.ends_with("key");
-    for flag in ["out", "restricted_out", "value_out"] {
-        let Some(out) = files(flag).pop() else {
-            continue;
-        };
-        let mut inputs = matches.ids().map(|id| id.as_str()).filter(is_protected);
-        if let Some(id) = inputs.find(|id| files(id).contains(&out)) {
+    let mut files = Vec::new();
+    for id in matches.ids().map(|id| id.as_str()) {
+        let paths = matches.try_get_many::<PathBuf>(id).ok().flatten();
+        let existing = paths.into_iter().flatten().filter(|path| path.is_file());
+        files.extend(existing.filter_map(|path| Some((id, path.canonicalize().ok()?))));
+    }
+    for (output, path) in files.iter().filter(|(id, _)| is_output(id)) {
+        let is_input = |id: &str| id != *output && !(*output == "out" && UPDATED.contains(&id));
+        if let Some((input, _)) = files
+            .iter()
+            .find(|(id, other)| other == path && is_input(id))
+        {
             return Err(Failure::Usage(format!(
-                "--{} would overwrite {}, which is the input \"{}\"; nothing was written: name another file",
-                flag.replace('_', "-"),
-                out.display(),
-                id.replace('_', "-"),
+                "--{} would overwrite {}, which is also the argument \"{}\"; nothing was written: choose another file",
+                output.replace('_', "-"),
+                path.display(),
+                input.replace('_', "-"),
             )));
         }
     }
     Ok(())
+}
+
+fn is_output(id: &str) -> bool {
+    id == "out" || id.ends_with("_out") || OUTPUTS.contains(&id)
 }

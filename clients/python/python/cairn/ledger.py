@@ -94,7 +94,7 @@ class Entry:
 
     def save(self, path: File) -> None:
         """Writes a draft file, which others can read and approve."""
-        Path(path).write_bytes(_cairn.write_draft(self.content))
+        _cairn.write_file(path, _cairn.write_draft(self.content))
 
     def approve(self, key: Key, chain_id: str) -> Entry:
         """The entry with one more approval. Read `fields` before you sign what somebody else wrote."""

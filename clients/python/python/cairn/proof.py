@@ -23,8 +23,8 @@ class Proof:
         self.facts = facts
 
     def save(self, path: File) -> None:
-        """Writes the proof file."""
-        Path(path).write_bytes(self.file)
+        """Writes the proof file. Raises `FileExistsError` if that would replace a key or a similar file."""
+        _cairn.write_file(path, self.file)
 
     @property
     def value(self) -> Any | None:

@@ -10,8 +10,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use cairn_client::cause_key::NODE_BEHIND;
-use cairn_client::file;
 use cairn_client::history::{self, Relation};
+use cairn_client::irreplaceable::Irreplaceable;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::{Settings, TIMEOUT};
 use cairn_client::streams::{Checkpoints, Event};
@@ -28,6 +28,7 @@ use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::held::{self, Held, WithHeld};
 use crate::output::{self, count, entries, line};
+use crate::result_file;
 
 /// A node that has not answered after this time is left out of a comparison. A longer timeout than the
 /// default extends it in proportion.
@@ -42,7 +43,7 @@ pub enum Command {
                       cairn checkpoint show --held monday.bin --out tuesday.bin --genesis genesis.bin"
     )]
     Show {
-        /// Also write the checkpoint's canonical bytes to this file
+        /// Also write the checkpoint's canonical bytes to this file. An earlier checkpoint in the file counts as --held
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
         /// An earlier checkpoint, written with --out: check that the newest one extends it, and say what
@@ -80,19 +81,22 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 
 async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
-    let (checkpoint, held) = match held {
+    // A checkpoint is replaced only by one that extends it.
+    let is_checkpoint =
+        |path: &&Path| matches!(Irreplaceable::at(path), Ok(Some(Irreplaceable::Checkpoint)));
+    let replaced = out.filter(is_checkpoint);
+    let (checkpoint, held) = match held.or(replaced) {
         Some(path) => {
+            if let Some(replaced) = replaced.filter(|replaced| *replaced != path) {
+                extends_held(&session, replaced).await?;
+            }
             let (newest, held) = extends_held(&session, path).await?;
             (newest, Some(held))
         }
         None => (session.checkpoint().await?, None),
     };
     if let Some(path) = out {
-        #[expect(
-            clippy::disallowed_methods,
-            reason = "a result, which does not depend on the old content"
-        )]
-        file::write(path, &canonical::encode(&checkpoint.to_proto()))?;
+        result_file::write(path, &canonical::encode(&checkpoint.to_proto()), false)?;
     }
     let view = Certificate::of(&checkpoint);
     output::print(global, &WithHeld { view, held }, |shown| {

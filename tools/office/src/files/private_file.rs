@@ -1,13 +1,15 @@
 //! Writes files that only their owner may read.
 //!
 //! Files have mode 0600, where there are modes. They are written under a temporary name and renamed when complete, so an
-//! interrupted write leaves no partial file under the final name.
+//! interrupted write leaves no partial file under the final name. No file that cannot be created again, such as a key,
+//! is replaced by something else.
 
 use std::fs::{self, File};
 use std::io::{BufWriter, Result, Write as _};
 use std::path::{Path, PathBuf};
 
 use cairn_client::file::{Locked, folder_of, sync_folder};
+use cairn_client::irreplaceable::{self, Irreplaceable};
 use cairn_client::system;
 use cairn_platform::{own_file, volume};
 
@@ -69,7 +71,8 @@ fn write_as(
     let file = cairn_platform::private_file().open(partial)?;
     let mut buffer = BufWriter::with_capacity(BUFFER, file);
     let filled = fill(&mut buffer).and_then(|()| buffer.flush());
-    let written = filled.and_then(|()| volume::rename_file(partial, path));
+    let checked = filled.and_then(|()| irreplaceable::check(path, || Irreplaceable::at(partial)));
+    let written = checked.and_then(|()| volume::rename_file(partial, path));
     drop(buffer);
     if written.is_err() {
         // The first error is the one to report.

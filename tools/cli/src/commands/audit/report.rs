@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::session::{self, parse_hash};
-use cairn_client::{file, system};
+use cairn_client::system;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::audit::report::{self, Options, Period, Subject};
 use cairn_office::evidence::document_hash;
@@ -19,7 +19,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
 use crate::period::{self, End};
-use crate::progress;
+use crate::{progress, result_file};
 
 /// The flags of a period. A document and a health code are reported for all time.
 const PERIOD: [&str; 3] = ["from", "to", "through"];
@@ -107,11 +107,8 @@ impl Report {
         let report = report::write(&session, &subject, options, &bar).await;
         bar.finish();
         let report = report.map_err(|failure| self.end.advise(failure))?;
-        #[expect(
-            clippy::disallowed_methods,
-            reason = "a result, which does not depend on the old content"
-        )]
-        file::write(&self.out, report.html.as_bytes())?;
+        let is_private = report.is_restricted || self.code.is_some();
+        result_file::write(&self.out, report.html.as_bytes(), is_private)?;
         let written = Written {
             file: self.out.display().to_string(),
             file_hash: hash::plain(report.html.as_bytes()).to_string(),

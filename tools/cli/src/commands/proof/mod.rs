@@ -273,7 +273,9 @@ pub async fn applicant(
 /// Writes a proof file. Returns its size.
 pub fn write(path: &Path, file: v1::ProofFile) -> Result<usize, Failure> {
     let bytes = verify::write_file(&file);
-    crate::result_file::write(path, &bytes, has_restricted_body(&file))?;
+    // Whoever knows a health code can follow its holder's status.
+    let has_code = (file.map_receipt.iter()).any(|receipt| receipt.namespace == code::NAMESPACE);
+    crate::result_file::write(path, &bytes, has_code || has_restricted_body(&file))?;
     Ok(bytes.len())
 }
 

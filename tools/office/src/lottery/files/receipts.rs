@@ -13,6 +13,7 @@ use std::io::{Read, Write};
 use std::path::Path;
 
 use cairn_client::failure::Failure;
+use cairn_client::irreplaceable::Irreplaceable;
 use cairn_ledger::hash::Hash;
 use cairn_platform::own_file;
 use cairn_proto::v1;
@@ -215,6 +216,12 @@ pub(crate) fn io(path: &Path, cause: std::io::Error) -> ReceiptsError {
 /// number.
 pub fn without_secrets(lottery_id: &Hash, from: &Path, to: &Path) -> Result<u64, ReceiptsError> {
     let mut lines = Lines::open(from, lottery_id)?;
+    // Only an earlier copy is replaced: other receipts may be the only ones.
+    let has_receipts =
+        Irreplaceable::at(to).is_ok_and(|kind| kind == Some(Irreplaceable::Receipts));
+    if has_receipts && !Lines::open(to, lottery_id).is_ok_and(|earlier| !earlier.with_secrets) {
+        return Err(io(to, Irreplaceable::Receipts.error()));
+    }
     let mut copied = 0;
     // An invalid line cannot be returned as an I/O error, so it is stored here.
     let mut first_error = None;
