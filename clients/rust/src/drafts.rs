@@ -19,7 +19,7 @@ use prost::Message;
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{draft, entry_id};
+use crate::submit::{check_format, draft, entry_id, sign_draft};
 use crate::system;
 use crate::text::spoken;
 use crate::{file, form};
@@ -40,7 +40,7 @@ pub fn compose(
     let mut draft = draft(chain, kind, visibility, body);
     let lifetime = chain.limits().max_entry_lifetime_ms / 2;
     draft.not_after_ms = system::now_ms().saturating_add(lifetime);
-    Ok(entry::compose_by(&chain.id, draft, author, &[])?)
+    sign_draft(chain, draft, author, &[])
 }
 
 /// Adds an approval to a draft, if it is for this ledger and not signed with this key yet.
@@ -52,6 +52,7 @@ pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> R
         ))
         .in_chinese("这份草稿属于另一个账本，没有签名。请与起草单位核对账本编号。"));
     }
+    check_format(envelope(entry)?.kind(), &entry.body)?;
     let public_key = key.public_key();
     let mut signed = entry.signatures.iter();
     if !signed.any(|s| s.public_key == public_key[..]) {

@@ -3,7 +3,7 @@
 //! The rule is in `cairn_ledger::idempotency`. Without a key, `single` finds an equal entry for some minutes.
 
 use cairn_ledger::entry::again::lifetime_ms;
-use cairn_ledger::entry::{self, Draft, Signer};
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::idempotency::{self, NAMESPACE};
 use cairn_proto::v1::{self, EntryState, RejectReason};
@@ -12,7 +12,7 @@ use crate::failure::Failure;
 use crate::ids::EntryKey;
 use crate::session::{Patience, Session};
 use crate::single::{self, Single};
-use crate::submit::reject_reason;
+use crate::submit::{reject_reason, sign_draft};
 use crate::{clock, system};
 
 /// A certified entry.
@@ -44,7 +44,7 @@ pub async fn record(
     }
     clock::check(session, draft.not_after_ms).await?;
     let keyed = idempotency::keyed(&draft, nonce, lifetime_ms(&session.chain), system::random());
-    let entry = entry::compose_by(&session.chain.id, keyed, author, approvers)?;
+    let entry = sign_draft(&session.chain, keyed, author, approvers)?;
     let used = Some(reject_reason(RejectReason::IdempotencyKeyUsed));
     match single::record(
         session,

@@ -6,7 +6,7 @@
 
 use cairn_json::{lottery_rules, read, words};
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::entry::{self, Draft, NotSigned, Signer, again};
+use cairn_ledger::entry::{Draft, Signer, again};
 use cairn_ledger::kinds::chosen_visibility;
 use cairn_proto::v1::{self, EntryKind, EntryState, WaitFor};
 use serde_json::{Map, Value};
@@ -50,7 +50,7 @@ pub async fn sign(
             not_after_ms,
             ..draft.clone()
         };
-        entry::compose_by(&session.chain.id, draft, author, approvers)
+        submit::sign_draft(&session.chain, draft, author, approvers)
     };
     let found = first_live_attempt(session, since, |attempt| compose(earlier, attempt)).await?;
     match found.known {
@@ -64,7 +64,7 @@ pub async fn sign(
 async fn first_live_attempt(
     session: &Session,
     since: u64,
-    entry: impl Fn(u32) -> Result<v1::SignedEntry, NotSigned>,
+    entry: impl Fn(u32) -> Result<v1::SignedEntry, Failure>,
 ) -> Result<Single, Failure> {
     for attempt in 0..MAX_ATTEMPTS {
         let entry = entry(attempt)?;

@@ -42,7 +42,31 @@ pub fn sign_entry(
     approvers: &[&dyn Signer],
 ) -> Result<v1::SignedEntry, Failure> {
     let draft = draft(chain, kind, visibility, body);
+    sign_draft(chain, draft, author, approvers)
+}
+
+/// Signs a prepared entry, unless the rules would reject its format.
+#[expect(clippy::disallowed_methods, reason = "the format is checked")]
+pub fn sign_draft(
+    chain: &Chain,
+    draft: Draft,
+    author: &dyn Signer,
+    approvers: &[&dyn Signer],
+) -> Result<v1::SignedEntry, Failure> {
+    check_format(draft.kind, &draft.body)?;
     Ok(entry::compose_by(&chain.id, draft, author, approvers)?)
+}
+
+/// Fails if the rules would reject the format of this body. Even a rejected entry is stored on every node.
+pub(crate) fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
+    let checked = kinds::of(kind).map_or(Ok(()), |kind| kind.check_body(body));
+    checked.map_err(|rejection| Failure::Refused {
+        reason: reject_reason(rejection.reason).to_owned(),
+        message: format!(
+            "the rules would reject this entry, so it was not signed: {}",
+            rejection_label(rejection.reason, &rejection.detail)
+        ),
+    })
 }
 
 /// Prepares an entry for signing, with a random nonce, the default lifetime, and the visibility of

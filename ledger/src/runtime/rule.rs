@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message;
 
 use crate::crypto::hash::Hash;
+use crate::data::chain::NEWEST_RULES;
 use crate::data::disclosure::{Disclosure, is_in_lottery_record};
 use crate::data::edition::{Feature, PUBLIC_LOTTERY_RECORDS};
 use crate::data::state::{StateError, StateRead};
@@ -51,6 +52,8 @@ pub struct Kind {
     /// The change of the rules from which on `erasable` holds.
     pub(crate) erasable_since: Feature,
     pub(crate) rule: Rule,
+    /// The checks of the rule that need only the body, and hold in every edition. Clients apply them before they sign.
+    pub(crate) field_checks: FieldChecks,
     /// For a bulk kind: the cheap part of the rules that earlier editions lack, which nodes apply at admission.
     pub(crate) later_rules: Option<Rule>,
     /// The reasons for which the rule gives no details, and the function that finds them later.
@@ -58,6 +61,9 @@ pub struct Kind {
     /// The keys of the map that a node should read ahead of the rule.
     pub(crate) reads: Reads,
 }
+
+/// Checks the fields of an encoded body.
+pub(crate) type FieldChecks = fn(&Bytes) -> Decided;
 
 /// The keys of the map for an envelope's subject and a body. Neither was checked, and no result depends on it.
 pub(crate) type Reads = fn(&[u8], &Bytes) -> Vec<Hash>;
@@ -80,6 +86,20 @@ impl Kind {
     #[doc(hidden)]
     pub fn disclosure(&self, visibility: Visibility) -> Disclosure {
         Disclosure::of(self.kind, (self.body)(), visibility)
+    }
+
+    /// Checks the format of a body, as far as that needs no state. Even a rejected entry is stored on every node, so a
+    /// client checks this before it signs: an ID number in place of a health code must not leave the machine.
+    pub fn check_body(&self, body: &Bytes) -> Result<(), Rejection> {
+        canonical::check_in(NEWEST_RULES, (self.body)(), body).map_err(malformed)?;
+        (self.field_checks)(body)
+    }
+
+    pub(crate) const fn checking(self, field_checks: FieldChecks) -> Kind {
+        Kind {
+            field_checks,
+            ..self
+        }
     }
 
     pub(crate) const fn bulk(self) -> Kind {
@@ -133,6 +153,7 @@ macro_rules! kind {
             erasable_since: $crate::data::edition::Feature::ORIGINAL,
             explainer: None,
             later_rules: None,
+            field_checks: |_| Ok(()),
             reads: |_, _| Vec::new(),
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;
@@ -195,6 +216,11 @@ pub(crate) fn decode_body<M: Message + Default + Described>(
     entry: &AuthenticatedEntry<'_>,
 ) -> Result<M, Rejection> {
     canonical::decode_in(ctx.edition.number(), entry.body).map_err(malformed)
+}
+
+/// Decodes a body for [`FieldChecks`].
+pub(crate) fn decoded<M: Message + Default + Described>(body: &Bytes) -> Result<M, Rejection> {
+    canonical::decode_shared(body).map_err(malformed)
 }
 
 fn malformed(error: CanonicalError) -> Rejection {

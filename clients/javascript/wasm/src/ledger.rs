@@ -140,6 +140,13 @@ impl Known {
         };
         let body = body.map_err(usage)?;
         let body = bytes::Bytes::from(body);
+        kind.check_body(&body).map_err(|rejection| {
+            let detail = rejection.detail;
+            refused((
+                rejection.reason,
+                format!("the rules would reject this entry, so it was not signed: {detail}"),
+            ))
+        })?;
         let lifetime_ms = again::lifetime_ms(self.pinned.chain());
         let approvers = approvers.chunks(32).map(key);
         Ok(Wanted {

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::again::lifetime_ms;
-use cairn_ledger::entry::{self, Draft, Signer};
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kv::confusable::Search;
 use cairn_ledger::kv::decide::{Decision, Outcome, Seen, Write, Writer};
@@ -27,7 +27,7 @@ use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::progress::Progress;
 use crate::session::{Patience, Session};
-use crate::submit::{accepted, entry_id, reject_reason};
+use crate::submit::{accepted, entry_id, reject_reason, sign_draft};
 use crate::{authors, clock, system};
 
 /// Batches under way: while one waits for its certificate, the others fill the blocks.
@@ -402,7 +402,7 @@ impl<'a> Call<'a> {
                 not_after_ms,
                 ..put.draft(&chain.id, &self.author.0, self.key, row.decision.version)?
             };
-            entries.push(entry::compose_by(&chain.id, draft, self.key, &[])?);
+            entries.push(sign_draft(chain, draft, self.key, &[])?);
         }
         let mut decided = Vec::new();
         while !rows.is_empty() {

@@ -9,9 +9,9 @@ use crate::data::{edition, map};
 use crate::encoding::canonical;
 use crate::encoding::visible;
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{RuleError, require, require_field};
+use crate::runtime::rejection::{Decided, RuleError, require, require_field};
 use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, kind, no_approvals};
+use crate::runtime::rule::{Kind, decoded, kind, no_approvals};
 
 /// The map's namespace of evidence; the key is the document's hash.
 pub const NAMESPACE: &str = "evidence";
@@ -19,23 +19,33 @@ pub const NAMESPACE: &str = "evidence";
 const MAX_TEXT: usize = 200;
 
 pub(crate) static KINDS: [Kind; 1] = [kind!(Evidence: Evidence, Public, about hash => record)
+    .checking(|body| check_fields(&decoded(body)?))
     .erasable()
     .reading(|hash, _| vec![map::map_key(NAMESPACE, hash)])];
+
+fn texts(evidence: &v1::Evidence) -> [&String; 3] {
+    [&evidence.media_type, &evidence.title, &evidence.custodian]
+}
+
+fn check_fields(evidence: &v1::Evidence) -> Decided {
+    require_field(evidence.hash.len() == 32, "hash: 32 bytes")?;
+    require_field(
+        texts(evidence).iter().all(|text| text.len() <= MAX_TEXT),
+        format_args!("media_type, title, custodian: at most {MAX_TEXT} bytes"),
+    )
+}
 
 fn record(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     evidence: v1::Evidence,
 ) -> Result<(), RuleError> {
-    let texts = [&evidence.media_type, &evidence.title, &evidence.custodian];
-    require_field(evidence.hash.len() == 32, "hash: 32 bytes")?;
-    require_field(
-        texts.iter().all(|text| text.len() <= MAX_TEXT),
-        format_args!("media_type, title, custodian: at most {MAX_TEXT} bytes"),
-    )?;
+    check_fields(&evidence)?;
     if edition::VISIBLE_EVIDENCE_TEXTS.is_in(ctx.edition) {
         require_field(
-            !texts.iter().any(|text| text.contains(visible::is_hidden)),
+            !texts(&evidence)
+                .iter()
+                .any(|text| text.contains(visible::is_hidden)),
             "media_type, title, custodian: no control characters, line feeds, marks of direction or others \
              that are not seen",
         )?;

@@ -26,8 +26,8 @@ use crate::crypto::hash::{Domain, Hash};
 use crate::data::map;
 use crate::encoding::{canonical, visible};
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{RuleError, require, require_field, require_with};
-use crate::runtime::rule::{AuthenticatedEntry, Kind, kind, no_approvals};
+use crate::runtime::rejection::{Decided, RuleError, require, require_field, require_with};
+use crate::runtime::rule::{AuthenticatedEntry, Kind, decoded, kind, no_approvals};
 
 static NAME: Domain = Domain::new("cairn v1 kv name");
 static STATE: Domain = Domain::new("cairn v1 kv state");
@@ -42,6 +42,7 @@ const MAX_PADDING: usize = 1_024;
 
 pub(crate) static KINDS: [Kind; 1] = [
     kind!(NamedValue: NamedValue, Restricted, about name_hash => put)
+        .checking(|body| check_fields(&decoded(body)?))
         .erasable()
         .reading(|name_hash, _| vec![map::map_key(NAMESPACE, name_hash)]),
 ];
@@ -96,18 +97,22 @@ fn check(name: &str, value: &[u8]) -> Result<(), String> {
     }
 }
 
-fn put(
-    ctx: &mut Ctx<'_, '_>,
-    entry: &AuthenticatedEntry<'_>,
-    given: v1::NamedValue,
-) -> Result<(), RuleError> {
+fn check_fields(given: &v1::NamedValue) -> Decided {
     // The details of a rejection are public, and the lengths in those of `check` would not be.
     require_field(
         check(&given.name, &given.value).is_ok(),
         format_args!(
             "name: 1 to {MAX_NAME} bytes that are seen, without a blank at either end; value: 1 to {MAX_VALUE} bytes"
         ),
-    )?;
+    )
+}
+
+fn put(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::NamedValue,
+) -> Result<(), RuleError> {
+    check_fields(&given)?;
     let (salt, padding) = (&given.salt, &given.padding);
     let is_salted = match entry.envelope.visibility() {
         Visibility::Public => salt.is_empty() && padding.is_empty(),

@@ -34,7 +34,7 @@ use crate::runtime::rejection::{
     Decided, Rejection, RuleError, require, require_field, require_with,
 };
 use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, kind, no_approvals};
+use crate::runtime::rule::{Kind, decoded, kind, no_approvals};
 
 pub use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
 pub(crate) use blocks::block_wanted_at;
@@ -58,7 +58,9 @@ pub use void::UNDER_WAY;
 /// The kinds of entries about lotteries.
 pub(crate) static KINDS: [Kind; 15] = [
     kind!(LotteryOpen: LotteryOpen, Public => open::open),
-    kind!(RosterChunk: RosterChunk, Public, about lottery_id => roster::chunk).bulk(),
+    kind!(RosterChunk: RosterChunk, Public, about lottery_id => roster::chunk)
+        .checking(|body| roster::columns(&decoded(body)?, MAX_TIERS).map(drop))
+        .bulk(),
     kind!(RosterFreeze: RosterFreeze, Public, about lottery_id => roster::freeze),
     kind!(RosterCorrection: RosterCorrection, Public, about lottery_id => roster::correct),
     kind!(DiceRoll: DiceRoll, Public, about lottery_id => seeding::dice),

@@ -35,6 +35,10 @@ pub const MAX_CORRECTIONS: usize = 16;
 /// and a node lists a hundred states in one answer.
 pub const MAX_REMOVED: usize = 1_000;
 
+pub(super) fn columns(chunk: &v1::RosterChunk, tiers: usize) -> Result<Columns<'_>, Rejection> {
+    Columns::of(chunk, tiers).map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))
+}
+
 pub(super) fn chunk(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
@@ -45,8 +49,7 @@ pub(super) fn chunk(
     require_author(ctx, entry, &rules.registrar)?;
     no_approvals(entry)?;
     require_stage(&lottery, LotteryStage::Open)?;
-    let columns = Columns::of(&chunk, rules.tiers.len())
-        .map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))?;
+    let columns = columns(&chunk, rules.tiers.len())?;
     let first = lottery.rows;
     require(chunk.first_serial == first, RejectReason::RosterSerialGap)?;
     let new = columns.len() as u64;

@@ -11,10 +11,10 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::intent::Intent;
 use cairn_client::session::{self, Session};
-use cairn_client::submit::new_draft;
+use cairn_client::submit::{new_draft, sign_draft};
 use cairn_client::{drafts, system};
 use cairn_ledger::canonical;
-use cairn_ledger::entry::{self, Signer};
+use cairn_ledger::entry::Signer;
 use cairn_office::lottery::choices_file::Offer;
 use cairn_office::lottery::{hazards, open};
 use cairn_office::{entries, key_file};
@@ -212,7 +212,7 @@ async fn compose(
     let mut draft = new_draft(chain, kind, body);
     draft.nonce = args.nonce.unwrap_or(draft.nonce);
     draft.not_after_ms = args.not_after_ms.unwrap_or(draft.not_after_ms);
-    Ok((entry::compose_by(&chain.id, draft, &organiser, &[])?, rules))
+    Ok((sign_draft(chain, draft, &organiser, &[])?, rules))
 }
 
 /// The file with the opening whose result is not known yet.

@@ -23,8 +23,17 @@ use crate::data::edition::{Edition, PROTECTED_APPEALS, UNBLOCKED_APPEALS};
 use crate::data::records::{self, Bodies};
 use crate::data::state::StateError;
 use crate::runtime::ctx::Ctx;
+use crate::runtime::rejection::Decided;
 use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::signers::KEY_NAMESPACE;
+
+/// The code of an appeal whose fields are valid.
+pub(super) fn code_of(appeal: &v1::Appeal) -> Result<[u8; 32], Rejection> {
+    let wanted = || Rejection::new(RejectReason::FieldOutOfRange, "code: 32 bytes");
+    let code = Hash::from_slice(&appeal.code).ok_or_else(wanted)?.0;
+    hash_field("statement_commitment", &appeal.statement_commitment)?;
+    Ok(code)
+}
 
 pub(super) fn appeal(
     ctx: &mut Ctx<'_, '_>,
@@ -32,9 +41,7 @@ pub(super) fn appeal(
     given: v1::Appeal,
 ) -> Result<(), RuleError> {
     no_approvals(entry)?;
-    let wanted = || Rejection::new(RejectReason::FieldOutOfRange, "code: 32 bytes");
-    let code = Hash::from_slice(&given.code).ok_or_else(wanted)?.0;
-    hash_field("statement_commitment", &given.statement_commitment)?;
+    let code = code_of(&given)?;
     let order = ctx.map_message(ORDER_NAMESPACE, &given.order_id)?;
     let order: v1::OrderState = order.ok_or(RejectReason::OrderUnknown)?;
     require(order.applied, RejectReason::OrderNotInEffect)?;
@@ -155,6 +162,15 @@ fn signers_at(
     signatures.map(author).collect()
 }
 
+pub(super) fn check_decision(decision: &v1::Decision) -> Decided {
+    let correcting = &decision.correcting_order_id;
+    hash_field("reasons_commitment", &decision.reasons_commitment)?;
+    require_field(
+        hash_or_none(correcting) && (decision.granted || correcting.is_empty()),
+        "correcting_order_id: 32 bytes where the appeal is granted, or absent",
+    )
+}
+
 pub(super) fn decide(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
@@ -162,11 +178,7 @@ pub(super) fn decide(
 ) -> Result<(), RuleError> {
     no_approvals(entry)?;
     let correcting = &given.correcting_order_id;
-    hash_field("reasons_commitment", &given.reasons_commitment)?;
-    require_field(
-        hash_or_none(correcting) && (given.granted || correcting.is_empty()),
-        "correcting_order_id: 32 bytes where the appeal is granted, or absent",
-    )?;
+    check_decision(&given)?;
     let found = ctx.map_message(APPEAL_NAMESPACE, &given.appeal_id)?;
     let mut state: v1::AppealState = found.ok_or(RejectReason::AppealUnknown)?;
     let against = state.appeal.clone().unwrap_or_default().order_id;

@@ -8,7 +8,24 @@ use super::{RuleError, codes_of, keys_of, mandate, no_approvals, renewal, requir
 use crate::apps::health_codes::code::acts;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
+use crate::runtime::rejection::Decided;
 use crate::runtime::rule::AuthenticatedEntry;
+
+pub(super) fn check_fields(issue: &v1::CodeIssue) -> Decided {
+    codes_of(&issue.codes)?;
+    check_holders(issue)
+}
+
+fn check_holders(issue: &v1::CodeIssue) -> Decided {
+    let holders = issue.holders.len();
+    if issue.renew {
+        return require_field(holders == 0, "holders: none in a renewal");
+    }
+    require_field(
+        holders == 0 || holders == issue.codes.len(),
+        "holders: 32 bytes for each code, or none at all",
+    )
+}
 
 pub(super) fn issue(
     ctx: &mut Ctx<'_, '_>,
@@ -18,17 +35,12 @@ pub(super) fn issue(
     mandate(ctx, entry, &issue.region)?;
     no_approvals(entry)?;
     let codes = codes_of(&issue.codes)?;
-    let holders = issue.holders.len();
     let is_future = issue.valid_until_ms > ctx.timestamp_ms;
     require_field(is_future, "valid_until_ms: later than now")?;
+    check_holders(&issue)?;
     if issue.renew {
-        require_field(holders == 0, "holders: none in a renewal")?;
         return renewal::renew(ctx, &entry.author, &issue, codes);
     }
-    require_field(
-        holders == 0 || holders == issue.codes.len(),
-        "holders: 32 bytes for each code, or none at all",
-    )?;
     let keys = keys_of(codes);
     let known = ctx.map_get_many(&keys)?;
     require(known.iter().all(Option::is_none), RejectReason::CodeExists)?;
@@ -50,7 +62,7 @@ pub(super) fn issue(
     let shared = canonical::encode(&state);
     let mut values = Vec::with_capacity(keys.len());
     for (at, key) in keys.into_iter().enumerate() {
-        let value = if holders == 0 {
+        let value = if issue.holders.is_empty() {
             shared.clone()
         } else {
             state.holder = Bytes::copy_from_slice(&issue.holders[32 * at..32 * (at + 1)]);

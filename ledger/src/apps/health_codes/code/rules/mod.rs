@@ -31,7 +31,7 @@ use crate::runtime::rejection::{
     Decided, Rejection, RuleError, require, require_field, require_with,
 };
 use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, decode_body, kind, named_field, no_approvals};
+use crate::runtime::rule::{Kind, decode_body, decoded, kind, named_field, no_approvals};
 
 #[doc(hidden)]
 pub use appeals::Filer;
@@ -56,12 +56,15 @@ pub const MAX_TEXT: usize = 500;
 /// The kinds of entries about health codes and authorities.
 pub(crate) static KINDS: [Kind; 13] = [
     kind!(CodeIssue: CodeIssue, Restricted => issue::issue)
+        .checking(|body| issue::check_fields(&decoded(body)?))
         .bulk()
         .reading(|_, body| listed_keys::<v1::CodeIssue>(body))
         .erasable(),
     // Restricted like its chunks, although the map shows the order to everybody.
-    kind!(StatusOrder: StatusOrder, Restricted => orders::order),
+    kind!(StatusOrder: StatusOrder, Restricted => orders::order)
+        .checking(|body| orders::check_order(&decoded(body)?)),
     kind!(StatusChunk: StatusChunk, Restricted, about order_id => orders::chunk)
+        .checking(|body| orders::codes_of_chunk(&decoded(body)?).map(drop))
         .bulk()
         // Other entries wait for the block of the last chunk, which reads the codes of all.
         .reading(|_, body| listed_keys::<v1::StatusChunk>(body))
@@ -72,12 +75,15 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(MandateRevoke: MandateRevoke, Public, about authority => mandates::revoke),
     kind!(RegionRule: RegionRule, Public => regions::set),
     kind!(CheckIn: CheckIn, Restricted => check_ins::record)
+        .checking(|body| codes_of(&decoded::<v1::CheckIn>(body)?.codes).map(drop))
         .bulk()
         .reading(|_, body| listed_keys::<v1::CheckIn>(body))
         .erasable(),
     kind!(Appeal: Appeal, Restricted, about order_id => appeals::appeal)
+        .checking(|body| appeals::code_of(&decoded(body)?).map(drop))
         .erasable_since(edition::ERASABLE_APPEALS),
-    kind!(Decision: Decision, Public, about appeal_id => appeals::decide),
+    kind!(Decision: Decision, Public, about appeal_id => appeals::decide)
+        .checking(|body| appeals::check_decision(&decoded(body)?)),
     kind!(BodyErasure: BodyErasure, Public => erasure::erase),
     kind!(Recognition: Recognition, Public, about genesis_hash => recognition::recognise),
     kind!(RecognitionRevoke: RecognitionRevoke, Public, about genesis_hash => recognition::revoke),

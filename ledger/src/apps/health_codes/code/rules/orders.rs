@@ -20,7 +20,7 @@ use crate::data::edition::{EASING_NEEDS_MANDATE, ORDERS_END_WITH_MANDATE};
 use crate::data::state::StateError;
 use crate::runtime::allowance;
 use crate::runtime::ctx::{Awaited, Ctx};
-use crate::runtime::rejection::Decided;
+use crate::runtime::rejection::{Decided, Rejection};
 use crate::runtime::rule::{AuthenticatedEntry, decode_body};
 
 /// The most changes of one order: enough for a city district, in a block that still takes seconds
@@ -70,7 +70,7 @@ pub(super) fn order(
     Ok(())
 }
 
-fn check_order(order: &v1::StatusOrder) -> Decided {
+pub(super) fn check_order(order: &v1::StatusOrder) -> Decided {
     text_field("legal_basis", &order.legal_basis)?;
     text_field("appeal_contact", &order.appeal_contact)?;
     text_field("operator", &order.operator)?;
@@ -167,6 +167,17 @@ pub(super) fn check_approval(
     Ok(require(others == 0, RejectReason::ApprovalUnexpected)?)
 }
 
+/// The codes of a chunk whose fields are valid.
+pub(super) fn codes_of_chunk(chunk: &v1::StatusChunk) -> Result<&[[u8; 32]], Rejection> {
+    let codes = codes_of(&chunk.codes)?;
+    require_field(
+        codes.len() == chunk.expected_sequences.len(),
+        "expected_sequences: one for each code",
+    )?;
+    hash_field("blind", &chunk.blind)?;
+    Ok(codes)
+}
+
 pub(super) fn chunk(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
@@ -174,12 +185,7 @@ pub(super) fn chunk(
 ) -> Result<(), RuleError> {
     let mut state = own_order(ctx, entry, &chunk.order_id)?;
     require(!state.applied, RejectReason::OrderComplete)?;
-    let codes = codes_of(&chunk.codes)?;
-    require_field(
-        codes.len() == chunk.expected_sequences.len(),
-        "expected_sequences: one for each code",
-    )?;
-    hash_field("blind", &chunk.blind)?;
+    let codes = codes_of_chunk(&chunk)?;
     require_field(
         state.chunk_leaves.len() < MAX_ORDER_CHUNKS,
         format_args!("codes: so many that an order has at most {MAX_ORDER_CHUNKS} chunks"),
