@@ -55,6 +55,7 @@ export const cause = {
   "node-stopped": ["这个服务器已停止工作。请改用其他服务器，并联系运维人员。", "The node has stopped taking part. Use another one, and tell your operator."],
   "node-stopping": ["这个服务器正在关闭。请再试一次，或改用其他服务器。", "The node shuts down. Try again, or use another one."],
   "not-a-draft": ["这是表格，不是草稿。", "This is a form, not a draft."],
+  "incomplete": ["这一步只完成了一部分，其余没有完成。详见下面。", "A part of this step is done, and the rest is not. The details are below."],
   "not-certified": ["已经记入账本，但成员机构还没有认证。请再试一次：同一条记录不会记两次。", "It is recorded, and members have not certified it yet. Try again: the same entry is not recorded twice."],
   "not-compacted": ["Raft 日志没有压缩。", "The Raft log was not shortened."],
   "not-drawn": ["还没有摇号。", "The lottery is not drawn yet."],
