@@ -21,6 +21,7 @@ use cairn_ledger::kinds::{self, Kind};
 use cairn_proto::v1;
 
 use crate::admin::members::review;
+use crate::approvals;
 
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
 pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
@@ -165,15 +166,16 @@ async fn submitted_before(
     Ok(submitted.then_some(status))
 }
 
-/// Adds an approval to a draft in a file. Approvals that others have added there meanwhile stay.
-pub fn approve(
+/// Adds an approval to a draft in a file, unless the rules would reject it. Approvals that others have added there
+/// meanwhile stay.
+pub async fn approve(
+    session: Option<&Session>,
     chain_id: &Hash,
     path: &Path,
-    mut entry: v1::SignedEntry,
+    entry: v1::SignedEntry,
     key: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
-    drafts::sign(chain_id, &mut entry, key)?;
-    drafts::merge(path, entry)
+    drafts::merge(path, approvals::add(session, chain_id, entry, key).await?)
 }
 
 /// Reads a signed entry: a draft, or the canonical bytes of a `SignedEntry`.

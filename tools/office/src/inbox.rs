@@ -15,8 +15,8 @@ use cairn_ledger::entry::{Signer, read_draft};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, DraftAction, EntryKind, EntryState};
 
-use crate::entries;
 use crate::lottery::tag_files::{self, TagFileError};
+use crate::{approvals, entries};
 
 /// A draft, with all that was sent about it.
 #[derive(Debug, Clone)]
@@ -125,7 +125,7 @@ pub async fn sign(
         }
     }
     clock::check_now(session).await?;
-    drafts::sign(&session.chain.id, &mut entry, key)?;
+    entry = approvals::add(Some(session), &session.chain.id, entry, key).await?;
     let mut awaited = session.check(&entry).await?;
     if !awaited.is_empty() {
         let content = inbox::about_draft(&entry, DraftAction::Share, "");

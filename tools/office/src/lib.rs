@@ -23,6 +23,7 @@
 //! | | `evidence` | hashes of documents |
 //! | | `kv` | lists of values under names, and listings of a register |
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
+//! | | `approvals` | which approvals of a draft the rules accept |
 //! | | `inbox` | drafts and tags that travel through the nodes |
 //! | | `draft_state` | what a draft waits for |
 //! | | `admin` | creating a ledger, changes of members, restarts, new rules |
@@ -38,6 +39,8 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod admin;
+#[doc(hidden)]
+pub mod approvals;
 pub mod audit;
 pub mod code;
 pub mod cores;

@@ -22,7 +22,7 @@ use cairn_office::{entries, erasure};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;
-use crate::global::{DEFAULT_NODE, Global};
+use crate::global::Global;
 use crate::output;
 use crate::restart::{MonitorCopy, Review};
 use crate::review::{Granters, OldKeys, ReviewView};
@@ -49,6 +49,8 @@ pub struct Context {
     pub granters: Granters,
     /// What it drops, if it is a restart in a file.
     pub restart: Option<Review>,
+    /// Whether a node that was asked for the context has not answered.
+    pub is_node_silent: bool,
 }
 
 impl Context {
@@ -72,6 +74,7 @@ impl Context {
             erases,
             review,
             restart: None,
+            is_node_silent: false,
             old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
             granters: Granters::of(granter_review::of_draft(session, entry).await?),
             names: entries::names(session, entry).await?,
@@ -120,6 +123,7 @@ impl Context {
                 false => Granters::default(),
             },
             restart: None,
+            is_node_silent: false,
             review: review::is_about_members(entry).then(|| {
                 ReviewView::unknown("no node was asked; before you sign, run cairn member diff")
             }),
@@ -140,9 +144,12 @@ impl Context {
         if needs_node && names_node(global) {
             match Context::asked(global, entry).await {
                 Ok(proven) => return Ok(proven),
-                Err(failure) => output::note(format_args!(
-                    "note: the draft is shown without what a node knows: {failure}"
-                )),
+                Err(failure) => {
+                    offline.is_node_silent = failure.is_retryable();
+                    output::note(format_args!(
+                        "note: the draft is shown without what a node knows: {failure}"
+                    ));
+                }
             }
         }
         if is_lottery {
@@ -159,10 +166,15 @@ impl Context {
     }
 
     async fn asked(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
-        let mut settings = global.settings()?;
-        settings.timeout = settings.timeout.min(PATIENCE);
-        Context::proven(&session::connect(&settings).await?, entry).await
+        Context::proven(&connect_briefly(global).await?, entry).await
     }
+}
+
+/// Connects for a command that also works without a node, and so does not wait long for one.
+pub(super) async fn connect_briefly(global: &Global) -> Result<Session, Failure> {
+    let mut settings = global.settings()?;
+    settings.timeout = settings.timeout.min(PATIENCE);
+    session::connect(&settings).await
 }
 
 /// What to consider before signing, as far as a node proves it.
@@ -201,8 +213,8 @@ fn for_approver(entry: &v1::SignedEntry) -> Vec<String> {
         .collect()
 }
 
-fn names_node(global: &Global) -> bool {
-    (global.genesis.is_some() || global.chain_id.is_some()) && global.nodes != [DEFAULT_NODE]
+pub(super) fn names_node(global: &Global) -> bool {
+    (global.genesis.is_some() || global.chain_id.is_some()) && global.has_nodes
 }
 
 fn opens_lottery(entry: &v1::SignedEntry) -> Result<bool, Failure> {

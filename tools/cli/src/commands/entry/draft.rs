@@ -13,6 +13,7 @@ use cairn_client::{clock, drafts, form};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer as _;
 use cairn_ledger::kinds::{self, Kind};
+use cairn_office::approvals;
 use cairn_office::entries::{self, Approvals};
 use cairn_office::members::{losses, restart_review};
 use cairn_office::{gate_needs, key_file};
@@ -20,7 +21,7 @@ use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
-use super::context::Context;
+use super::context::{Context, connect_briefly, names_node};
 use crate::disclosure::public_part;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
@@ -477,7 +478,19 @@ pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
         restart.check_key(&key.public_key()[..])?;
     }
     confirm(global, &context, &entry, &sign.confirmation)?;
-    let signed = entries::approve(&chain_id, &sign.approve.draft, entry, &key)?;
+    // Signing needs no node, but a node can tell whether the rules ask for this key. It does not check a restart.
+    let mut session = None;
+    if names_node(global) && !context.is_node_silent && context.restart.is_none() {
+        session = connect_briefly(global).await.ok();
+    }
+    let signed = entries::approve(
+        session.as_ref(),
+        &chain_id,
+        &sign.approve.draft,
+        entry,
+        &key,
+    )
+    .await?;
     // In JSON, the result of the submission is the only one.
     if !sign.submit || global.output == Format::Table {
         print_draft(global, &context, &signed)?;
@@ -489,10 +502,26 @@ pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
 pub async fn check(global: &Global, path: &Path) -> Result<(), Failure> {
     let entry = drafts::read(path)?;
     let session = session::connect(&global.settings()?).await?;
+    let entry = without_wrong_approvals(&session, entry).await?;
     let view = DraftView {
         awaits: Some(missing(entries::approvals(&session, &entry).await?)),
         ..DraftView::of(&Context::proven(&session, &entry).await?, &entry)?
     };
     output::print(global, &view, DraftView::table);
     Ok(())
+}
+
+/// The draft as it is submitted. A note names each approval that is omitted.
+pub(super) async fn without_wrong_approvals(
+    session: &Session,
+    entry: v1::SignedEntry,
+) -> Result<v1::SignedEntry, Failure> {
+    let accepted = approvals::accepted(session, entry).await?;
+    for key in accepted.omitted {
+        let key = hex::encode(key);
+        output::note(format_args!(
+            "note: the approval by the key {key} is omitted, because the rules do not ask for it"
+        ));
+    }
+    Ok(accepted.entry)
 }

@@ -240,15 +240,19 @@ async fn submit(
     files: &[PathBuf],
     wait: v1::WaitFor,
 ) -> Result<(), Failure> {
-    let entries = files.iter().map(|file| entries::read_signed(file));
-    let entries: Vec<_> = entries.collect::<Result<_, _>>()?;
+    let drafts = files.iter().map(|file| entries::read_signed(file));
+    let drafts: Vec<_> = drafts.collect::<Result<_, _>>()?;
     let is_restart = |entry| epochs::restart_of(entry).is_ok();
-    if entries.iter().any(is_restart) {
+    if drafts.iter().any(is_restart) {
         return Err(Failure::Usage(
             "a disaster recovery cannot be submitted: each new node loads it with cairn-node restore \
              --restart DRAFT"
                 .to_owned(),
         ));
+    }
+    let mut entries = Vec::new();
+    for entry in drafts {
+        entries.push(draft::without_wrong_approvals(session, entry).await?);
     }
     if let [entry] = &entries[..] {
         // Before, while the members are still those that it changes. What the node says about the entry

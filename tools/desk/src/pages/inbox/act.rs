@@ -11,6 +11,7 @@ use cairn_keys::Purpose;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox::MAX_REASON_BYTES;
+use cairn_office::approvals;
 use cairn_proto::v1::EntryKind;
 
 use super::description;
@@ -130,10 +131,14 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
         &hex::decode(form.text("key")).unwrap_or_default(),
         form,
     )?;
-    let mut entry = item.entry.clone();
     clock::check_now(session).await?;
-    drafts::sign(&session.chain.id, &mut entry, &signer)?;
-    // A signature that the rules do not want would spoil the draft.
+    let entry = approvals::add(
+        Some(session),
+        &session.chain.id,
+        item.entry.clone(),
+        &signer,
+    )
+    .await?;
     let awaited = match is_checked(&entry) {
         true => session.check(&entry).await?,
         false => Vec::new(),
