@@ -5,9 +5,12 @@ use std::ops::Range;
 use cairn_client::entries::{self, KindSearch};
 use cairn_client::failure::Failure;
 use cairn_client::form::kind_word;
+use cairn_client::intent::Intent;
+use cairn_client::kv::{self, Content};
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{drafts, system};
+use cairn_ledger::canonical;
 use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::code::erasures::{self, ERASED_KINDS_NAMESPACE};
 use cairn_ledger::edition::ERASURE_OF_KINDS;
@@ -21,8 +24,16 @@ use crate::language::Both;
 
 /// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
 const MAX_COUNTED: u64 = 20_000;
-/// So many appeals or orders are named.
+/// So many values, appeals or orders are named.
 const MAX_NAMED: usize = 10;
+/// The latest versions of so many names are read at once.
+const NAMES_AT_ONCE: usize = 1_000;
+
+/// Erasing latest values, open appeals, or the lists of orders in force.
+const IN_USE: Intent = Intent {
+    key: "BODIES_IN_USE",
+    option: "erase-in-use",
+};
 
 /// The erasure of all restricted bodies of `kind` that were recorded before `before_ms`.
 pub async fn before(
@@ -63,6 +74,30 @@ pub async fn before(
     })
 }
 
+/// Fails if a body of this kind erases all bodies of a kind, and some of them are still in use. The rules permit
+/// that, so whoever drafts such an erasure has to ask for it.
+///
+/// A stale response does no harm here: a body that is no longer in use never comes into use again.
+pub async fn refuse_in_use(session: &Session, kind: EntryKind, body: &[u8]) -> Result<(), Failure> {
+    let erasure = canonical::decode::<v1::BodyErasure>(body).ok();
+    let Some(erasure) =
+        erasure.filter(|erasure| kind == EntryKind::BodyErasure && erasure.kind != 0)
+    else {
+        return Ok(());
+    };
+    let earlier = erased_earlier(session, &erasure).await?;
+    let newest = session.checkpoint().await?;
+    let Some(last) = last_block_before(session, newest, erasure.before_ms).await? else {
+        return Ok(());
+    };
+    match in_use(session, &erasure, earlier.tree_size..last.tree_size).await? {
+        Some(Both { zh, en }) => Err(IN_USE
+            .refusal(format!("no draft was written: {en}"))
+            .in_chinese(format!("没有起草。{zh}"))),
+        None => Ok(()),
+    }
+}
+
 /// The body of a draft that erases a kind.
 pub fn of_draft(entry: &v1::SignedEntry) -> Option<v1::BodyErasure> {
     let body: v1::BodyErasure = drafts::body_of(entry, EntryKind::BodyErasure).ok()?;
@@ -91,9 +126,8 @@ pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
     });
     let in_force = (erasure.kind() == EntryKind::NamedValue).then(|| {
         Both::of(
-            "注意：这会清除所有单位不公开的登记内容及其名称，现在仍然有效的也不例外。",
-            "Warning: this covers the restricted values of ALL authors, also those that are still in force, together \
-             with their names.",
+            "这包括所有单位不公开的登记内容及其名称，其中仍是最新版本的也不例外。",
+            "This covers the restricted values of all authors, with their names, even if a value is the latest version.",
         )
     });
     [all].into_iter().chain(awaited).chain(in_force).collect()
@@ -102,9 +136,7 @@ pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
 /// Like [`stated`], with what nodes prove: what is erased already, and how many bodies this adds.
 pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec<Both>, Failure> {
     let mut told = stated(erasure);
-    let all = session.map_message::<v1::ErasedKinds>(ERASED_KINDS_NAMESPACE, &[]);
-    let mut kinds = all.await?.unwrap_or_default().kinds.into_iter();
-    let earlier = kinds.find(|it| it.kind == erasure.kind).unwrap_or_default();
+    let earlier = erased_earlier(session, erasure).await?;
     if earlier.through_height > 0 {
         let reached = count(earlier.through_height);
         told.push(Both::of(
@@ -120,7 +152,7 @@ pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec
     let mut at_stake = None;
     told.push(match last.filter(|it| it.height >= erasure.through_height) {
         Some(last) => {
-            at_stake = open_cases(session, erasure.kind(), earlier.tree_size..last.tree_size).await?;
+            at_stake = in_use(session, erasure, earlier.tree_size..last.tree_size).await?;
             added(session, erasure, &earlier, &last).await?
         }
         None => Both::of(
@@ -128,19 +160,42 @@ pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec
             "That block does not exist yet, or is not older than that time, so the rules would reject this now.",
         ),
     });
-    told.extend(at_stake);
+    told.extend(
+        at_stake.map(|Both { zh, en }| Both::of(format!("注意：{zh}"), format!("Warning: {en}"))),
+    );
     Ok(told)
 }
 
-/// Warns of the undecided appeals, or the orders in force, that need a body of this kind among these leaves.
-async fn open_cases(
+/// How far earlier erasures of the same kind have reached.
+async fn erased_earlier(
     session: &Session,
-    kind: EntryKind,
+    erasure: &v1::BodyErasure,
+) -> Result<v1::ErasedKind, Failure> {
+    let all = session.map_message::<v1::ErasedKinds>(ERASED_KINDS_NAMESPACE, &[]);
+    let mut kinds = all.await?.unwrap_or_default().kinds.into_iter();
+    Ok(kinds
+        .find(|earlier| earlier.kind == erasure.kind)
+        .unwrap_or_default())
+}
+
+/// Describes the latest values, undecided appeals or orders in force that need one of the erased bodies among these
+/// leaves. None if there are none.
+async fn in_use(
+    session: &Session,
+    erasure: &v1::BodyErasure,
     leaves: Range<u64>,
 ) -> Result<Option<Both>, Failure> {
+    let kind = erasure.kind();
     // The first leaf whose body a case needs, and the id of the case.
     let mut cases: Vec<(u64, Hash)> = Vec::new();
     let (zh, en) = match kind {
+        EntryKind::NamedValue => {
+            cases = latest_values(session, erasure, &leaves).await?;
+            (
+                "仍是最新版本的登记内容会被清除",
+                "values that are the latest version of their names would be lost",
+            )
+        }
         EntryKind::Appeal => {
             let filed = appeal::all(session, &mut KindSearch::new(kind)).await?;
             let open = filed.iter().filter(|it| {
@@ -152,7 +207,7 @@ async fn open_cases(
             );
             (
                 "尚未处理的申诉会失去健康码和申诉书的指纹",
-                "appeals that are not decided lose their code and the hash of their statement",
+                "appeals that are not decided would lose their code and the hash of their statement",
             )
         }
         EntryKind::StatusChunk => {
@@ -172,7 +227,7 @@ async fn open_cases(
             }
             (
                 "仍然有效的赋码决定会失去名单",
-                "orders that are still in force lose their lists",
+                "orders that are still in force would lose their lists",
             )
         }
         _ => return Ok(None),
@@ -185,13 +240,53 @@ async fn open_cases(
     let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
     let all = count(cases.len() as u64);
     Ok(Some(Both::of(
+        format!("{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"),
         format!(
-            "注意：{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"
-        ),
-        format!(
-            "Warning: {en}. There are {all}, and the oldest are {ids}. An erasure before {before} leaves them out."
+            "{en}. There are {all}, and the oldest are {ids}. An erasure before {before} does not cover them."
         ),
     )))
+}
+
+/// The leaf and the id of each entry among these leaves whose restricted value is the latest version of its name.
+async fn latest_values(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+    leaves: &Range<u64>,
+) -> Result<Vec<(u64, Hash)>, Failure> {
+    let filter = Filter {
+        from_leaf: leaves.start,
+        to_ms: Some(erasure.before_ms),
+        kinds: vec![EntryKind::NamedValue],
+        ..Filter::default()
+    };
+    let mut search = Search::new(session, &filter, &()).await?;
+    let mut latest_values = Vec::new();
+    loop {
+        let mut entries = Vec::new();
+        let mut name_hashes = Vec::new();
+        while entries.len() < NAMES_AT_ONCE
+            && let Some(found) = search.next().await?
+        {
+            if let Ok(leaf) = found.outcome
+                && found.height <= erasure.through_height
+                && erasures::has_restricted_body(&found.envelope)
+            {
+                entries.push((leaf, found.id));
+                name_hashes.push(Hash::from_slice(&found.envelope.subject).unwrap_or_default());
+            }
+        }
+        let is_last = entries.len() < NAMES_AT_ONCE;
+        let (versions, _) = kv::latest(session, &name_hashes).await?;
+        for ((leaf, id), latest) in entries.into_iter().zip(versions) {
+            let latest = latest.filter(|latest| !matches!(latest.content, Content::Erased(_)));
+            if latest.is_some_and(|latest| latest.state.leaf_index == leaf) {
+                latest_values.push((leaf, id));
+            }
+        }
+        if is_last {
+            return Ok(latest_values);
+        }
+    }
 }
 
 /// Whether the order restricts its codes at `now_ms` or later, as long as nothing else has changed them.

@@ -22,6 +22,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::context::{Context, connect_briefly, names_node};
+use super::erase::InUse;
 use crate::disclosure::public_part;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
@@ -53,6 +54,8 @@ pub struct Draft {
     /// Show the body to everybody, even if entries of its kind name people and are otherwise restricted
     #[arg(long, conflicts_with = "restricted")]
     public: bool,
+    #[command(flatten)]
+    in_use: InUse,
     #[command(flatten)]
     draft: Proposal,
     #[command(flatten)]
@@ -338,6 +341,7 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let public = (draft.public || draft.restricted).then_some(draft.public);
     let visibility = kinds::chosen_visibility(kind.kind, public);
     let body = entries::complete_form(&session, kind.kind, body, &key.public_key()).await?;
+    draft.in_use.check(&session, kind.kind, &body).await?;
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
     confirm_and_write(
         global,

@@ -2,7 +2,7 @@
 
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::form::{kind_word, parse_kind};
-use cairn_client::session;
+use cairn_client::session::{self, Session};
 use cairn_ledger::{canonical, kinds};
 use cairn_office::{entries, erasure, key_file};
 use cairn_proto::v1::EntryKind;
@@ -37,9 +37,35 @@ pub struct Erase {
     #[arg(long, value_name = "TEXT")]
     legal_basis: String,
     #[command(flatten)]
+    in_use: InUse,
+    #[command(flatten)]
     draft: Proposal,
     #[command(flatten)]
     confirmation: Confirmation,
+}
+
+/// The flag of the commands that can draft the erasure of a kind.
+#[derive(Debug, Args)]
+pub(super) struct InUse {
+    /// Also erase bodies that are still in use: the latest values of names, undecided appeals, and the lists of orders
+    /// in force
+    #[arg(long)]
+    erase_in_use: bool,
+}
+
+impl InUse {
+    /// Fails if the body erases something that is in use, unless the flag asks for that.
+    pub async fn check(
+        &self,
+        session: &Session,
+        kind: EntryKind,
+        body: &[u8],
+    ) -> Result<(), Failure> {
+        if self.erase_in_use {
+            return Ok(());
+        }
+        erasure::refuse_in_use(session, kind, body).await
+    }
 }
 
 fn parse_erasable(text: &str) -> Result<EntryKind, String> {
@@ -59,6 +85,9 @@ impl Erase {
         let before_ms = DAYS.resolve(self.before);
         let body = erasure::before(&session, self.kind, before_ms, self.legal_basis).await?;
         let body = canonical::encode(&body);
+        self.in_use
+            .check(&session, EntryKind::BodyErasure, &body)
+            .await?;
         let entry = entries::propose(&session, EntryKind::BodyErasure, body, &key).await?;
         confirm_and_write(
             global,

@@ -13,6 +13,7 @@ use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
 use cairn_office::entries::{self, Approvals};
+use cairn_office::erasure;
 use cairn_office::evidence;
 use cairn_proto::v1::EntryKind;
 use maud::html;
@@ -164,6 +165,7 @@ pub async fn draft(
             .next()
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
         let (visibility, body) = (visibility::read(&form, kind), bytes::Bytes::from(body));
+        erasure::refuse_in_use(&session, kind.kind, &body).await?;
         let proposal = Proposal {
             visibility,
             ..Proposal::new(kind.kind, body.clone(), author)
