@@ -78,6 +78,7 @@ pub struct Desk {
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
     last_use: Mutex<Instant>,
     timeout: Duration,
+    max_age: Option<Duration>,
 }
 
 /// Opens connections whose entries go through the outbox.
@@ -132,6 +133,7 @@ impl Desk {
         Ok(Desk {
             outbox: Arc::new(Outbox::open(&folder)),
             timeout: options.timeout,
+            max_age: options.max_age,
             folder,
             jobs: JobRunner::default(),
             questions: Questions::default(),
@@ -201,8 +203,14 @@ impl Desk {
         !lock(&self.settings).nodes.is_empty() && self.folder.genesis().exists()
     }
 
-    /// The connection to the ledger, for pages.
+    /// The connection for pages that must open during an outage. It accepts a stale response, whose age the page shows.
     pub async fn session(&self) -> Result<Arc<Session>, Failure> {
+        Ok(Arc::new(self.current_session().await?.at_any_age()))
+    }
+
+    /// The connection for pages with a verdict on which a clerk acts, such as a person's status. It refuses a stale
+    /// response.
+    pub async fn current_session(&self) -> Result<Arc<Session>, Failure> {
         let mut known = self.session.lock().await;
         if let Some(session) = &*known {
             return Ok(session.clone());
@@ -213,7 +221,7 @@ impl Desk {
         Ok(session)
     }
 
-    /// A connection for one step. Each job needs its own, because it has its own runtime.
+    /// A connection for one step, which refuses a stale response. Each job needs its own, because it has its own runtime.
     pub async fn connect(&self) -> Result<Session, Failure> {
         self.connector()?.connect().await
     }
@@ -226,11 +234,11 @@ impl Desk {
         })
     }
 
-    /// A connection to this node alone.
+    /// A connection to this node alone, at any age.
     pub async fn connect_to(&self, node: String) -> Result<Session, Failure> {
         let mut settings = self.connection(self.timeout)?;
         settings.nodes = vec![node];
-        Ok(self.outbox.attach(connect(&settings).await?))
+        Ok(self.outbox.attach(connect(&settings).await?.at_any_age()))
     }
 
     /// Settles the entries whose outcome is unknown, for as long as the desk runs.
@@ -258,6 +266,7 @@ impl Desk {
         let authority = self.folder.path().join(AUTHORITY);
         let authority = authority.exists().then(|| read_pem(&authority));
         settings.timeout = timeout;
+        settings.max_age = self.max_age;
         settings.tls = Tls {
             authority: authority.transpose()?,
             identity: None,
@@ -376,7 +385,7 @@ impl Desk {
         let Some(session) = self.session.lock().await.clone() else {
             return String::new();
         };
-        let authors = keys::authors(&session, &self.keys()).await;
+        let authors = keys::authors(&session.at_any_age(), &self.keys()).await;
         let mut names: Vec<String> = authors
             .unwrap_or_default()
             .into_iter()

@@ -24,6 +24,8 @@ pub struct Options {
     pub idle_timeout: Duration,
     /// How long a step waits for the nodes, before its outcome counts as unknown.
     pub timeout: Duration,
+    /// How old a certificate may be for steps and verdicts. None accepts any age.
+    pub max_age: Option<Duration>,
 }
 
 impl Options {
@@ -37,6 +39,7 @@ impl Options {
             replicas: Vec::new(),
             idle_timeout: IDLE_TIMEOUT,
             timeout: cairn_client::settings::TIMEOUT,
+            max_age: Some(cairn_client::age::MAX_AGE),
         }
     }
 }

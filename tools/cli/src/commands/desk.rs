@@ -46,6 +46,7 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
         replicas: global.replicas.clone(),
         idle_timeout: Duration::from_secs(args.unused * 60),
         timeout: global.timeout,
+        max_age: global.max_age.0,
         ..Options::new(folder)
     };
     let open = move |page: &Path| match args.no_browser {

@@ -83,7 +83,7 @@ pub async fn submit(desk: &Desk, item: &StoredDraft) -> Result<(), DeskError> {
     let entry = item.entry.clone();
     let title = Both::of("正在记入账本", "Recording the entry");
     let job = desk.jobs.start(&job_key(&item.id), title, async move |_| {
-        let session = connector.connect().await?;
+        let session = connector.connect().await?.at_any_age();
         let entry = single::of(&session, entry).await?;
         single::record(&session, &entry).await?;
         // The page says it.

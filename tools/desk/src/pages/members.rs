@@ -84,7 +84,7 @@ struct Policy {
 pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
         let form = desk.form(sent).await?;
-        let session = desk.connect().await?;
+        let session = desk.connect().await?.at_any_age();
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let author = governance(&own, &set).ok_or_else(|| keys::no_key(Purpose::Author))?;

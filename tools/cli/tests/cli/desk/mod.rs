@@ -104,7 +104,9 @@ impl Desk {
 
     fn launch(scene: &Scene, node: &str, variables: &[(&str, &str)], flags: &[&str]) -> Desk {
         let mut command = Command::new(env!("CARGO_BIN_EXE_cairn"));
-        command.env_clear().envs(variables.iter().copied());
+        // Fake nodes do not renew their certificates.
+        command.env_clear().env("CAIRN_MAX_AGE", "any");
+        command.envs(variables.iter().copied());
         command.env("SOFTHSM2_CONF", scene.path("softhsm2.conf"));
         command.args(["desk", "--no-browser", "--folder", &scene.path("desk")]);
         command.args(["--node", node, "--genesis", &scene.path("genesis.bin")]);

@@ -59,7 +59,7 @@ async fn finish_if_in_effect(
 /// approved may stay on the ledger: without the entries with its codes, it changes nothing.
 pub async fn abandon(desk: &Desk, task: &mut Task) -> Result<(), DeskError> {
     desk.jobs.ensure_idle(&task.job_key())?;
-    let session = desk.connect().await?;
+    let session = desk.connect().await?.at_any_age();
     let (unsettled, now_ms) = (desk.outbox.unsettled(), system::now_ms());
     if unsettled
         .iter()

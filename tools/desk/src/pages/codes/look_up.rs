@@ -54,7 +54,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
         let Some(LookedUp { name, codes, .. }) = found else {
             return Ok(Reply::Redirect("/codes".to_owned()));
         };
-        let (msg, session) = (desk.messages(), desk.session().await?);
+        let (msg, session) = (desk.messages(), desk.current_session().await?);
         let (states, work) = (
             states::proven(&session, &codes, 0).await?,
             Work::read(&desk, &session).await?,

@@ -152,7 +152,7 @@ impl Work {
             };
             let progress = |done, total| job.at(done, total);
             let found = match connector.connect().await {
-                Ok(session) => all(past, &session, &filed, &wanted, &progress).await,
+                Ok(session) => all(past, &session.at_any_age(), &filed, &wanted, &progress).await,
                 Err(failure) => Err(failure),
             };
             // An old result must not pass for the present one.

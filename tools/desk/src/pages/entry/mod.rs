@@ -155,7 +155,7 @@ pub async fn draft(
             let field = cairn_json::read::invalid_field(kind, &fields);
             DeskError::misfilled(Failure::Usage(error).about_field(field))
         })?;
-        let session = desk.connect().await?;
+        let session = desk.connect().await?.at_any_age();
         let own = keys::authors(&session, &desk.keys()).await?;
         let chosen = form.text("key");
         let mut fitting = own

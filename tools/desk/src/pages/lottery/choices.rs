@@ -47,7 +47,7 @@ struct Board<'a> {
 pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
     let reply = async {
         let (msg, id) = (desk.messages(), parse_id(&name)?);
-        let session = desk.session().await?;
+        let session = desk.current_session().await?;
         let lottery = Proven::read(&session, &id).await?;
         let (view, state) = (View::of(&desk, &session, &lottery).await?, &lottery.state);
         let choosers = view.prizes.choosers.as_ref().ok_or_else(|| {

@@ -57,7 +57,11 @@ async fn run(
     passphrases: &Passphrases,
     job: &Job,
 ) -> Result<Both, DeskError> {
-    let session = desk.connect().await?;
+    let mut session = desk.connect().await?;
+    // An order is urgent, and the ledger checks the states that it has read.
+    if task.issue.is_none() && task.renew_until_ms.is_none() {
+        session = session.at_any_age();
+    }
     let signer = authority(desk, &session).await?.key.signer(passphrases)?;
     let done = if let Some(new) = &task.issue {
         let people = if task.has_list {

@@ -141,7 +141,7 @@ async fn answer(
             ..Answer::of("unknown", &msg.scan_is_not_taken(), &why)
         });
     }
-    let (shop, session) = (shop(desk).await?, desk.session().await?);
+    let (shop, session) = (shop(desk).await?, desk.current_session().await?);
     let lottery = Proven::read(&session, lottery).await?;
     let till = Till {
         desk,

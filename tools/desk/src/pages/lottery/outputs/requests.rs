@@ -94,7 +94,7 @@ pub async fn download(
 ) -> Response {
     let reply = async {
         let (id, msg) = (parse_id(&id)?, desk.messages());
-        let lottery = Proven::read(&*desk.session().await?, &id).await?;
+        let lottery = Proven::read(&*desk.current_session().await?, &id).await?;
         let (path, label) = find(msg, &Files::of(&desk, &id)?, &lottery.state, &name)?;
         let content = own_file::read(&path).map_err(|error| file_error(&path, &error))?;
         let rules = lottery.rules()?;
