@@ -85,7 +85,8 @@ test("a name gets one version for each change, and a loser is told", async () =>
     written.map(({ version, is_new }) => `${version} ${is_new}`),
     ["1 true", "1 false", "2 true", "3 true"],
   );
-  assert.deepEqual(await put("suspended", 1), { ...written[2], is_new: false, is_replaced: true });
+  await assert.rejects(put("suspended", 1), { reason: "VERSION_CONFLICT", message: /version 2 had the same value/ });
+  assert.deepEqual(await put("valid", 0), { ...written[3], is_new: false });
 
   const racers = await Promise.allSettled([..."abc"].map((value) => put(value, 3)));
   assert.deepEqual(racers.map(({ reason }) => reason?.reason).sort(), ["VERSION_CONFLICT", "VERSION_CONFLICT", undefined]);
@@ -146,9 +147,19 @@ test("an author lists its values, and does not publish a restricted one", async 
   assert.equal((await alone.get(key.publicKey, "shop/3", { ownKey: key })).state, "present");
   assert.deepEqual([(await alone.listValues(key.publicKey, { ownKey: key })).withheld, empty], [0, 4]);
   emptied.mock.restore();
-  const warned = t.mock.method(console, "warn", () => undefined);
-  await ledger.put("shop/3", "valid", key, { public: true });
-  assert.match(warned.mock.calls[0].arguments[0], /was restricted in version 1/);
+  await assert.rejects(ledger.put("shop/3", "suspected.", key, { public: true }), { reason: "VALUE_RESTRICTED" });
+  assert.equal((await ledger.put("shop/3", "valid", key, { public: true, ifVersion: 1 })).version, 2);
+});
+
+test("a new name that looks like an existing one has to be confirmed", async () => {
+  const ledger = await cairn.connect(world.net.nodes(), world.net.chain);
+  const key = world.net.key("author-1");
+  const lookAlike = "AB\u202f17";
+  await ledger.put("AB 17", "valid", key, { public: true });
+  const values = ["AB 18", lookAlike].map((name) => ({ name, value: "revoked" }));
+  await assert.rejects(ledger.putMany(values, key, { public: true }), { reason: "NAME_CONFUSABLE", names: [lookAlike], message: /allowConfusable/ });
+  for (const { name } of values) assert.equal((await ledger.get(key.publicKey, name)).version, 0);
+  assert.ok((await ledger.put(lookAlike, "valid", key, { public: true, allowConfusable: true })).is_new);
 });
 
 test("a history of several pages is complete", async () => {

@@ -56,6 +56,8 @@ def caveats(answer: Facts) -> list[str]:
 
 
 def prove(ledger: cairn.Ledger, row: Situation) -> cairn.Proof:
+    if row.question == "get":
+        return ledger.get(*row.about, allow_revoked=True)
     proof: cairn.Proof = getattr(ledger, "receipt" if row.question == "entry" else row.question)(*row.about)
     return proof
 
@@ -184,6 +186,11 @@ class Answers(Comparisons, Situations):
 
         self.compare_each(self.rows("applicant"), check, "result")
 
+    def test_a_proof_file_has_the_status_of_its_own_time(self) -> None:
+        file = self.files["red code"]
+        for facts in (cairn.verify(file, self.chain_id).facts, *self.ask_javascript([["file", str(file)]])):
+            self.assertEqual(facts["at_ms"], facts["certificate"]["latest_as_of_ms"])
+
     def test_gates(self) -> None:
         issued = [row for row in self.rows("code") if row.about != (NOTHING,)]
         ledger, command = cairn.connect(self.named, self.chain_id), self.asked_command
@@ -301,6 +308,25 @@ class RegisterAnswers(Comparisons, RegisterSituations):
     def test_a_receipt_begins_its_caveats_with_later_versions(self) -> None:
         self.assertEqual(caveats(self.reference["receipt of a replaced value"])[0], "later-versions")
 
+    def test_python_reads_a_revoked_authors_values_only_on_request(self) -> None:
+        (row,) = self.rows("get")
+        for read in (self.ledger.get, self.ledger.history, self.ledger.list_values):
+            with self.assertRaisesRegex(cairn.Refused, "allow_revoked=True") as refused:
+                read(*row.about)
+            self.assertEqual(refused.exception.reason, "AUTHOR_REVOKED")
+            self.assertTrue(read(*row.about, allow_revoked=True).author_revoked)
+
+    def test_javascript_reads_a_revoked_authors_values_only_on_request(self) -> None:
+        (row,) = self.rows("get")
+        author, name = row.about
+        for options, key, expected in [({}, "cause", "AUTHOR_REVOKED"), ({"allowRevoked": True}, "author_revoked", True)]:
+            questions = [
+                ["online", "get", [author, name, options]],
+                ["online", "history", [author, name, options]],
+                ["listing", author, options],
+            ]
+            self.assertEqual([answer.get(key) for answer in self.ask_javascript(questions)], [expected] * 3)
+
     def test_http(self) -> None:
         self.compare_each(self.rows("get"), lambda row: self.ask_http("kv/{}?name={}".format(*row.about)))
         (row,) = self.rows("entry")
@@ -322,7 +348,7 @@ class RegisterAnswers(Comparisons, RegisterSituations):
     def test_command(self) -> None:
         command = self.asked_command
         self.compare_each(self.table, lambda row: command("proof verify", self.files[row.name]))
-        self.compare_each(self.rows("get"), lambda row: command("kv get --author", *row.about))
+        self.compare_each(self.rows("get"), lambda row: command("kv get --allow-revoked --author", *row.about))
         # It asks for the latest version, so it knows more than a receipt.
         known = command("entry get", *self.rows("entry")[0].about)["named_value"]
         self.assertEqual((known["standing"], known["latest_version"], known["author_revoked"]), ("replaced", 2, True))

@@ -209,7 +209,8 @@ class NewestEdition(Scene):
     @classmethod
     def use_the_commands_for_codes(cls) -> None:
         command = cls.command
-        command(f"code issue --key @{AUTHOR} --region lakeside --valid-days 30 --out codes.csv --holders", cls.people())
+        issue = f"code issue --key @{AUTHOR} --region lakeside --valid-days 30 --out codes.csv --second-codes"
+        command(f"{issue} --holders", cls.people())
         code = cls.note_file((command.folder / "codes.csv").read_text())[0]["code"]
         order = command(f"{ORDER} --approver-key @health --from codes.csv", *ORDER_TEXTS)["order_id"]
         command(f"code appeal --key @station --order {order} --code {code} --statement", cls.file(new_value()))

@@ -76,8 +76,10 @@ class Package(LedgerTest):
         self.assertEqual((absent.version, absent.state, absent.value, list(absent)), (0, "absent", None, []))
         written = [ledger.put("许可/17", value, self.notary, public=True) for value in ("valid", "valid", b"\xff", "valid")]
         self.assertEqual([(it.version, it.is_new) for it in written], [(1, True), (1, False), (2, True), (3, True)])
-        again = ledger.put("许可/17", b"\xff", self.notary, public=True, if_version=1)
-        self.assertEqual((again.entry_id, again.is_new, again.is_replaced), (written[2].entry_id, False, True))
+        with self.assertRaisesRegex(cairn.Refused, "version 2 had the same value.*VERSION_CONFLICT"):
+            ledger.put("许可/17", b"\xff", self.notary, public=True, if_version=1)
+        again = ledger.put("许可/17", "valid", self.notary, public=True, if_version=0)
+        self.assertEqual((again.entry_id, again.is_new), (written[3].entry_id, False))
         history = cairn.verify(ledger.history(office, "许可/17").file, self.chain_id)
         self.assertEqual([(it.value, it.text) for it in history], [(b"valid", "valid"), (b"\xff", None), (b"valid", "valid")])
 
@@ -127,9 +129,19 @@ class Package(LedgerTest):
         self.assertIn(f"the author {office}: its own entries", next(self.data.glob("local/nodes/1/**/reads.log")).read_text())
         with self.assertRaisesRegex(cairn.Refused, "SENDER_NOT_INVOLVED"):
             alone.get(office, "shop/3", own_key=self.notary)
-        with self.assertLogs("cairn", "WARNING") as logged:
-            ledger.put("shop/3", "valid", key, public=True)
-        self.assertIn("was restricted in version 1", logged.output[0])
+        with self.assertRaisesRegex(cairn.Refused, "VALUE_RESTRICTED"):
+            ledger.put("shop/3", "suspected.", key, public=True)
+        self.assertEqual(ledger.put("shop/3", "valid", key, public=True, if_version=1).version, 2)
+
+    def test_a_new_name_that_looks_like_an_existing_one_has_to_be_confirmed(self) -> None:
+        ledger = cairn.connect(self.nodes, self.chain_id)
+        look_alike = "AB\u202f17"
+        ledger.put("AB 17", "valid", self.notary, public=True)
+        with self.assertRaisesRegex(cairn.Refused, "allow_confusable=True") as refused:
+            ledger.put_many({"AB 18": "valid", look_alike: "revoked"}, self.notary, public=True)
+        self.assertEqual((refused.exception.reason, refused.exception.names), ("NAME_CONFUSABLE", (look_alike,)))
+        self.assertEqual([ledger.get(self.notary.public_key, name).version for name in ("AB 18", look_alike)], [0, 0])
+        self.assertTrue(ledger.put(look_alike, "valid", self.notary, public=True, allow_confusable=True).is_new)
 
     def rules(self) -> dict[str, Any]:
         """The rules of a small lottery."""
@@ -202,7 +214,7 @@ class Package(LedgerTest):
         identity = "11010519491231002X"
         (self.folder / "people.csv").write_text(f"id_card\n{identity}\n")
         issue = "cairn code issue --region lakeside --valid-days 30 --holders people.csv --out codes.csv --key"
-        self.run_program(*issue.split(), self.key("authority"))
+        self.run_program(*issue.split(), self.key("authority"), "--second-codes")
         lines = (self.folder / "codes.csv").read_text(encoding="utf-8-sig").splitlines()
         (holder,) = csv.DictReader(line for line in lines if not line.startswith("#"))
         shown = cairn.make_pass(self.ledger.code(holder["code"]), salt=holder["salt"], paper=True)

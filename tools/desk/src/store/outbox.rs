@@ -211,7 +211,12 @@ impl Outbox {
 /// The outcome of an entry, which is sent again if it has none. None if the nodes refuse it now: an earlier copy may
 /// be on its way, so only a block after its end shows that it was not recorded.
 async fn outcome(session: &Session, kept: &Kept) -> Result<Option<Outcome>, Failure> {
-    let ledger_ms = session.at_any_age().checkpoint().await?.header().timestamp_ms;
+    let ledger_ms = session
+        .at_any_age()
+        .checkpoint()
+        .await?
+        .header()
+        .timestamp_ms;
     let mut status = session.entry_status(&kept.id).await?;
     match status.state() {
         EntryState::Certified | EntryState::Rejected => {}

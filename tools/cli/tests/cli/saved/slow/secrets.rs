@@ -92,14 +92,14 @@ const CODES: &str = "
 * --png                   | pass show CODE
 * --svg                   | pass show CODE
 * --out                   | trust export
-* --out                   | code issue ISSUE --holders holders.csv
+* --out                   | code issue ISSUE --holders holders.csv --second-codes
 pass show --paper         | CODE
 pass verify --from        | --trust gate.trust
 pass verify --policy      | --trust gate.trust --from passes
 trust export --with       | --out NEW
 trust show <FILE>         |
 trust update <FILE>       | --trust gate.trust
-code issue --holders      | ISSUE --out NEW
+code issue --holders      | ISSUE --out NEW --second-codes
 code issue --issued       | ISSUE --out NEW --holders holders.csv
 code issue --links        | ISSUE --out NEW --count 1 --page https://a.example
 code issue --sheets       | ISSUE --out NEW --count 1 --page https://a.example

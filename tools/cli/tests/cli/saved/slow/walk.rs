@@ -425,7 +425,7 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     ledger.submit(v1::EntryKind::RegionRule, &GRANTERS, &[], &rule);
     let walk = Walk::of(ledger);
     let line = format!(
-        "code issue --key authority.key --region {REGION} --valid-days 9 --holders input --out NEW"
+        "code issue --key authority.key --region {REGION} --valid-days 9 --holders input --second-codes --out NEW"
     );
     walk.list(
         "code issue --holders",
