@@ -2,9 +2,9 @@
 
 mod codes;
 mod connections;
+mod drafts;
 mod files;
 mod founding;
 mod freshness;
 mod gates;
 mod lotteries;
-mod registers;

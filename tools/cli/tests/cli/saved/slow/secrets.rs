@@ -1,4 +1,5 @@
-//! Gives each kind of secret file to every flag in `flags.txt`, and searches all that the command prints.
+//! Gives each kind of secret file to every flag in `flags.txt`, and searches all that the command prints. No
+//! command may replace a key, receipts or issued codes.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -291,6 +292,11 @@ impl Run {
                 faults.push(format!("{line} shows the {}: {said}", secret.kind));
             }
             let is_written = fs::read(&input).is_ok_and(|now| now != secret.content);
+            let is_irreplaceable =
+                secret.is_key || ["receipts", "health codes"].contains(&&*secret.kind);
+            if is_written && is_irreplaceable {
+                faults.push(format!("{line} replaces the {}", secret.kind));
+            }
             is_reached |= is_written || names_input(&said);
         }
         self.secrets = secrets;

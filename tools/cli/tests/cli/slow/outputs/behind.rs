@@ -1,7 +1,7 @@
 //! Every reading command, with a node that is behind named first.
 //!
 //! A command must print what it prints with the other node alone. The recorded ledger is years old, so each
-//! command that asks a node must also say that its answer is old.
+//! command that asks a node must fail by default, or else say that its response is stale.
 
 use std::collections::BTreeSet;
 use std::thread;
@@ -20,6 +20,8 @@ use crate::scene::city::pass;
 
 /// They report on each node, and choose none.
 const ASK_EACH_NODE: [&str; 2] = ["checkpoint compare", "member status"];
+/// They are needed during an outage, or are asked here about something that never becomes stale.
+const EXEMPT: &[&str] = &[];
 const OLD: &str = "what happened since is unknown";
 
 /// What one command did.
@@ -30,10 +32,7 @@ struct Outcome {
 
 #[test]
 fn every_reading_command_passes_over_a_node_that_is_behind_and_says_when_its_answer_is_old() {
-    let mut names = Names::default();
-    let [ledger, _] = ledger::forked(ledger::record(&mut names));
-    names.put("shop", hex::encode(public(SHOP)));
-    names.put("pass", pass(&ledger, 6).to_text());
+    let (ledger, names) = recorded();
     let runs = RUNS
         .iter()
         .filter(|run| !ASK_EACH_NODE.contains(&run.command));
@@ -55,8 +54,11 @@ fn every_reading_command_passes_over_a_node_that_is_behind_and_says_when_its_ans
     let first = format!("{},", behind.url);
     let (alone, second) = thread::scope(|scope| {
         let copy = ledger.clone();
-        let second = scope.spawn(|| outcomes(copy, &names, &runs, &first));
-        (outcomes(ledger, &names, &runs, ""), second.join().unwrap())
+        let second = scope.spawn(|| outcomes(copy, &names, &runs, &first, "any"));
+        (
+            outcomes(ledger, &names, &runs, "", "any"),
+            second.join().unwrap(),
+        )
     });
 
     let mut wrong = Vec::new();
@@ -74,14 +76,51 @@ fn every_reading_command_passes_over_a_node_that_is_behind_and_says_when_its_ans
     assert!(alone.iter().filter(|run| run.asked_a_node).count() > 50);
 }
 
+#[test]
+fn by_default_only_exempt_commands_give_a_result_from_a_stale_node() {
+    let (ledger, names) = recorded();
+    let runs = Vec::from_iter(RUNS);
+    let mut with_result = BTreeSet::new();
+    for (run, outcome) in runs.iter().zip(outcomes(ledger, &names, &runs, "", "")) {
+        let printed = &outcome.printed;
+        let is_refused = printed.starts_with("error: ") && printed.contains("--max-age");
+        // A stale response never proves an absence.
+        assert!(
+            !outcome.asked_a_node || !printed.ends_with("exit code 3"),
+            "{} {}: {printed}",
+            run.command,
+            run.case
+        );
+        if outcome.asked_a_node && !is_refused && !printed.ends_with("exit code 2") {
+            with_result.insert(run.command);
+        }
+    }
+    assert_eq!(Vec::from_iter(with_result), EXEMPT);
+}
+
+fn recorded() -> (Ledger, Names) {
+    let mut names = Names::default();
+    let [ledger, _] = ledger::forked(ledger::record(&mut names));
+    names.put("shop", hex::encode(public(SHOP)));
+    names.put("pass", pass(&ledger, 6).to_text());
+    (ledger, names)
+}
+
 /// A wrong command line or an invalid proof stays one.
 fn depends_on_age(printed: &str) -> bool {
     let last = printed.lines().last().unwrap();
     matches!(last, "exit code 0" | "exit code 1" | "exit code 3")
 }
 
-/// Runs the commands in a folder and with nodes of their own. `first` stands before each node's address.
-fn outcomes(mut ledger: Ledger, names: &Names, runs: &[&Run], first: &str) -> Vec<Outcome> {
+/// Runs the commands in a folder and with nodes of their own. `first` stands before each node's address. An
+/// empty `max_age` stands for the default.
+fn outcomes(
+    mut ledger: Ledger,
+    names: &Names,
+    runs: &[&Run],
+    first: &str,
+    max_age: &str,
+) -> Vec<Outcome> {
     let nodes = [Node::start(&ledger), Node::for_auditors(&ledger)];
     let folder = tempfile::tempdir().unwrap();
     files::write(folder.path(), &mut ledger, names);
@@ -102,6 +141,7 @@ fn outcomes(mut ledger: Ledger, names: &Names, runs: &[&Run], first: &str) -> Ve
         let mut cairn = cairn(&arguments.iter().map(String::as_str).collect::<Vec<_>>());
         cairn.env("CAIRN_NODE", &node).env("TZ", "CST-8");
         cairn.env("CAIRN_CHAIN_ID", names.get("chain"));
+        cairn.env("CAIRN_MAX_AGE", max_age);
         let before = requests();
         let output = cairn.arg("--quiet").current_dir(folder.path()).output();
         let output = output.unwrap();

@@ -1,0 +1,192 @@
+//! Drafts: their format, their approvals, and erasures.
+
+use std::fs;
+use std::path::Path;
+use std::process::Output;
+
+use cairn_client::text::timestamp;
+use cairn_ledger::hash;
+use cairn_proto::v1::{self, CodeStatus, EntryKind};
+
+use crate::command::cairn;
+use crate::fake::genesis::{OFFICES, REGION, SHOP, public};
+use crate::scene::Scene;
+use crate::scene::codes::{ID_CARD, Order, code};
+use crate::scene::live::Live;
+
+fn run(live: &Live, line: &str) -> Output {
+    let mut command = cairn(&live.args(&Vec::from_iter(line.split(' '))));
+    command.current_dir(live.path("")).output().unwrap()
+}
+
+/// Returns what the command has printed to stderr.
+fn ends_with(code: i32, live: &Live, line: &str) -> String {
+    let output = run(live, line);
+    assert_eq!(output.status.code(), Some(code), "{line}: {output:?}");
+    String::from_utf8(output.stderr).unwrap()
+}
+
+fn with_keys(live: Live) -> Live {
+    for name in ["notary", "government", "health", "authority"] {
+        live.key(name);
+    }
+    live.node.renews();
+    live
+}
+
+#[test]
+fn an_id_number_in_place_of_a_health_code_is_never_signed_or_sent() {
+    let live = with_keys(Live::of(Scene::city().ledger));
+    let draft = "entry draft form.toml --key health.key --out draft --yes";
+    let form = |codes: &str| {
+        format!("entry = 'check-in'\nregion = '{REGION}'\nobserved_at_ms = 1\ncodes = '{codes}'\n")
+    };
+    live.write("form.toml", form(&ID_CARD.replace('X', "1")));
+    let error = ends_with(1, &live, draft);
+    assert!(
+        error.contains("FIELD_OUT_OF_RANGE") && error.contains("codes"),
+        "{error}"
+    );
+    assert!(!Path::new(&live.path("draft")).exists());
+    assert!(live.node.requests::<v1::CheckEntryRequest>().is_empty());
+
+    live.write("form.toml", form(&code(1).to_string()));
+    ends_with(0, &live, draft);
+    assert!(Path::new(&live.path("draft")).exists());
+}
+
+/// Drafts the revocation of the shop's key, which three of the members' offices have to sign.
+fn revocation() -> Live {
+    let live = with_keys(Live::start());
+    let shop = hex::encode(public(SHOP));
+    live.write(
+        "form.toml",
+        format!("entry = 'author-revoke'\nauthor = '{shop}'\n"),
+    );
+    ends_with(
+        0,
+        &live,
+        "entry draft form.toml --key notary.key --out draft --yes",
+    );
+    let secret = cairn_keys::Secret::new([OFFICES[3]; 32].into());
+    cairn_keys::create(
+        live.path("institute.key").as_ref(),
+        cairn_keys::Purpose::Author,
+        &secret,
+    )
+    .unwrap();
+    live
+}
+
+#[test]
+fn a_key_that_the_rules_do_not_ask_for_does_not_sign() {
+    let live = revocation();
+    let before = fs::read(live.path("draft")).unwrap();
+    let error = ends_with(1, &live, "entry sign draft --key health.key --yes");
+    assert!(error.contains("APPROVAL_UNEXPECTED"), "{error}");
+    assert_eq!(fs::read(live.path("draft")).unwrap(), before);
+
+    ends_with(0, &live, "entry sign draft --key government.key --yes");
+    ends_with(
+        0,
+        &live,
+        "entry sign draft --key institute.key --yes --submit",
+    );
+    assert_eq!(live.kinds(), [EntryKind::AuthorRevoke]);
+}
+
+#[test]
+fn a_wrong_approval_that_was_added_offline_is_omitted() {
+    let live = revocation();
+    let mut offline = cairn(&[
+        "entry",
+        "sign",
+        "draft",
+        "--key",
+        "health.key",
+        "--yes",
+        "--genesis",
+        "genesis.bin",
+    ]);
+    offline.env_remove("CAIRN_NODE").current_dir(live.path(""));
+    offline.assert().success();
+
+    ends_with(0, &live, "entry sign draft --key government.key --yes");
+    ends_with(0, &live, "entry sign draft --key institute.key --yes");
+    let note = ends_with(0, &live, "entry submit draft");
+    assert!(note.contains("is omitted"), "{note}");
+    assert_eq!(live.node.ledger().receipt(0).signatures.len(), 3);
+}
+
+/// The command that drafts the erasure of all bodies of this kind that the node has now.
+fn erase_until_now(live: &Live, kind: &str) -> String {
+    let before_ms = live.node.change(|ledger| {
+        ledger.block(Vec::new());
+        ledger.header().timestamp_ms
+    });
+    let before = timestamp(before_ms);
+    format!(
+        "entry erase --kind {kind} --before {before} --legal-basis law --key notary.key --out draft --yes"
+    )
+}
+
+#[test]
+fn an_erasure_of_a_latest_value_needs_a_flag_and_one_of_replaced_values_does_not() {
+    let live = with_keys(Live::start());
+    ends_with(0, &live, "kv put case/1 open --restricted --key health.key");
+    let first = hash::plain(&live.node.ledger().envelopes()[0]).to_string();
+    let erase = erase_until_now(&live, "named-value");
+    let error = ends_with(1, &live, &erase);
+    assert!(
+        error.contains(&first) && error.contains("--erase-in-use"),
+        "{error}"
+    );
+    assert!(!Path::new(&live.path("draft")).exists());
+
+    let height = live.node.ledger().header().height - 1;
+    let before_ms = live.node.ledger().header().timestamp_ms;
+    let form = format!(
+        "entry = 'body-erasure'\nlegal_basis = 'law'\nkind = 'named-value'\nthrough_height = {height}\nbefore_ms = {before_ms}\n"
+    );
+    live.write("form.toml", form);
+    let error = ends_with(
+        1,
+        &live,
+        "entry draft form.toml --key notary.key --out draft --yes",
+    );
+    assert!(error.contains("--erase-in-use"), "{error}");
+    ends_with(0, &live, &format!("{erase} --erase-in-use"));
+
+    ends_with(
+        0,
+        &live,
+        "kv put case/1 closed --restricted --key health.key",
+    );
+    ends_with(0, &live, &erase);
+    ends_with(
+        0,
+        &live,
+        "entry sign draft --key government.key --yes --submit",
+    );
+    let output = run(
+        &live,
+        "kv history case/1 --read-own --key health.key -o json",
+    );
+    let history: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(history["versions"][0]["state"], "erased");
+    assert_eq!(history["versions"][1]["text"], "closed");
+}
+
+#[test]
+fn an_erasure_of_the_list_of_an_order_in_force_needs_the_flag() {
+    let mut ledger = Scene::city().ledger;
+    // Beside the city's own order.
+    Order::of(CodeStatus::Yellow, &[(2, 1)]).give(&mut ledger);
+    let live = with_keys(Live::of(ledger));
+    let error = ends_with(1, &live, &erase_until_now(&live, "status-chunk"));
+    assert!(
+        error.contains("There are 2") && error.contains("--erase-in-use"),
+        "{error}"
+    );
+    assert!(!Path::new(&live.path("draft")).exists());
+}

@@ -1,1 +1,0 @@
-//! Registers, erasures and drafts.
