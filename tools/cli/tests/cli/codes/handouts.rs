@@ -43,7 +43,11 @@ fn each_holder_gets_the_link_and_the_sheet_of_their_own_code() {
         assert!(url.starts_with("https://health.example/#/code/"), "{url}");
         assert!(link.is_of(&live.ledger.chain.id));
         let salt = hex::encode(link.salt.unwrap());
-        assert_eq!(code, format!("{},{salt},{beside}", link.code));
+        let (without_check_letters, _) = code.rsplit_once(',').unwrap();
+        assert_eq!(
+            without_check_letters,
+            format!("{},{salt},{beside}", link.code)
+        );
         assert!(pages[n].contains(&Qr::of(url).unwrap().svg()), "{n}");
         assert!(pages[n].contains(&format!("<td>Holder {n}.</td>")), "{n}");
         assert!(!pages[n].contains(&format!("E{n:08}")), "{n}");

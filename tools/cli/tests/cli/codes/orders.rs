@@ -74,7 +74,7 @@ fn bad_lines_of_a_cohort_stop_an_order_and_are_all_named() {
 fn a_dry_run_lists_all_that_would_be_rejected_and_submits_nothing() {
     let city = city();
     let node = city.node();
-    let good = write_codes(&city, "good.csv", &[3, 1, 2]);
+    let good = write_codes(&city, "good.csv", &[3, 4, 2]);
     let health = city.key("health");
     let approved = ["--approver-key", &health, "--status", "yellow", "--dry-run"];
     let fine = [&approved[..], &LAPSES].concat();
@@ -125,6 +125,7 @@ fn an_order_is_saved_before_it_is_submitted_and_only_that_order_resumes() {
         "--approver-key",
         &health,
         "--code-by-code",
+        "--ease",
         "--receipt",
         &receipt,
     ];

@@ -10,6 +10,7 @@ use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_office::code::codes_file::List;
+use cairn_office::code::order::present_ms;
 use cairn_office::problems::Problems;
 use cairn_office::table::ListSource;
 use cairn_proto::v1::{self, EntryKind};
@@ -28,6 +29,10 @@ use crate::ui::checks::CHOSEN;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::fact;
+
+/// How far the latest certificate may be behind a correct clock. A follow-up is due as soon as a status lapses, and
+/// must not leave its people out because no certificate shows that time yet.
+const CERTIFICATE_LAG_MS: u64 = 30_000;
 
 /// What an order is reviewed for.
 struct Subject<'a> {
@@ -142,8 +147,12 @@ async fn review(desk: &Desk, form: &Form, subject: Subject<'_>) -> Result<Confir
     let order = new.for_codes(region, subject.codes.clone());
     let authority = tasks::authority(desk, &session).await?;
     let mandate = forms::in_force(&session, &authority.id, region).await?;
+    let mut now_ms = present_ms(&session).await;
+    if new.is_restoring() {
+        now_ms = system::now_ms().min(now_ms + CERTIFICATE_LAG_MS);
+    }
     let effect = order
-        .effect(&session, mandate.as_ref(), &mut problems)
+        .effect(&session, mandate.as_ref(), now_ms, &mut problems)
         .await?;
     if !problems.is_empty() {
         return Err(problems.into_failure(&order.codes.file).into());

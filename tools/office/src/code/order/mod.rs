@@ -54,6 +54,8 @@ use resume_file::{OrderRequest, SignedOrder};
 use selection::Selection;
 
 pub use outcome::{Outcome, Rejection};
+#[doc(hidden)]
+pub use selection::present_ms;
 
 /// What to order.
 #[derive(Debug)]

@@ -21,6 +21,13 @@ use crate::code::{edition, mandate, states};
 use crate::files::problems::Problems;
 use crate::text::language::Both;
 
+/// The time at which easing is judged: the earlier of this machine's and the latest certificate's. A clock that is
+/// ahead would otherwise take a restriction for lapsed.
+#[doc(hidden)]
+pub async fn present_ms(session: &Session) -> u64 {
+    session.ledger_time_ms().await.min(system::now_ms())
+}
+
 /// The codes of a list, divided into those that an order includes and those that it leaves out.
 pub(super) struct Selection {
     /// The included codes, in ascending order.
@@ -57,17 +64,18 @@ impl Selection {
 }
 
 impl Order {
-    /// What the order would do now, under this mandate. Codes that were never issued, or belong to another region,
+    /// What the order would do at `now_ms` ([`present_ms`]), under this mandate. Codes that were never issued, or belong to another region,
     /// are added to the problems.
     #[doc(hidden)]
     pub async fn effect(
         &self,
         session: &Session,
         mandate: Option<&v1::Mandate>,
+        now_ms: u64,
         problems: &mut Problems,
     ) -> Result<Effect, Failure> {
         let codes = self.states(session, problems).await?;
-        self.effect_on(session, mandate, &codes).await
+        self.effect_on(session, mandate, &codes, now_ms).await
     }
 
     /// Whether the order is meant to ease restrictions.
@@ -84,7 +92,10 @@ impl Order {
     ) -> Result<Selection, Failure> {
         let mandate = mandate::in_force(session, authority, &self.order.region).await?;
         let mut codes = self.states(session, problems).await?;
-        let effect = self.effect_on(session, mandate.as_ref(), &codes).await?;
+        let now_ms = present_ms(session).await;
+        let effect = self
+            .effect_on(session, mandate.as_ref(), &codes, now_ms)
+            .await?;
         let statuses = effect.statuses();
         let is_included = |eased: &Eased| eased.overlap.is_included(self.is_easing_intended());
         let (eased, left_out): (Vec<Eased>, Vec<Eased>) =
@@ -116,12 +127,10 @@ impl Order {
         session: &Session,
         mandate: Option<&v1::Mandate>,
         codes: &[Code],
+        now_ms: u64,
     ) -> Result<Effect, Failure> {
         let edition = edition(session).await?;
-        let local_ms = system::now_ms();
-        let order = self.compose(&[], local_ms);
-        // A clock that is ahead would take a restriction for lapsed.
-        let now_ms = local_ms.min(session.ledger_time_ms().await);
+        let order = self.compose(&[], system::now_ms());
         Ok(Effect::of(
             &order,
             &self.codes,
