@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "../../web/tests/time-limit.mjs";
 import { behind, between, serve } from "./servers.mjs";
-import { cairn } from "./package.mjs";
+import { cairn, request } from "./package.mjs";
 
 const { hashDocument, InvalidProof, NotFound, Outdated, Unknown } = cairn;
 /** As long as an equal entry is the same one. */
@@ -81,6 +81,77 @@ export function failover(world) {
       assert.equal(absence.value, null);
       assert.ok(absence.latestAsOfMs < (await both.document(hash)).latestAsOfMs);
     });
+  });
+
+  test("a stale certificate stops statements about the present, but not what stays true, nor a write", async () => {
+    const { net } = world;
+    const ledger = await net.connect();
+    const relaxed = await net.connect(net.nodes(), { maxAgeMs: 300_000 });
+    const key = net.key("author-1");
+    const recorded = await document("recorded before the outage");
+    const absent = hashDocument("never recorded");
+    const stale = { name: "Unknown", cause: "OLD_ANSWER" };
+    // This machine's clock is first ahead, and then behind.
+    for (const shiftMs of [120_000, -120_000]) {
+      await later(shiftMs, async () => {
+        await assert.rejects(ledger.code(absent), stale);
+        await assert.rejects(ledger.document(absent), stale);
+        await assert.rejects(ledger.receipt(absent), stale);
+        await assert.rejects(ledger.status(absent), stale);
+        await assert.rejects(ledger.put("stale/1", "valid", key, { public: true }), stale);
+        await assert.rejects(relaxed.receipt(absent), NotFound);
+        assert.equal((await relaxed.code(absent)).value, null);
+
+        assert.equal((await ledger.document(hashDocument("recorded before the outage"))).value.leaf_index, recorded.leaf_index);
+        assert.equal((await ledger.status(recorded.entry_id)).state, "certified");
+        assert.match(await ledger.trustFile(), /-----BEGIN/);
+      });
+    }
+    await later(120_000, async () => {
+      const { is_new } = await ledger.record("evidence", { hash: hashDocument("keyed") }, key, { idempotencyKey: "stale" });
+      assert.equal(is_new, true);
+      assert.equal((await ledger.put("stale/1", "valid", key, { public: true, ifVersion: 0 })).version, 1);
+    });
+  });
+
+  test("every request accepts any age, and a bare address means TLS unless it is loopback", async (t) => {
+    const requests = [];
+    t.mock.method(globalThis, "fetch", async (url, { headers }) => {
+      requests.push([url, headers["cairn-max-age"]]);
+      throw new Error("no connection");
+    });
+    for (const [address, url, hasAdvice] of [
+      ["notary.example:7401", "https://notary.example:7401", true],
+      ["192.0.2.1:7401/ledger", "https://192.0.2.1:7401/ledger", true],
+      ["localhost.example:7401", "https://localhost.example:7401", true],
+      ["http://notary.example:7401", "http://notary.example:7401", false],
+      ["127.0.0.1:7401", "http://127.0.0.1:7401", false],
+      ["[::1]:7401", "http://[::1]:7401", false],
+    ]) {
+      const { message } = await cairn.connect(address, world.net.chain, { timeoutMs: 1 }).catch((error) => error);
+      assert.deepEqual(requests.pop(), [`${url}/api/v1/genesis`, "any"]);
+      assert.equal(message.includes(`write http://${address}`), hasAdvice, message);
+    }
+  });
+
+  test("a rejected entry is refused with the rule's reason, also by a node that reports it as a status", async (t) => {
+    const { net, ledger } = world;
+    const hash = hashDocument("recorded twice");
+    await document("recorded twice");
+    const earlierRelease = await serve(t, async (asked, response) => {
+      const parts = [];
+      for await (const part of asked) parts.push(part);
+      const from = await request(net.nodes()[0] + asked.url, { method: asked.method, body: parts.length > 0 ? Buffer.concat(parts) : undefined });
+      const json = await from.json();
+      if (json.status) response.end(JSON.stringify({ status: json.status }));
+      else response.writeHead(from.status).end(JSON.stringify(json));
+    });
+    for (const nodes of [net.nodes(), [earlierRelease]]) {
+      const entry = ledger.sign("evidence", { hash }, net.key("author-1"));
+      await assert.rejects((await net.connect(nodes)).submit(entry), { name: "Refused", reason: "EVIDENCE_EXISTS" });
+      const { state, leaf_index } = await ledger.status(entry.entryId);
+      assert.deepEqual([state, leaf_index], ["rejected", undefined]);
+    }
   });
 
   test("an answer with a changed byte proves nothing, so the next node is asked", async (t) => {

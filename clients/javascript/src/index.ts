@@ -9,7 +9,7 @@ export type { Bytes } from "./given.js";
 export type { Item, Putting, Written } from "./kv.js";
 export type { Listing, ListOptions } from "./listing.js";
 export type { Reading } from "./own.js";
-export { connect, type Ledger, type Options, type Recorded, type Recording, type Status } from "./ledger.js";
+export { type Certified, connect, type Ledger, type Options, type Recorded, type Recording, type Status } from "./ledger.js";
 export { Gate, makePass, type Pass, type Policy, type Verdict } from "./passes.js";
 export type { Certificate, CodeStatus, Entry, Facts, NamedValue, Opening, Proof, Version } from "./proof.js";
 export { hashDocument, verify } from "./proof.js";

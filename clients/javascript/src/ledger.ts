@@ -6,11 +6,11 @@ import { type Bytes, id, index, text } from "./given.js";
 import { type Item, type Putting, Register, type Written } from "./kv.js";
 import type { Listing, ListOptions } from "./listing.js";
 import { type Checkpoint, certified, page } from "./log.js";
-import { type Judge, Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
+import { type Judge, Nodes, WRONG_ANSWER } from "./nodes.js";
 import type { Reading } from "./own.js";
 import { Known, loading, NextTrust, type Wanted } from "./program.js";
 import { type Entry, type Facts, type NamedValue, type Proof, verify } from "./proof.js";
-import { age, CHECKPOINT, type Dated, Recent, tooOld } from "./recent.js";
+import { CHECKPOINT, Recent } from "./recent.js";
 import { completeTrust } from "./trust.js";
 
 /** How long a node waits for the certificate of an entry. */
@@ -24,8 +24,9 @@ export type Options = {
   /** Limits each call, with all its retries. By default 60 seconds. */
   timeoutMs?: number;
   /**
-   * A code's status, any other value of the ledger's map and the end of the log may change, so `Unknown` is thrown if
-   * the newest certificate is older. By default 30 seconds; Infinity accepts any age.
+   * The maximum age of the certificate for a statement about the present: a value, a code's status, an absence, or the end of
+   * the log. With an older certificate, the call throws `Unknown` with the cause "OLD_ANSWER". By default 30 seconds; Infinity
+   * accepts any age. Receipts, recorded documents, trust files, `record`, `submit` and puts with `ifVersion` have no limit.
    */
   maxAgeMs?: number;
   /** Addresses of read replicas, by default those in CAIRN_REPLICA. They are asked first, and get no bodies of entries. */
@@ -51,8 +52,8 @@ export type Recording = {
 export type Status = {
   entry_id: string;
   state: "unknown" | "pending" | "committed" | "certified" | "rejected";
-  /** 0 as long as the entry is in no block, and so is `height`. */
-  leaf_index: number;
+  /** Absent if the entry was rejected. 0 as long as the entry is in no block, and so is `height`. */
+  leaf_index?: number;
   /** Of the entry's block. */
   height: number;
   /** Why it was rejected, such as "EVIDENCE_EXISTS", or "". */
@@ -61,6 +62,9 @@ export type Status = {
   /** Whether this call of `record` or `submit` recorded the entry. False: an earlier one did. */
   is_new?: boolean;
 };
+
+/** The state of an entry whose receipt was verified. */
+export type Certified = Status & { state: "certified"; leaf_index: number };
 
 /** An entry of the log. It is proven, but not its block: `height` and `timestamp_ms` are as the node says. */
 export type Recorded = Entry & {
@@ -91,9 +95,9 @@ function rejection({ reason, detail }: { reason: string; detail: string }): stri
 }
 
 /**
- * Connects to a ledger. `nodes` are addresses such as "notary.example:7401" or "https://notary.example", and `chainId` is
- * the ledger's id, from a source that you trust. Without them, the environment variables CAIRN_NODE, with commas between
- * addresses, and CAIRN_CHAIN_ID count, as for the command `cairn`.
+ * Connects to a ledger. `nodes` are addresses such as "notary.example:7401" or "https://notary.example". An address without a
+ * scheme means TLS unless it is loopback, so write "http://" for a node without TLS. `chainId` is the ledger's id, from a source
+ * that you trust. The defaults are the environment variables CAIRN_NODE, with commas between addresses, and CAIRN_CHAIN_ID.
  */
 export async function connect(
   nodes?: string | string[],
@@ -123,7 +127,6 @@ export class Ledger {
   readonly #nodes: Nodes;
   readonly #recent: Recent<Checkpoint>;
   readonly #known: Known;
-  readonly #maxAgeMs: number;
   readonly #register: Register;
 
   /** @internal */
@@ -133,16 +136,15 @@ export class Ledger {
     readonly chainId: string,
     maxAgeMs: number,
   ) {
-    this.#maxAgeMs = maxAgeMs;
     this.#nodes = nodes;
-    this.#recent = new Recent(nodes, certified(known));
+    this.#recent = new Recent(nodes, certified(known), maxAgeMs);
     this.#known = known;
     this.#register = new Register({
       chainId,
       known,
       nodes,
-      newest: async (question, judge, until) => this.#notTooOld(await this.#recent.newest(question, judge, until)),
-      checkpoint: async () => this.#notTooOld(await this.#recent.checkpoint(nodes.deadline())),
+      newest: async (question, judge, until) => this.#recent.current(await this.#recent.newest(question, judge, until)),
+      checkpoint: async () => this.#recent.current(await this.#recent.checkpoint(nodes.deadline())),
       value: (namespace, key) => this.value(namespace, key),
       submit: (entry, until) => this.#submit(entry, until),
     });
@@ -163,7 +165,7 @@ export class Ledger {
    * "lottery-open", the fields may also be the keys of a rules file. With an `idempotencyKey`, a repeated call never records
    * a second entry. Without one, that holds only for equal calls within five minutes.
    */
-  async record(kind: string, fields: Fields, key: Key, options: Recording = {}): Promise<Status> {
+  async record(kind: string, fields: Fields, key: Key, options: Recording = {}): Promise<Certified> {
     const until = this.#nodes.deadline();
     const { idempotencyKey } = options;
     if (idempotencyKey !== undefined && typeof idempotencyKey !== "string") {
@@ -179,7 +181,7 @@ export class Ledger {
     return { ...(await this.#submit(entry, until)), is_new: isNew };
   }
 
-  async #recordOnce(wanted: Wanted, key: string, until: number): Promise<Status> {
+  async #recordOnce(wanted: Wanted, key: string, until: number): Promise<Certified> {
     // The ledger may have changed its edition since.
     await this.#recent.checkpoint(until);
     const place = checked(Usage, () => this.#known.placeOfKey(wanted, key));
@@ -202,7 +204,8 @@ export class Ledger {
   }
 
   /** The entry that is proven to have used an idempotency key. */
-  async #recordedWith(place: string, wanted: Wanted, until: number): Promise<Status | undefined> {
+  async #recordedWith(place: string, wanted: Wanted, until: number): Promise<Certified | undefined> {
+    // The ledger rejects a second use of the key, so a stale response does no harm.
     const { value: entryId } = await this.#value("idempotency key", place, until);
     if (!entryId) return undefined;
     const { file, facts } = await this.#receipt(entryId, until);
@@ -276,19 +279,20 @@ export class Ledger {
   }
 
   /** Submits a signed entry, and waits until it is certified. It is recorded once, however often it is submitted. */
-  async submit(entry: SignedEntry): Promise<Status> {
+  async submit(entry: SignedEntry): Promise<Certified> {
     const until = this.#nodes.deadline();
     await this.#recent.settle(until);
     const { state } = await this.#status(entry.entryId, until);
     return { ...(await this.#submit(entry, until)), is_new: !SUBMITTED.includes(state) };
   }
 
-  #submit(entry: SignedEntry, until: number): Promise<Status> {
+  /** Nodes report a rejection as an error. Those of release 0.1.4 report it as a status, and need `wait_for`. */
+  #submit(entry: SignedEntry, until: number): Promise<Certified> {
     const question = { path: "/api/v1/entries?wait_for=certified", body: entry.file, waitsMs: CERTIFIED_MS };
     const id = entry.entryId;
-    const judge: Judge<Status> = async (answer, more) => {
+    const judge: Judge<Certified> = async (answer, more) => {
       const status = await this.#provesStatus(id)(answer, more);
-      if (status.state === "certified") return status;
+      if (status.state === "certified") return status as Certified;
       if (status.state === "rejected") {
         const message = `entry ${id} was rejected by the rules in block ${status.height}: ${rejection(status)}`;
         throw new Refused(message, status.reason);
@@ -301,8 +305,10 @@ export class Ledger {
   /** The state of an entry. "certified" is proven. For the other states, a second node is asked. */
   async status(entryId: string): Promise<Status> {
     const [asked, until] = [id("the entry's id", entryId), this.#nodes.deadline()];
-    await this.#recent.settle(until);
-    return this.#status(asked, until);
+    const newest = await this.#recent.settle(until);
+    const status = await this.#status(asked, until);
+    if (status.state === "unknown") this.#recent.current(newest, `entry ${asked} may be recorded by now`);
+    return status;
   }
 
   async #status(id: string, until: number): Promise<Status> {
@@ -394,16 +400,20 @@ export class Ledger {
 
   /** Proves a value of the ledger's map, or that a key, in hex, has none. docs/formats.md lists the namespaces. */
   async value(namespace: string, key: string): Promise<Proof> {
-    return this.#value(namespace, key, this.#nodes.deadline());
+    const proof = await this.#value(namespace, key, this.#nodes.deadline());
+    // The record of a document never changes, so only its absence can become false.
+    const isRecordedDocument = namespace === "evidence" && proof.value !== null;
+    return isRecordedDocument ? proof : this.#recent.current(proof);
   }
 
+  /** The newest proof of a value, of any age. */
   async #value(namespace: string, key: string, until: number): Promise<Proof> {
     const digits = key.toLowerCase();
     if (!/^([0-9a-f]{2})*$/.test(digits)) throw new Usage("the key must be hex digits, two for each byte");
     const path = `/api/v1/map/${encodeURIComponent(namespace)}/${digits}`;
     const isAsked = (facts: Facts) => facts["namespace"] === namespace && facts["key"] === digits;
     try {
-      return await this.#prove({ path }, "receipt", isAsked, until);
+      return await this.#recent.newest({ path }, this.#proves("receipt", isAsked), until);
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
       // Of a key without a value, an honest node proves that.
@@ -418,19 +428,14 @@ export class Ledger {
     const isAsked = (facts: Facts) => facts["lottery_id"] === lottery && facts["serial"] === serial;
     const path = `/api/v1/lotteries/${lottery}/applicants/${index("the serial", serial)}`;
     try {
-      return await this.#prove({ path, mayBeAbsent: true }, "proof", isAsked, until);
+      return this.#recent.current(await this.#recent.newest({ path, mayBeAbsent: true }, this.#proves("proof", isAsked), until));
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
       // A node that finds nothing proves nothing.
-      const { value } = await this.#value("lottery", lottery, until);
+      const { value } = this.#recent.current(await this.#value("lottery", lottery, until));
       if (value && serial < value.rows) throw new Unknown(`${error.message}, although the lottery has this row`);
       throw error;
     }
-  }
-
-  /** Proves something that may change. */
-  async #prove(question: Question, field: string, isAsked: (facts: Facts) => boolean, until: number): Promise<Proof> {
-    return this.#notTooOld(await this.#recent.newest(question, this.#proves(field, isAsked), until));
   }
 
   #proves(field: string, isAsked: (facts: Facts) => boolean): Judge<Proof> {
@@ -441,11 +446,6 @@ export class Ledger {
     };
   }
 
-  #notTooOld<T extends Dated>(answer: T): T {
-    if (age(answer) <= this.#maxAgeMs) return answer;
-    throw tooOld(answer, "this may have changed since");
-  }
-
   /**
    * The ledger's members, rejections and recognitions, with which a `Gate` verifies passes for so many days. `previous` is the
    * gate's present file: a warning names what that knew and the new one lacks. If the members have rolled it back,
@@ -453,14 +453,15 @@ export class Ledger {
    */
   async trustFile(days = 30, { previous }: { previous?: string | Bytes } = {}): Promise<string> {
     const present = previous === undefined ? undefined : text("the trust file", previous);
-    const { answer } = this.#notTooOld(await this.#recent.checkpoint(this.#nodes.deadline()));
+    // Gates need their file during an outage, too.
+    const { answer } = await this.#recent.checkpoint(this.#nodes.deadline());
     const next = checked(Usage, () => new NextTrust(this.#known, answer, index("days", days), present));
-    return completeTrust(next, this.#nodes, (namespace, key) => this.value(namespace, key));
+    return completeTrust(next, this.#nodes, (namespace, key) => this.#value(namespace, key, this.#nodes.deadline()));
   }
 
   /** How many entries are recorded. Whoever only wants new ones follows the log from there. */
   async size(): Promise<number> {
-    return this.#notTooOld(await this.#recent.checkpoint(this.#nodes.deadline())).size;
+    return this.#recent.current(await this.#recent.checkpoint(this.#nodes.deadline())).size;
   }
 
   /**

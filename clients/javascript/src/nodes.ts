@@ -1,6 +1,7 @@
 // Calls nodes over HTTP. If one does not answer, the next one is asked, with growing pauses, until the timeout.
 // A refusal has no proof, so it counts when a second node gives the same one, or when no other node answers.
 
+import { clearTextAdvice, isPrivateUrl, nodeUrl } from "./address.js";
 import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 import { isTemporary } from "./program.js";
 
@@ -12,8 +13,8 @@ const ASIDE_MS = 3_000;
 const SILENT_MS = 10_000;
 /** The cause of an answer that lacks its proof. */
 export const WRONG_ANSWER = "WRONG_ANSWER";
-/** Addresses whose connections nobody on the network can read. */
-const PRIVATE = /^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$))/;
+/** Nodes would refuse stale reads. This library verifies each certificate, so it judges the age itself. */
+const ANY_AGE = { "cairn-max-age": "any" };
 const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
 /** The longest time of a timer. */
@@ -49,6 +50,8 @@ export class TooLarge extends Refused {
 export class Nodes {
   readonly #nodes: string[];
   readonly #replicas: Set<string>;
+  /** By URL: what to add to the error of a failed connection. */
+  readonly #advice: Map<string, string>;
   /** The nodes that have answered as members, and have not failed since. */
   readonly #members = new Set<string>();
   /** The addresses at which a replica has answered. A load balancer may lead to a member next time, and then back. */
@@ -65,8 +68,9 @@ export class Nodes {
     if (!(timeoutMs > 0 && timeoutMs <= LONGEST_MS)) {
       throw new Usage(`timeoutMs must be a number of milliseconds, from 1 to ${LONGEST_MS}`);
     }
-    this.#replicas = new Set(replicas.map(address));
-    this.#nodes = [...new Set([...this.#replicas, ...nodes.map(address)])];
+    this.#replicas = new Set(replicas.map(nodeUrl));
+    this.#nodes = [...new Set([...this.#replicas, ...nodes.map(nodeUrl)])];
+    this.#advice = new Map([...replicas, ...nodes].map((address) => [nodeUrl(address), clearTextAdvice(address)]));
     if (this.#nodes.length === 0) throw new Usage("no node is named");
     this.#timeoutMs = timeoutMs;
   }
@@ -209,7 +213,7 @@ export class Nodes {
   }
 
   async #once(node: string, { path, body, waitsMs = 0, isPrivate }: Question, until: number): Promise<string> {
-    if (isPrivate && !PRIVATE.test(node)) {
+    if (isPrivate && !isPrivateUrl(node)) {
       throw new Usage(`restricted values are read only over TLS, or on the node's own machine, and ${node} is neither; name a node with https://`);
     }
     if (body !== undefined) await this.#requireMember(node, until);
@@ -223,16 +227,20 @@ export class Nodes {
     const { signal } = abort;
     // The answer has to arrive before the patience ends.
     const waits = Math.ceil(Math.min(waitsMs, patience / 2));
-    const headers: Record<string, string> = waits ? { "grpc-timeout": `${waits}m` } : {};
+    const headers = waits ? { ...ANY_AGE, "grpc-timeout": `${waits}m` } : ANY_AGE;
     let answer: Response;
     let text: string;
     try {
       answer = await fetch(node + path, { method: body === undefined ? "GET" : "POST", body, headers, signal });
       text = await answer.text();
     } catch (error) {
-      if (signal.aborted) this.#silentAt.set(node, Date.now());
+      if (signal.aborted) {
+        this.#silentAt.set(node, Date.now());
+        throw new Unknown("no answer in time");
+      }
       const cause = error instanceof Error ? (error.cause ?? error) : error;
-      throw new Unknown(signal.aborted ? "no answer in time" : cause instanceof Error ? cause.message : String(cause));
+      const message = cause instanceof Error ? cause.message.trim() : String(cause);
+      throw new Unknown(message + (this.#advice.get(node) ?? ""));
     } finally {
       clearTimeout(timer);
     }
@@ -247,19 +255,6 @@ export class Nodes {
 function notProven(node: string, { message, reason }: InvalidProof): CairnError {
   if (reason !== "NEWER_VERSION") return new InvalidProof(`${node}: ${message}`, reason);
   return new Outdated(`the answer of ${node} is newer than this package, so update the package: ${message}`, reason);
-}
-
-/** The URL of a node, without a slash at its end. */
-function address(named: string): string {
-  const isUrl = /^https?:\/\//i.test(named);
-  const url = isUrl ? named : `http://${named}`;
-  try {
-    // Without a port, "7401" would be the host 0.0.28.233.
-    if (isUrl || /^[^/]+:\d+(\/|$)/.test(named)) return new URL(url).href.replace(/\/+$/, "");
-  } catch {
-    // The message below says what is valid.
-  }
-  throw new Usage(`"${named}" is no address of a node; write HOST:PORT, such as 127.0.0.1:7401, or https://HOST`);
 }
 
 /** The error that a node or a proxy answered with. */

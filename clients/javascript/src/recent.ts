@@ -1,4 +1,4 @@
-// Chooses a node that is not behind, by the rules of the Rust client.
+// Chooses a node that is not behind, and refuses stale responses, by the rules of the Rust client.
 
 import { NotFound, Unknown } from "./errors.js";
 import type { Answer, Judge, Nodes, Question } from "./nodes.js";
@@ -15,36 +15,50 @@ export const CHECKPOINT: Question = { path: "/api/v1/checkpoint" };
 export type Dated = { readonly latestAsOfMs: number };
 
 /** How old an answer is. This machine's clock may be behind. */
-export function age({ latestAsOfMs }: Dated): number {
+function age({ latestAsOfMs }: Dated): number {
   return Math.abs(Date.now() - latestAsOfMs);
 }
 
-export function isRecent({ latestAsOfMs }: Dated): boolean {
+/** Whether the members have renewed this certificate in time. If not, another node may have a newer one. */
+function isRenewed({ latestAsOfMs }: Dated): boolean {
   return Date.now() - latestAsOfMs <= OLD_MS;
 }
 
 /** The error for an answer that is too old. `what` says what is unknown. */
-export function tooOld(answer: Dated, what: string): Unknown {
+function tooOld(answer: Dated, what: string): Unknown {
   const message =
     `the newest certificate is ${Math.round(age(answer) / 1000)} s old, so ${what}: the ledger has no quorum, ` +
-    "the node is cut off, or this machine's clock is wrong";
+    "the node is cut off, or this machine's clock is wrong; to accept an older state, raise maxAgeMs";
   return new Unknown(message, "", "OLD_ANSWER");
 }
 
 export class Recent<Checkpoint extends Dated> {
   readonly #nodes: Nodes;
   readonly #certified: Judge<Checkpoint>;
+  readonly #maxAgeMs: number;
   /** The last answer with a newest certificate. */
   #last: Answer<Dated> | undefined;
   #searchFailedAt = 0;
 
   /** `certified` verifies a node's newest checkpoint. */
-  constructor(nodes: Nodes, certified: Judge<Checkpoint>) {
+  constructor(nodes: Nodes, certified: Judge<Checkpoint>, maxAgeMs: number) {
     this.#nodes = nodes;
     this.#certified = certified;
+    this.#maxAgeMs = maxAgeMs;
   }
 
-  /** The newest checkpoint. */
+  /** Returns a response that is recent enough to say what holds now, or throws `Unknown`. `what` says what is then unknown. */
+  current<T extends Dated>(response: T, what = "this may have changed since"): T {
+    if (age(response) <= this.#maxAgeMs) return response;
+    throw tooOld(response, what);
+  }
+
+  /** Whether there is no need to ask other nodes for a newer response. */
+  #isRecent(response: Dated): boolean {
+    return isRenewed(response) && Date.now() - response.latestAsOfMs <= this.#maxAgeMs;
+  }
+
+  /** The newest checkpoint, of any age. */
   checkpoint(until: number): Promise<Checkpoint> {
     return this.newest(CHECKPOINT, this.#certified, until);
   }
@@ -52,18 +66,18 @@ export class Recent<Checkpoint extends Dated> {
   /** Goes to a node that is not behind, if there is one. Call it before a question whose answer has no age. */
   async settle(until: number): Promise<Dated> {
     const last = this.#last;
-    return last?.node === this.#nodes.node && isRecent(last.value) ? last.value : this.checkpoint(until);
+    return last?.node === this.#nodes.node && this.#isRecent(last.value) ? last.value : this.checkpoint(until);
   }
 
   /** A recent answer, or else the newest one of all nodes. Later calls go to the node that gave it. */
   async newest<T extends Dated>(question: Question, judge: Judge<T>, until: number): Promise<T> {
     let best = await this.#found(question, judge, until);
-    if (!isRecent(best.value) && Math.abs(Date.now() - this.#searchFailedAt) >= ASK_AGAIN_MS) {
-      for (const other of await this.#nodes.askAll(question, judge, until, isRecent)) {
+    if (!this.#isRecent(best.value) && Math.abs(Date.now() - this.#searchFailedAt) >= ASK_AGAIN_MS) {
+      for (const other of await this.#nodes.askAll(question, judge, until, (response) => this.#isRecent(response))) {
         if (other.value.latestAsOfMs > best.value.latestAsOfMs) best = other;
       }
       this.#nodes.use(best.node);
-      if (!isRecent(best.value)) this.#searchFailedAt = Date.now();
+      if (!this.#isRecent(best.value)) this.#searchFailedAt = Date.now();
     }
     this.#last = best;
     return best.value;
@@ -80,7 +94,7 @@ export class Recent<Checkpoint extends Dated> {
       if (key(value) === key(first.value)) return value;
       // An honest node that is behind would outvote one that is not.
       await new Promise((resume) => setTimeout(resume, CATCH_UP_MS));
-      if (!isRecent(await this.#certified(await more(CHECKPOINT), more))) throw new Unknown("it is behind");
+      if (!isRenewed(await this.#certified(await more(CHECKPOINT), more))) throw new Unknown("it is behind");
       return judge(await more(question), more);
     };
     const keys = [key(first.value)];
@@ -95,7 +109,7 @@ export class Recent<Checkpoint extends Dated> {
     return (await this.#found(question, judge, until)).value;
   }
 
-  /** "Not found" counts only if no node finds it, and one of them is not behind. */
+  /** "Not found" counts only if no node finds it, and one of them has a certificate within the maximum age. */
   async #found<T>(question: Question, judge: Judge<T>, until: number): Promise<Answer<T>> {
     try {
       return await this.#nodes.answer(question, judge, until);
@@ -106,8 +120,8 @@ export class Recent<Checkpoint extends Dated> {
         this.#nodes.use(found.node);
         return found;
       }
-      const newest = await this.settle(until);
-      throw isRecent(newest) ? error : tooOld(newest, `it may exist by now (${error.message})`);
+      this.current(await this.settle(until), `it may exist by now (${error.message})`);
+      throw error;
     }
   }
 }

@@ -1,10 +1,10 @@
 //! Reads an author's own restricted values, with a request that its key signs.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 
 use cairn_ledger::entry::Signer;
 use cairn_ledger::own_values;
+use cairn_net::address::is_loopback;
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_client::KvServiceClient;
 use tonic::codegen::http::Uri;
@@ -64,15 +64,11 @@ pub(super) async fn add_bodies(
 
 /// Whether nobody on the network can read what is sent to this URL.
 fn is_private(url: &str) -> bool {
-    let is_local = |host: &str| {
-        let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
-        host == "localhost" || address.is_ok_and(|address| address.is_loopback())
-    };
     url.starts_with("https://")
         || url.starts_with("unix:")
         || url
             .parse::<Uri>()
-            .is_ok_and(|url| url.host().is_some_and(is_local))
+            .is_ok_and(|url| url.host().is_some_and(is_loopback))
 }
 
 #[cfg(test)]

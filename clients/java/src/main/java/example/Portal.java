@@ -36,6 +36,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.bouncycastle.util.encoders.Hex;
@@ -45,7 +46,9 @@ public final class Portal {
   private static final String USAGE =
       "usage: Portal record KEY DOCUMENT TITLE PROOF\n"
           + "       Portal verify PROOF...\n"
-          + "Set CAIRN_CHAIN_ID, and to record also CAIRN_NODE: HOST:PORT or https://HOST:PORT, with commas.";
+          + "Set CAIRN_CHAIN_ID, and to record also CAIRN_NODE: HOST:PORT, or http://HOST:PORT without TLS, with commas.";
+
+  private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1]):\\d+");
   /** A ledger may reject an entry that is valid for longer: see `cairn genesis show`. */
   private static final Duration LIFETIME = Duration.ofMinutes(10);
 
@@ -125,7 +128,7 @@ public final class Portal {
     Envelope wanted = Envelope.parseFrom(entry.getEnvelope());
     for (String node : nodes) {
       ManagedChannelBuilder<?> builder = ManagedChannelBuilder.forTarget(node.replaceFirst("^https?://", ""));
-      ManagedChannel channel = (node.startsWith("https://") ? builder : builder.usePlaintext()).build();
+      ManagedChannel channel = (usesTls(node) ? builder : builder.usePlaintext()).build();
       try {
         LedgerServiceBlockingStub ledger = LedgerServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, SECONDS);
         Receipt receipt = ledger.getReceipt(findOrSubmit(ledger, entry, wanted.getSubject())).getReceipt();
@@ -144,12 +147,20 @@ public final class Portal {
         return true;
       } catch (StatusRuntimeException | InvalidProtocolBufferException | NotVerified error) {
         System.err.println(node + ": " + error.getMessage());
+        if (error.getCause() instanceof IOException && usesTls(node) && !node.startsWith("https://")) {
+          System.err.println("if that node serves without TLS, write http://" + node);
+        }
       } finally {
         channel.shutdownNow();
       }
     }
     System.err.println("no node proved entry " + Crypto.hex(entryId) + "; unless it was rejected, it may be recorded");
     return false;
+  }
+
+  /** An address without a scheme means TLS, unless it is loopback. */
+  private static boolean usesTls(String node) {
+    return !node.startsWith("http://") && !LOOPBACK.matcher(node).matches();
   }
 
   /** Submits the entry unless the node knows the document. Only the receipt will prove what the node says here. */
@@ -162,7 +173,7 @@ public final class Portal {
     }
     SubmitEntryRequest.Builder request = SubmitEntryRequest.newBuilder().setEntry(entry.toByteString());
     EntryStatus status = ledger.submitEntry(request.setWaitFor(WaitFor.WAIT_FOR_CERTIFIED).build()).getStatus();
-    // The call also succeeds if a rule has rejected the entry.
+    // A rejection throws FAILED_PRECONDITION. The call succeeds for a pending entry, and on a 0.1.4 node for a rejected one.
     if (status.getState() != EntryState.ENTRY_STATE_CERTIFIED) {
       throw new NotVerified((status.getState() + " " + status.getReason() + " " + status.getDetail()).strip());
     }
