@@ -5,6 +5,7 @@ mod backup;
 mod check_entry;
 mod cluster;
 mod controls;
+mod defaults;
 mod details;
 mod diagnoses;
 mod edge;

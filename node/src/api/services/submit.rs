@@ -483,10 +483,8 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
 fn rejected_by_rule(status: &v1::EntryStatus, is_awaited_state: bool) -> Status {
     let id = hex::encode(&status.entry_id);
     let rule = status.reason().short_name();
-    let rejected = format!(
-        "entry {id} was rejected by the rules in block {}",
-        status.height
-    );
+    let height = status.height;
+    let rejected = format!("entry {id} was rejected by the rules in block {height}: {rule}");
     let failure = if is_awaited_state {
         let length = status.detail.floor_char_boundary(MAX_MESSAGE_DETAIL);
         let message = match &status.detail[..length] {
@@ -496,7 +494,7 @@ fn rejected_by_rule(status: &v1::EntryStatus, is_awaited_state: bool) -> Status 
         Failure::new(Code::FailedPrecondition, rule, message)
     } else {
         let message = format!(
-            "{rejected} with {rule}, but that block was not certified before the deadline; submit the same entry \
+            "{rejected}, but that block was not certified before the deadline; submit the same entry \
              again to learn its final status"
         );
         Failure::new(Code::DeadlineExceeded, reason::DEADLINE_EXCEEDED, message)
