@@ -120,13 +120,13 @@ class Guide(LedgerTest):
         cairn.verify(self.folder / "entry.proof", self.chain_id)
 
     @unittest.skipUnless(shutil.which("grpcurl"), "grpcurl is missing")
-    def test_grpc_answers_ok_also_for_a_rejected_entry(self) -> None:
+    def test_grpc_fails_for_a_rejected_entry(self) -> None:
         fields = {"hash": cairn.hash_document(self.folder / "permit.txt")}
-        for expected in ("CERTIFIED", 'REJECTED".*"REJECT_REASON_EVIDENCE_EXISTS'):
-            self.connect().sign("evidence", fields, cairn.Key.read(self.key())).save(self.folder / f"{expected[0]}.draft")
-            (self.folder / f"{expected[0]}.draft").replace(self.folder / "permit.draft")
+        for expected in ('"state": "ENTRY_STATE_CERTIFIED"', "FailedPrecondition.*EVIDENCE_EXISTS.*ENTRY_STATE_REJECTED"):
+            self.connect().sign("evidence", fields, cairn.Key.read(self.key())).save(self.folder / "next.draft")
+            (self.folder / "next.draft").replace(self.folder / "permit.draft")
             script = printed("sh", "entry=").replace("127.0.0.1:7401", self.nodes[0])
-            self.assertRegex(self.run_program("sh", "-ec", script), f'(?s)"state": "ENTRY_STATE_{expected}"')
+            self.assertRegex(self.run_program("sh", "-c", f"exec 2>&1\n{script}\ntrue"), f"(?s){expected}")
 
 
 class Distributions(unittest.TestCase):

@@ -10,7 +10,6 @@
 use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
 
-use cairn_client::system;
 use cairn_ledger::visible;
 use cairn_office::qr::Qr;
 use console::Term;
@@ -18,7 +17,6 @@ use serde::Serialize;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::age;
 use crate::exit::{self, Failure};
 use crate::global::{Format, Global};
 

@@ -41,7 +41,7 @@ pub struct RecoverArgs {
     /// Confirm that this member's old node is off, and that no node will be started on its old data
     #[arg(long, required = true)]
     old_node_is_off: bool,
-    /// Learn the members' present keys and addresses from this node: HOST:PORT, or https://HOST:PORT, as for clients
+    /// Learn the members' present keys and addresses from this node: HOST:PORT, or http://HOST:PORT without TLS, as for clients
     #[arg(long, value_name = "ADDRESS")]
     node: Option<String>,
     /// Begin with the newest backup of any member in this folder, or in s3://bucket/prefix

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
 use cairn_ledger::epochs::Epochs;
+use cairn_net::address::with_scheme;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use hyper_util::rt::TokioIo;
@@ -23,10 +24,12 @@ pub(super) async fn extend(epochs: &mut Epochs, address: &str) -> anyhow::Result
     let unreachable = || {
         format!(
             "cannot get the changes of members from {address}. Name the address at which a running node serves \
-             clients, as HOST:PORT, or as https://HOST:PORT if it has TLS"
+             clients, as HOST:PORT, or as http://HOST:PORT if it has no TLS"
         )
     };
-    let channel = connect(address).await.with_context(unreachable)?;
+    let channel = connect(&with_scheme(address))
+        .await
+        .with_context(unreachable)?;
     let mut client = LedgerServiceClient::new(channel);
     loop {
         let known_epoch = epochs.newest().epoch;

@@ -19,7 +19,9 @@ add_settings() {
   section setup.md#2-make-keys-card-and-settings
   cp "$SITE/node.pem" node
   cp "$SITE/tls.key" node/keys
-  shown toml | sed "s/127.0.0.1:7701/$1/" >> node/node.toml
+  shown toml >> node/node.toml
+  # `member init` turns metrics on only for a node on the default port.
+  [ "$1" = 127.0.0.1:7701 ] || echo "metrics = \"$1\"" >> node/node.toml
   shown ini > node/backup.env
 }
 

@@ -169,7 +169,8 @@ fn at_gate(rig: &Operator, line: &str) -> String {
 fn mandate(rig: &Operator, authority: &str) -> String {
     let id = rig.public_key(authority);
     format!(
-        "entry = 'mandate-grant'\nauthority = '{id}'\nregion = '{REGION}'\nreasons = ['exposure']\nstatuses = ['green', 'red']"
+        "entry = 'mandate-grant'\nauthority = '{id}'\nregion = '{REGION}'\nreasons = ['exposure']\nstatuses = ['green', 'red']\n\
+         max_duration_ms = 'none'\napprover_role = 'none'"
     )
 }
 

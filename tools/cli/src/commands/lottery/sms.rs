@@ -14,7 +14,7 @@ use super::register::Applicants;
 use super::workbook::Language;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
-use crate::{output, progress};
+use crate::progress;
 
 /// Arguments of `cairn lottery sms`.
 #[derive(Debug, Args)]

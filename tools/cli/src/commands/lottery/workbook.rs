@@ -13,7 +13,7 @@ use super::assurance;
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::{output, progress};
+use crate::progress;
 
 /// Arguments of `cairn lottery workbook`.
 #[derive(Debug, Args)]

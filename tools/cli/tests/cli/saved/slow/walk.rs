@@ -537,7 +537,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
     }
     let (card, cards) = (
         walk.read("card-1"),
-        "--card input --card card-2 --card card-3 --out NEW",
+        "--card input --card card-2 --card card-3 --threshold 3 --out NEW",
     );
     walk.toml(
         "genesis new --card",
@@ -547,7 +547,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
     );
     let all = "--card card-1 --card card-2 --card card-3";
     walk.run(
-        &format!("genesis new --name a {all} --out founded.bin"),
+        &format!("genesis new --name a {all} --threshold 3 --out founded.bin"),
         &[],
         &[],
     );
