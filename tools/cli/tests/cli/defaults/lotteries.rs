@@ -169,8 +169,8 @@ fn the_public_list_has_only_number_and_tier() {
 }
 
 /// A winner's receipt, and an office whose node shows that the prize was struck afterwards.
-fn receipt_from_before_a_ruling() -> (Office, String) {
-    let mut lottery = Lottery::open(Ledger::current()).contributed();
+fn receipt_from_before_a_ruling(ledger: Ledger) -> (Office, String) {
+    let mut lottery = Lottery::open(ledger).contributed();
     lottery.publish_all();
     let before = Office::of(&lottery);
     let winner = lottery.ranking()[0].to_string();
@@ -191,7 +191,7 @@ fn receipt_from_before_a_ruling() -> (Office, String) {
 
 #[test]
 fn a_check_asks_the_node_although_the_receipt_has_a_proof() {
-    let (office, receipt) = receipt_from_before_a_ruling();
+    let (office, receipt) = receipt_from_before_a_ruling(Ledger::current());
     let node = office.node();
     let genesis = office.path("genesis.bin");
     let check = ["lottery", "check", &receipt, "--genesis", &genesis];
@@ -212,7 +212,7 @@ fn a_check_asks_the_node_although_the_receipt_has_a_proof() {
 
 #[test]
 fn a_silent_node_leaves_the_result_of_the_receipt_and_a_failure() {
-    let (office, receipt) = receipt_from_before_a_ruling();
+    let (office, receipt) = receipt_from_before_a_ruling(Ledger::current());
     let genesis = office.path("genesis.bin");
     let silent = dead_url();
     let check = ["lottery", "check", &receipt, "--genesis", &genesis];
@@ -224,6 +224,23 @@ fn a_silent_node_leaves_the_result_of_the_receipt_and_a_failure() {
     assert_contains(verdict, "as of ");
     assert_contains(verdict, "won: rank 1");
     assert_contains(&stderr_of(&done), "may have changed since");
+}
+
+#[test]
+fn a_stale_node_counts_as_silent() {
+    let yesterday = Ledger::of(chain("a test", NEWEST_RULES, now_ms() - DAY_MS));
+    let (office, receipt) = receipt_from_before_a_ruling(yesterday);
+    let node = office.node();
+    let genesis = office.path("genesis.bin");
+    let check = ["lottery", "check", &receipt, "--genesis", &genesis];
+    let flags = ["--node", &node.url, "--max-age", "30", "-o", "json"];
+    let done = cairn(&[&check[..], &flags].concat()).assert().code(1);
+    let result: Value = serde_json::from_str(&stdout_of(&done)).unwrap();
+    assert!(
+        result["label"].as_str().unwrap().starts_with("as of "),
+        "{result}"
+    );
+    assert_contains(&stderr_of(&done), "INCOMPLETE");
 }
 
 #[test]
