@@ -132,19 +132,15 @@ fn restricted_values_go_only_to_a_private_file_that_cannot_be_published() {
 }
 
 #[test]
-fn a_listing_says_first_that_it_is_old_and_that_its_author_is_revoked() {
+fn a_listing_says_first_that_its_author_is_revoked_and_needs_a_recent_certificate() {
     let mut ledger = Ledger::of(chain("register", 8, now_ms() - HOUR));
     record(&mut ledger, "valid", 1);
     readers::revoke(&mut ledger, HEALTH);
     let live = Live::of(ledger);
     let all = table(&live, &listing("--allow-revoked"), 0);
-    let lines = Vec::from_iter(all.lines());
-    assert!(
-        lines[0].starts_with("as of") && lines[1].contains("revoked"),
-        "{all}"
-    );
+    has_all(all.lines().next().unwrap(), &["revoked"]);
     has_all(
-        &printed(&live, &listing("--max-age 60"), 1).1,
+        &printed(&live, &listing("--allow-revoked --max-age 60"), 1).1,
         &["OLD_ANSWER"],
     );
 }

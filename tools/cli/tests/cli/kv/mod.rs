@@ -331,11 +331,9 @@ fn a_node_cannot_hide_a_revocation() {
     let honest = Node::start(&ledger).of_member(2);
     let all = "valid suspended valid revoked";
 
-    // With an old certificate it is named as old, and a second node is believed.
-    let old = cairn(&before.args(&words(&read_line("get"))))
-        .assert()
-        .success();
-    assert!(stdout_of(&old).contains("what happened since is unknown"));
+    // An old certificate is refused, and a second node is believed.
+    let get = format!("{} --max-age 30", read_line("get"));
+    assert!(fails(&before.args(&words(&get)), 1).contains("OLD_ANSWER"));
     let with_honest = |first: &Node| {
         let (nodes, id) = (format!("{},{}", first.url, honest.url), ledger.chain.id);
         shown(&json(&words(&format!(
