@@ -39,6 +39,8 @@ struct NodeView {
     node: String,
     /// Null if it did not answer.
     left_behind: Option<u64>,
+    #[serde(skip)]
+    recoverable: u64,
 }
 
 /// The review, with the signatures so far.
@@ -85,7 +87,12 @@ impl Review {
                 restart_review::ask_nodes(&global.settings()?, entry, &restart).await
             {
                 let left_behind = answer.as_ref().ok().map(|it| it.dropped);
-                nodes.push(NodeView { node, left_behind });
+                let recoverable = answer.as_ref().map_or(0, |answer| answer.recoverable);
+                nodes.push(NodeView {
+                    node,
+                    left_behind,
+                    recoverable,
+                });
                 let Ok(answer) = answer else { continue };
                 base = base.or(answer.base);
                 granters = answer.granters.map_or(granters, Granters::of);
@@ -109,6 +116,14 @@ impl Review {
     pub fn check_key(&self, key: &[u8]) -> Result<(), Failure> {
         self.base.as_ref().map_or(Ok(()), |base| {
             restart_review::check_key(&self.restart, base, key)
+        })
+    }
+
+    /// Fails if a member's node has blocks that the restart drops, unless the signer gives them up.
+    pub fn check_dropped(&self, leave_newer: bool) -> Result<(), Failure> {
+        let mut nodes = self.nodes.iter();
+        nodes.try_for_each(|view| {
+            restart_review::check_dropped(&view.node, view.recoverable, leave_newer)
         })
     }
 
@@ -162,7 +177,7 @@ impl RestartView {
             "continues after",
             format!("block {height}, of {time}"),
         )];
-        lines.extend(self.nodes.iter().map(|NodeView { node, left_behind }| match *left_behind {
+        lines.extend(self.nodes.iter().map(|NodeView { node, left_behind, .. }| match *left_behind {
             None => line("unknown", format!("what {node} has, because it gave no valid answer")),
             Some(0) => line("drops", format!("nothing that {node} has")),
             Some(blocks) => line("would drop", format!(

@@ -103,6 +103,12 @@ fn backups_that_a_restart_abandons_are_named_skipped_and_pruned() {
         "entry sign {draft} --key {later_office}/office.key --yes"
     ));
     says(&too_new, "the one of that time");
+    let unsigned = fs::read(rig.path(draft)).unwrap();
+    says(
+        &rig.refused(&format!("entry sign {draft} --key 2/office.key --yes")),
+        "--leave-newer",
+    );
+    assert_eq!(fs::read(rig.path(draft)).unwrap(), unsigned);
     let signed = rig.sign_disaster_recovery(&recovery);
     says(&signed, "would drop");
     says(&signed, ": complete");

@@ -46,7 +46,7 @@ fn a_node_does_not_start_from_a_genesis_that_differs_from_its_card() {
     says(&rig.node_ok(1, "check"), "initial.card matches the genesis");
 
     // Once the node has run, its institution may have a newer card.
-    rig.start(1);
+    rig.serve(1);
     rig.stop(1);
     fs::copy(rig.path("2/member.card"), rig.path("1/node/initial.card")).unwrap();
     rig.node_ok(1, "check");

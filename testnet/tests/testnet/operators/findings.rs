@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use cairn_testnet::Operator;
+use cairn_testnet::{Operator, http_get, until};
 use serde_json::Value;
 
 use super::{says, with_members};
@@ -19,7 +19,13 @@ pub(super) fn findings(rig: &Operator, flags: &str, name: &str) -> Vec<Value> {
 
 #[test]
 fn doctor_reports_clear_text_and_counts_no_backup_on_the_ledgers_disk() {
-    let rig = with_members(3);
+    let mut rig = with_members(3);
+    let metrics_address = rig.ports(1).metrics;
+    rig.stop(1);
+    rig.edit_settings(1, |settings| {
+        settings.insert("metrics".into(), metrics_address.to_string().into());
+    });
+    rig.serve(1);
     assert_eq!(findings(&rig, "", "TLS"), Vec::<Value>::new());
     let on_all_networks = format!("--grpc 0.0.0.0:{}", rig.ports(1).grpc.port());
     assert_eq!(
@@ -29,7 +35,7 @@ fn doctor_reports_clear_text_and_counts_no_backup_on_the_ledgers_disk() {
     rig.node_ok(1, &format!("check {on_all_networks}"));
 
     let is_counted = || {
-        let metrics = cairn_testnet::http_get(rig.ports(1).metrics, "/metrics");
+        let metrics = http_get(metrics_address, "/metrics");
         says(&metrics, "cairn_last_backup_timestamp_seconds ");
         !metrics.contains("cairn_last_backup_timestamp_seconds 0")
     };
@@ -48,5 +54,5 @@ fn doctor_reports_clear_text_and_counts_no_backup_on_the_ledgers_disk() {
     rig.node_ok(1, &format!("backup --to {}", other_disk.path().display()));
     rig.node_ok(1, "backup --to local");
     assert_eq!(findings(&rig, "", "backups")[0]["result"], "ok");
-    cairn_testnet::until("true", || is_counted().to_string());
+    until("true", || is_counted().to_string());
 }

@@ -70,6 +70,9 @@ pub struct Sign {
     /// Then submit the draft, and wait until it is certified; for the last one who has to sign
     #[arg(long)]
     pub submit: bool,
+    /// For a disaster recovery: sign it although it drops certified blocks that a member's node has
+    #[arg(long)]
+    leave_newer: bool,
     #[command(flatten)]
     copy: MonitorCopy,
     #[command(flatten)]
@@ -480,6 +483,7 @@ pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
     let context = Context::of_file(global, &entry, &sign.approve.draft, &sign.copy).await?;
     if let Some(restart) = &context.restart {
         restart.check_key(&key.public_key()[..])?;
+        restart.check_dropped(sign.leave_newer)?;
     }
     confirm(global, &context, &entry, &sign.confirmation)?;
     // Signing needs no node, but a node can tell whether the rules ask for this key. It does not check a restart.

@@ -6,6 +6,7 @@ mod counter;
 mod documents;
 mod faults;
 mod follow_ups;
+mod governance;
 mod granters;
 mod html;
 mod inbox;

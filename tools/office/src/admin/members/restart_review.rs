@@ -4,10 +4,11 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_client::intent::Intent;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
 use cairn_client::submit::reject_reason;
-use cairn_client::text::ledger_time;
+use cairn_client::text::{ledger_time, many};
 use cairn_ledger::epochs::RestartBase;
 use cairn_ledger::{file as text_form, signers};
 use cairn_proto::v1;
@@ -16,11 +17,19 @@ use futures::future::join_all;
 use super::recovery::ANSWERS_WITHIN;
 use super::{granter_review, in_force};
 
+/// Signing a restart that drops certified blocks which a member's node still has.
+const LEAVE_NEWER: Intent = Intent {
+    key: "DROPS_BLOCKS",
+    option: "leave-newer",
+};
+
 /// What one node shows.
 #[derive(Debug)]
 pub struct AtNode {
     /// The certified blocks that it has and the restart drops. On another history than the base, at least these.
     pub dropped: u64,
+    /// Those of them that another restart could keep. A replica has no blocks to continue from.
+    pub recoverable: u64,
     /// Who may sign, if the base is its newest block.
     pub base: Option<RestartBase>,
     /// What becomes of the granters, if the base is its newest block and the node has proven them.
@@ -50,9 +59,12 @@ pub async fn ask_nodes(
             Some(_) => granter_review::of_draft(&session, entry).await.ok(),
             None => None,
         };
+        let dropped = if follows { 0 } else { dropped };
+        let is_recoverable = dropped > 0 && !session.has_only_replicas().await;
         Ok(AtNode {
             granters,
-            dropped: if follows { 0 } else { dropped },
+            dropped,
+            recoverable: if is_recoverable { dropped } else { 0 },
             base,
         })
     };
@@ -117,6 +129,17 @@ pub fn attached_base(restart: &v1::MembershipRestart, draft: &Path) -> Option<Re
         restart,
         text_form::read(RestartBase::LABEL, &file::read(draft).ok()?).ok()?,
     )
+}
+
+/// Fails if the restart drops [recoverable](AtNode::recoverable) blocks of a `node`, unless the signer gives them up.
+pub fn check_dropped(node: &str, recoverable: u64, leave_newer: bool) -> Result<(), Failure> {
+    if recoverable == 0 || leave_newer {
+        return Ok(());
+    }
+    Err(LEAVE_NEWER.refusal(format!(
+        "not signed: the disaster recovery would drop {} that {node} has. To keep them, draft it again with that node",
+        many(recoverable, "certified block")
+    )))
 }
 
 /// Fails if a signature of this key would make the restart invalid.
