@@ -36,11 +36,18 @@ pub fn compose(
     body: Bytes,
     author: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
+    let draft = prepare(session, kind, visibility, body);
+    sign_draft(&session.chain, draft, author, &[])
+}
+
+/// What [`compose`] would sign.
+#[doc(hidden)]
+pub fn prepare(session: &Session, kind: v1::EntryKind, visibility: v1::Visibility, body: Bytes) -> entry::Draft {
     let chain = &session.chain;
     let mut draft = draft(chain, kind, visibility, body);
     let lifetime = chain.limits().max_entry_lifetime_ms / 2;
     draft.not_after_ms = system::now_ms().saturating_add(lifetime);
-    sign_draft(chain, draft, author, &[])
+    draft
 }
 
 /// Adds an approval to a draft, if it is for this ledger and not signed with this key yet.

@@ -6,8 +6,9 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use bytes::Bytes;
 use cairn_client::drafts;
+use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::entry::{NotSigned, Signer};
+use cairn_ledger::entry::{self, NotSigned, Signer};
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::kinds::default_visibility;
 use cairn_proto::v1::{self, EntryKind, Visibility};
@@ -90,7 +91,12 @@ pub async fn confirmed(
     let digest =
         hash::plain(&[kind.as_str_name().as_bytes(), &body, beside_body.as_bytes()].concat());
     let key = Unsigned(Hash::from_slice(&author.key.public).unwrap_or_default().0);
-    let entry = drafts::compose(session, kind, visibility, body, &key)?;
+    let draft = drafts::prepare(session, kind, visibility, body);
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "nothing is signed, and a body for review may lack its health codes"
+    )]
+    let entry = entry::compose_by(&session.chain.id, draft, &key, &[]).map_err(Failure::from)?;
     if let Some(why) = Review::of(desk, session, &entry).await?.explanation.blocker {
         return Err(DeskError::message(&why, &why));
     }
