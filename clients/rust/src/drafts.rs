@@ -42,7 +42,12 @@ pub fn compose(
 
 /// What [`compose`] would sign.
 #[doc(hidden)]
-pub fn prepare(session: &Session, kind: v1::EntryKind, visibility: v1::Visibility, body: Bytes) -> entry::Draft {
+pub fn prepare(
+    session: &Session,
+    kind: v1::EntryKind,
+    visibility: v1::Visibility,
+    body: Bytes,
+) -> entry::Draft {
     let chain = &session.chain;
     let mut draft = draft(chain, kind, visibility, body);
     let lifetime = chain.limits().max_entry_lifetime_ms / 2;

@@ -74,7 +74,7 @@ pub fn offered(page: &str, step: &str) -> Option<Form> {
 }
 
 #[test]
-fn an_order_leaves_out_those_whom_it_would_ease_unless_they_are_chosen_and_the_command_warns() {
+fn an_order_leaves_out_those_whom_it_would_ease_unless_they_are_chosen_and_so_does_the_command() {
     let live = household(FREE_REGION);
     let desk = Desk::start(&live, &live.node.url);
     give(&desk, &review(&desk, FREE_REGION, (Red, "14"), &[1, 2]));

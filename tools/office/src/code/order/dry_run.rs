@@ -42,6 +42,7 @@ pub async fn dry_run(
     problems: &mut Problems,
     progress: &dyn Progress,
 ) -> Result<Expected, Failure> {
+    let session = &session.at_any_age();
     let checkpoint = session.checkpoint().await?;
     let selection = what.select(session, &signers.authority, problems).await?;
     if let Some(warning) = selection.warning() {

@@ -158,6 +158,8 @@ pub async fn order(
     what: &Order,
     progress: &dyn Progress,
 ) -> Result<Report, Failure> {
+    // An order is bound to the states that it has read, so a stale response ends as a reported conflict.
+    let session = &session.at_any_age();
     let job = Job {
         session,
         signers,
