@@ -66,22 +66,9 @@ export async function gate(environment: Place): Promise<Child> {
         h("button", { class: "second", on: { click: environment.again } }, t("再试一次", "Try again")),
       ),
     );
-  const wrong = ledgerMs === undefined ? 0 : Math.abs(Date.now() - ledgerMs);
   return page(
     title,
-    wrong > WRONG_MS &&
-      notice(
-        "care",
-        h(
-          "p",
-          null,
-          h("strong", null, t("请先校准本设备的时间。", "Set this device's clock first. ")),
-          t(
-            `它与账本的时间相差 ${age(wrong)}，可能误判通行码。`,
-            `It differs from the ledger's time by ${age(wrong)}, so passes may be judged wrongly.`,
-          ),
-        ),
-      ),
+    ledgerMs !== undefined && timeNotice(Date.now() - ledgerMs),
     trusted.warnings,
     place,
     problem,
@@ -177,6 +164,24 @@ function cardField(check: (number: string) => void): HTMLElement {
     number,
     h("button", null, t("核对", "Check")),
   );
+}
+
+/** Warns if this device's clock is ahead of the newest certificate, or behind it. */
+function timeNotice(aheadMs: number): HTMLElement | false {
+  if (Math.abs(aheadMs) <= WRONG_MS) return false;
+  const difference = age(Math.abs(aheadMs));
+  // In an outage the clock is right, and setting it back would admit passes that are too old.
+  const words =
+    aheadMs > 0
+      ? t(
+          `账本最新的认证是 ${difference}前的，查验照常进行。如果本设备的时间正确，说明账本暂停，通行码无法更新；否则请校准时间。`,
+          `The ledger's newest certificate is ${difference} old, and the gate stays open. If this device's clock is right, the ledger has stopped, and passes cannot be refreshed. Otherwise, set the clock.`,
+        )
+      : t(
+          `请先校准本设备的时间：它比账本的时间慢 ${difference}，可能误判通行码。`,
+          `Set this device's clock first. It is ${difference} behind the ledger's time, so passes may be judged wrongly.`,
+        );
+  return notice("care", h("p", null, words));
 }
 
 const REASONS: { [reason: string]: [string, string] } = {

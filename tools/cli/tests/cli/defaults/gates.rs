@@ -2,6 +2,7 @@
 
 use cairn_client::json::proof;
 use cairn_client::system::now_ms;
+use cairn_client::text::timestamp;
 use cairn_ledger::code::NAMESPACE;
 use cairn_proto::v1::CodeStatus;
 
@@ -46,11 +47,8 @@ fn passes_and_gates_work_in_an_outage_and_show_the_age() {
     let trust = scene.path("gate.trust");
     run(&node.args(&["trust", "export", "--out", &trust]));
     let shown = run(&node.args(&["pass", "show", &code(1).to_string()]));
-    assert!(
-        stderr_of(&shown).contains("the pass is"),
-        "{}",
-        stderr_of(&shown)
-    );
+    let noted = stderr_of(&shown);
+    assert!(noted.contains(&timestamp(stopped_ms)), "{noted}");
 
     let printed = stdout_of(&shown);
     let pass = printed
