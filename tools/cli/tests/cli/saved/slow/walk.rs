@@ -36,9 +36,12 @@ fn message(stderr: &str) -> String {
     let last = serde_json::from_str::<Value>(stderr.lines().last().unwrap_or_default());
     let last = last.unwrap_or_default();
     let message = last["error"]["message"].as_str().unwrap_or(stderr);
-    let (what, _) = message.split_once("this is as of").unwrap_or((message, ""));
+    let (what, age) = message.split_once("this is as of").unwrap_or((message, ""));
     let what = what.strip_suffix("note: ").unwrap_or(what);
-    what.trim_end_matches([';', '.', ' ', '\n']).to_owned()
+    // Advice about flags follows the age.
+    let (_, advice) = age.split_once("is unknown").unwrap_or_default();
+    let message = what.trim_end_matches([';', ' ']).to_owned() + advice;
+    message.trim_end_matches([';', '.', ' ', '\n']).to_owned()
 }
 
 /// Runs commands in the folder of a scene, with its node.
