@@ -332,7 +332,7 @@ fn a_node_cannot_hide_a_revocation() {
     let all = "valid suspended valid revoked";
 
     // An old certificate is refused, and a second node is believed.
-    let get = format!("{} --max-age 30", read_line("get"));
+    let get = format!("{} --max-age 30 -o json", read_line("get"));
     assert!(fails(&before.args(&words(&get)), 1).contains("OLD_ANSWER"));
     let with_honest = |first: &Node| {
         let (nodes, id) = (format!("{},{}", first.url, honest.url), ledger.chain.id);
