@@ -78,7 +78,9 @@ impl Index {
         let mut record = StringRecord::new();
         let mut problems = Problems::default();
         let max_unsalted = found.unsalted.len() + MAX_OTHER_ROWS;
+        let mut has_rows = false;
         while let Some(line) = rows.next_row(&mut record).map_err(failed)? {
+            has_rows = true;
             let field =
                 |column: Option<usize>| column.and_then(|at| record.get(at)).unwrap_or_default();
             let masked = masked_number(field(masked_column));
@@ -122,6 +124,10 @@ impl Index {
             } else if found.others.len() <= MAX_OTHER_ROWS {
                 found.others.extend(read_row().ok());
             }
+        }
+        // No issue writes a file without codes.
+        if !has_rows {
+            return Err(codes_file::nothing_in(file, CODE));
         }
         if problems.is_empty() {
             return Ok(());

@@ -199,21 +199,21 @@ fn granters_read_of_open_appeals_and_orders_in_force_and_get_an_earlier_date() {
     let case = Case::in_edition(8);
     let live = Live::of(case.ledger);
     let (key, draft) = (live.key("notary"), live.path("erase.draft"));
-    let erases = |kind: &str, before: &str| {
+    let erases = |kind: &str, before: &str, flags: &str| {
         let _ = fs::remove_file(&draft);
         let line = format!(
-            "entry erase --kind {kind} --before {before} --legal-basis 47 --key {key} --out {draft} --yes"
+            "entry erase --kind {kind} --before {before} --legal-basis 47 --key {key} --out {draft} {flags}"
         );
         json(&live.args(&Vec::from_iter(line.split(' '))))["erases"].to_string()
     };
     for (kind, id) in [("appeal", case.appeals[1]), ("status-chunk", case.order)] {
-        let said = erases(kind, &timestamp(now_ms() - DAY));
+        let said = erases(kind, &timestamp(now_ms() - DAY), "--yes --erase-in-use");
         assert!(
             said.contains(&format!("There are 1, and the oldest are {id}.")),
             "{said}"
         );
         let (_, rest) = said.split_once("An erasure before ").unwrap();
-        let said = erases(kind, rest.split(' ').next().unwrap());
+        let said = erases(kind, rest.split(' ').next().unwrap(), "--yes");
         assert!(!said.contains("Warning"), "{said}");
     }
 }

@@ -288,6 +288,12 @@ fn no_edited_cell_in_a_file_of_issued_codes_gives_a_second_code() {
     ] {
         assert_eq!(issue_with(edited, 0).result["left_out"], json!([2, 3]));
     }
+    let header = written.lines().next().unwrap().to_owned();
+    assert!(
+        issue_with(header, 1)
+            .stderr
+            .contains("there is no code in this file")
+    );
     let other = "0a".repeat(32);
     for edited in [
         written.replace(row[0], &other),
