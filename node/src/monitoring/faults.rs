@@ -230,7 +230,7 @@ Cause::DiskFull,
             format!(
                 "只有 {answering} 家成员回应，至少要 {needed} 家，所以现在不能记入新内容，但可以查询。请启动没有回应的节点。"
             ),
-            format!("{lost}: start the members that are down; reads still work"),
+            format!("{lost}: start the members that are down; current values are unknown"),
         );
     } else if takes_part
         && status.leader == 0
@@ -253,7 +253,7 @@ Cause::DiskFull,
                 "能签名的只有 {answering} 家成员、{answering_roles} 种角色，而认证需要 {needed} 家、{needed_roles} 种，\
                  所以新内容得不到认证，但可以查询。请让没有参与的节点恢复运行。"
             ),
-            format!("{lost}: bring back the members that take no part; reads still work"),
+            format!("{lost}: bring back the members that take no part; current values are unknown"),
         );
     }
     if let Some((cause, zh, en)) = start_check(status).filter(|_| takes_part) {
