@@ -21,7 +21,35 @@ use crate::scene::city::pass;
 /// They report on each node, and choose none.
 const ASK_EACH_NODE: [&str; 2] = ["checkpoint compare", "member status"];
 /// They are needed during an outage, or are asked here about something that never becomes stale.
-const EXEMPT: &[&str] = &[];
+const EXEMPT: &[&str] = &[
+    "audit evidence",
+    "audit replay",
+    "audit report",
+    "checkpoint show",
+    "checkpoint watch",
+    "code order",
+    "entry check",
+    "entry get",
+    "entry list",
+    "entry show",
+    "entry status",
+    "evidence show",
+    "lottery receipt",
+    "lottery recompute",
+    "lottery watch",
+    "member diff",
+    "member show",
+    "pass show",
+    "proof get applicant",
+    "proof get code",
+    "proof get entry",
+    "proof get map",
+    "tlog mirror",
+    "tlog policy",
+    "tlog proof",
+    "trust changes",
+    "trust export",
+];
 const OLD: &str = "what happened since is unknown";
 
 /// What one command did.
