@@ -49,24 +49,30 @@ export type Written = {
 };
 
 /** What a read asks for. It waits for the version `least`, and for a certificate from `sinceMs` on. */
-type Asked = Reading & { isHistory?: boolean; least?: number; sinceMs?: number };
+type Asked = Reading & { isHistory?: boolean; least?: number; sinceMs?: number; reads?: Reads };
 
 /** What the ledger's library has decided about a value, and the version that has it. */
 type Decision = { outcome: string; isWritten: boolean; refusal: string | null; version: number; isFinal: boolean; remark: string | null; written?: Written };
 
 /** One value of a call. */
-type Job = { author: string; name: string; wanted: WantedValue; ifVersion: number | undefined; beganMs: number };
+type Job = { author: string; name: string; wanted: WantedValue; ifVersion: number | undefined; beganMs: number; reads: Reads };
 
-/** What this needs of a connection. Each call has a deadline of its own. @internal */
-export type Connection = {
-  chainId: string;
-  known: Known;
-  nodes: Nodes;
-  /** A recent answer that the judge accepts. */
+/** Reads of the ledger's state. Each call has a deadline of its own. */
+type Reads = {
+  /** The newest response that the judge accepts. */
   newest(question: Question, judge: Judge<NamedValue>, until: number): Promise<NamedValue>;
   /** Also learns the edition of the rules. */
   checkpoint(): Promise<Checkpoint>;
   value(namespace: string, key: string): Promise<Proof>;
+};
+
+/** What this needs of a connection. Its reads fail if the certificate is too old. @internal */
+export type Connection = Reads & {
+  chainId: string;
+  known: Known;
+  nodes: Nodes;
+  /** The same reads without that limit. */
+  anyAge: Reads;
   submit(entry: SignedEntry, until: number): Promise<{ entry_id: string; leaf_index: number }>;
 };
 
@@ -114,7 +120,7 @@ export class Register {
 
   /** Waits for an answer that has this connection's writes. */
   async #read(author: string, name: string, asked: Asked, until = this.#to.nodes.deadline()): Promise<NamedValue> {
-    const { isHistory, ownKey, least = 0, sinceMs = 0 } = asked;
+    const { isHistory, ownKey, least = 0, sinceMs = 0, reads = this.#to } = asked;
     const path = `/api/v1/kv/${author}${isHistory ? "/versions" : ""}?name=${encodeURIComponent(name)}`;
     const written = this.#written;
     const judge: Judge<NamedValue> = async (answer, more) => {
@@ -129,7 +135,7 @@ export class Register {
       return own;
     };
     try {
-      return await this.#to.newest({ path }, judge, until);
+      return await reads.newest({ path }, judge, until);
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
       throw new Unknown(`no node proves the value or its absence: ${error.message}`, "", WRONG_ANSWER);
@@ -174,14 +180,16 @@ export class Register {
       return { name, wanted, ifVersion };
     });
     if (new Set(values.map(({ name }) => name)).size < values.length) throw new Usage("a name is in the list twice, so nothing was put");
+    // The ledger rejects a put whose version is out of date, so a stale response cannot make it replace a newer value.
+    const reads = values.every(({ ifVersion }) => ifVersion !== undefined) ? this.#to.anyAge : this.#to;
     const nowMs = Date.now();
-    const checkpoint = await this.#to.checkpoint();
+    const checkpoint = await reads.checkpoint();
     // This machine's clock may be behind.
     const beganMs = Math.max(nowMs, checkpoint.latestAsOfMs + 1);
-    const { value: signer } = await this.#to.value("author key", key.publicKey);
+    const { value: signer } = await reads.value("author key", key.publicKey);
     if (!signer || signer.ended) throw new Refused(`the key ${key.publicKey} belongs to no author, or was replaced or revoked`, "SIGNER_UNKNOWN");
 
-    const jobs = values.map((value): Job => ({ ...value, author: signer.author, beganMs }));
+    const jobs = values.map((value): Job => ({ ...value, author: signer.author, beganMs, reads }));
     // A value that would disclose a restricted one stops all others, because the list probably has the wrong readers.
     const planned = await each(jobs, async (job) => this.#decide(job, await this.#latest(job), false));
     check(jobs, indexed(planned), "VALUE_RESTRICTED");
@@ -200,19 +208,19 @@ export class Register {
     return decisions.map(({ written }) => written as Written);
   }
 
-  async #latest({ author, name, ifVersion = 0 }: Job): Promise<NamedValue> {
-    const latest = await this.#read(author, name, {});
+  async #latest({ author, name, ifVersion = 0, reads }: Job): Promise<NamedValue> {
+    const latest = await this.#read(author, name, { reads });
     if (ifVersion <= latest.version) return latest;
     // A node that lacks the version which the writer has read may be behind.
-    return this.#read(author, name, { least: ifVersion }, Date.now() + CATCH_UP_MS).catch((error) => {
+    return this.#read(author, name, { least: ifVersion, reads }, Date.now() + CATCH_UP_MS).catch((error) => {
       if (error instanceof Unknown) return latest;
       throw error;
     });
   }
 
-  async #decide({ author, wanted, beganMs }: Job, latest: NamedValue, hasLost: boolean): Promise<Decision> {
+  async #decide({ author, wanted, beganMs, reads }: Job, latest: NamedValue, hasLost: boolean): Promise<Decision> {
     const key = wanted.earlierKey(author, latest.version);
-    const earlier = key === undefined ? undefined : (await this.#to.value("kv", key)).value;
+    const earlier = key === undefined ? undefined : (await reads.value("kv", key)).value;
     if (earlier === null) throw await behind();
     const isNew = latest.latestAsOfMs >= beganMs;
     const decision: Decision = JSON.parse(checked(Usage, () => wanted.decide(this.#to.known, JSON.stringify(latest.facts), earlier?.commitment ?? "", isNew, hasLost)));
@@ -240,7 +248,7 @@ export class Register {
         }
         lost = version;
       } else if (decision.isFinal) return { ...decision, refusal: decision.refusal && CONFLICT };
-      decision = await this.#decide(job, await this.#read(author, name, { least: lost, sinceMs: job.beganMs }, until), lost > 0);
+      decision = await this.#decide(job, await this.#read(author, name, { least: lost, sinceMs: job.beganMs, reads: job.reads }, until), lost > 0);
     }
   }
 }

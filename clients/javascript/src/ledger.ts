@@ -146,6 +146,11 @@ export class Ledger {
       newest: async (question, judge, until) => this.#recent.current(await this.#recent.newest(question, judge, until)),
       checkpoint: async () => this.#recent.current(await this.#recent.checkpoint(nodes.deadline())),
       value: (namespace, key) => this.value(namespace, key),
+      anyAge: {
+        newest: (question, judge, until) => this.#recent.newest(question, judge, until),
+        checkpoint: () => this.#recent.checkpoint(nodes.deadline()),
+        value: (namespace, key) => this.#value(namespace, key, nodes.deadline()),
+      },
       submit: (entry, until) => this.#submit(entry, until),
     });
   }

@@ -21,7 +21,8 @@ pub const DEFAULT_NODE: &str = "127.0.0.1:7401";
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Flags of every command")]
 pub struct Global {
-    /// Address of a node; the first that answers and is not behind is used. Repeat the flag, or separate with commas
+    /// Address of a node; the first that answers and is not behind is used. Repeat the flag, or separate with commas.
+    /// HOST:PORT means TLS unless it is loopback; write http://HOST:PORT for a node without TLS
     #[arg(
         long = "node",
         global = true,
@@ -44,8 +45,7 @@ pub struct Global {
         value_delimiter = ','
     )]
     pub replicas: Vec<String>,
-    /// CA certificate (PEM) to trust for nodes named as https://HOST:PORT (default: the system's
-    /// CAs)
+    /// CA certificate (PEM) to trust for nodes with TLS (default: the system's CAs)
     #[arg(long, global = true, value_name = "FILE", env = "CAIRN_CA")]
     pub ca: Option<PathBuf>,
     /// Client certificate (PEM) for a node's auditor listener

@@ -27,7 +27,7 @@ class Status:
     entry_id: str
     #: A certified entry is recorded for ever. Of an unknown one, the node knows nothing.
     state: Literal["unknown", "pending", "committed", "certified", "rejected"]
-    #: The entry's place in the log, from 0.
+    #: The entry's place in the log, from 0. It has a meaning only if the entry is committed or certified.
     leaf_index: int
     #: Of the entry's block.
     height: int
@@ -55,7 +55,8 @@ class Written:
 
 
 def _status(text: str) -> Status:
-    return Status(**json.loads(text))
+    # The JSON of a rejected entry has no leaf index.
+    return Status(**{"leaf_index": 0, **json.loads(text)})
 
 
 def _proof(proven: tuple[bytes, str]) -> Proof:
@@ -357,8 +358,9 @@ def connect(
     """Connects to a ledger.
 
     `nodes` are addresses such as "notary.example:7401", "https://notary.example" or "unix:/var/lib/cairn/admin.sock", as
-    a list or with commas between them. `chain_id` is the ledger's id, from a source that you trust. Without them, the
-    environment variables CAIRN_NODE and CAIRN_CHAIN_ID count, as for the command `cairn`. `replicas`, or else
+    a list or with commas between them. An address without a scheme means TLS unless it is loopback, so write "http://"
+    for a node without TLS. `chain_id` is the ledger's id, from a source that you trust. The defaults are the
+    environment variables CAIRN_NODE and CAIRN_CHAIN_ID, as for the CLI. `replicas`, or else
     CAIRN_REPLICA, are addresses of read replicas. They are asked first, and get no bodies of entries.
 
     `timeout` is how many seconds a call may take, with all its retries. A code's status, any other value of the ledger's

@@ -44,7 +44,11 @@ impl Operator {
     pub fn sign_disaster_recovery(&self, recovery: &DisasterRecovery) -> String {
         let (draft, mut read) = (&recovery.draft, String::new());
         for (index, member) in recovery.successors[1..].iter().enumerate() {
-            read = self.ok(&format!("entry sign {draft} --key {} --yes", member.office));
+            // Some callers drop blocks on purpose.
+            read = self.ok(&format!(
+                "entry sign {draft} --key {} --yes --leave-newer",
+                member.office
+            ));
             if index == 0 {
                 std::fs::copy(self.path(draft), self.path(&format!("{draft}.two"))).unwrap();
             }

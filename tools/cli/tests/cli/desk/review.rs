@@ -302,7 +302,12 @@ mod slow {
                 let name = kind_word(kind.kind);
                 let sent = desk.submit(
                     &format!("/entry/{name}"),
-                    &[("body.lottery_id", &id), ("body.beacon", &beacon)],
+                    &[
+                        ("body.lottery_id", &id),
+                        ("body.beacon", &beacon),
+                        ("body.max_duration_ms-none", "true"),
+                        ("body.approver_role-none", "true"),
+                    ],
                     &[],
                 );
                 let check = sent.unwrap_or_else(|page| panic!("{name}: {}", text(&page)));
