@@ -8,7 +8,7 @@ import { type Listing, type ListOptions, list } from "./listing.js";
 import type { Checkpoint } from "./log.js";
 import { type Judge, type Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
 import { ownBodies, type Reading } from "./own.js";
-import { checkAuthor, checkName, type Known, putFailure, WantedValue, withPages } from "./program.js";
+import { checkAuthor, checkErasable, checkName, type Known, putFailure, WantedValue, withPages } from "./program.js";
 import { NamedValue, type Proof, verify } from "./proof.js";
 
 /** How often a node is asked for a version that another one has certified already. */
@@ -30,6 +30,8 @@ export type Putting = {
   ifVersion?: number;
   /** Creates a name even if it looks like an existing one. Otherwise that throws `Refused` with the reason "NAME_CONFUSABLE". */
   allowConfusable?: boolean;
+  /** Puts a restricted value even if the ledger has no granters. Otherwise that throws `Refused` with the reason "LEDGER_CANNOT_ERASE". */
+  allowUnerasable?: boolean;
 };
 
 /** One value of a list. */
@@ -169,8 +171,9 @@ export class Register {
   async put(items: Item[], key: Key, options: Omit<Putting, "ifVersion">): Promise<Written[]> {
     // WebAssembly would read the text "false" as true, and publish the value.
     if (typeof options?.public !== "boolean") throw new Usage("say who may read the value: { public: true } or { public: false }");
-    const { public: _, allowConfusable, ...others } = options;
-    none(others, "the options are public, allowConfusable, and for a single value ifVersion");
+    const { public: _, allowConfusable, allowUnerasable, ...others } = options;
+    none(others, "the options are public, allowConfusable, allowUnerasable, and for a single value ifVersion");
+    if (!options.public && allowUnerasable !== true) checked(Usage, () => checkErasable(this.#to.known));
     if (!Array.isArray(items)) throw new Usage("the values must be an array, each with name and value");
     const values = items.map(({ name, value, ifVersion: given, ...others }) => {
       none(others, "a value has name, value and ifVersion");

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use cairn_client::kv::{self, Call, ListOptions, Put, ReadOptions, Write};
+use cairn_client::kv::{self, Call, ListOptions, Put, PutOptions, ReadOptions, Write};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::entry::Signer;
@@ -33,7 +33,7 @@ pub fn put(
     session: &Session,
     values: Vec<(String, Vec<u8>, Option<u64>)>,
     is_public: bool,
-    allow_confusable: bool,
+    options: PutOptions,
     author: &Key,
 ) -> PyResult<Vec<Written>> {
     let write = |(name, value, if_version): (String, Vec<u8>, Option<u64>)| {
@@ -49,7 +49,7 @@ pub fn put(
     let timeout = (session.timeout()).saturating_mul(1 + (writes.len() / 1_000) as u32);
     let work = async {
         let mut call = Call::begin(session, &writes, &author.0, &()).await?;
-        call.options.allow_confusable = allow_confusable;
+        call.options = options;
         call.run().await
     };
     let rows = wait(py, timeout, work)?;

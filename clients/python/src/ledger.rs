@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
+use cairn_client::kv::PutOptions;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, entries, keyed, nodes, proofs, session, single, trust};
@@ -217,23 +218,19 @@ impl Session {
         self.wait(py, work).map(proof_pair)
     }
 
-    /// Puts values, each with its name and the version that it expects.
+    /// Puts values, each with its name and the version that it expects. `allowed` is whether confusable names and
+    /// unerasable values are.
     fn put(
         &self,
         py: Python<'_>,
         values: Vec<(String, Vec<u8>, Option<u64>)>,
         is_public: bool,
-        allow_confusable: bool,
+        allowed: (bool, bool),
         author: &Key,
     ) -> PyResult<Vec<kv::Written>> {
-        kv::put(
-            py,
-            &self.session,
-            values,
-            is_public,
-            allow_confusable,
-            author,
-        )
+        let mut options = PutOptions::default();
+        (options.allow_confusable, options.allow_unerasable) = allowed;
+        kv::put(py, &self.session, values, is_public, options, author)
     }
 
     /// The verified proof of the latest version under a name, or of all.

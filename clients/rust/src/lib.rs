@@ -108,7 +108,6 @@
 // | writing | `single` | one entry, which is not recorded twice if the program is run again |
 // | | `keyed` | one entry with an idempotency key, which is never recorded twice |
 // | | `kv` | values under names: putting, proving and listing them |
-// | | `erasability` | keeps restricted values off a ledger that can never erase them |
 // | | `in_order` | many entries that the ledger accepts only in one order |
 // | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 // | | `inbox` | drafts and other messages that travel through the nodes |
@@ -161,8 +160,6 @@ pub mod drafts;
 mod endpoints;
 pub mod entries;
 mod epochs;
-#[doc(hidden)]
-pub mod erasability;
 mod failed_nodes;
 pub mod failure;
 mod faults;

@@ -213,6 +213,7 @@ class Ledger:
         public: bool,
         if_version: int | None = None,
         allow_confusable: bool = False,
+        allow_unerasable: bool = False,
     ) -> Written:
         """Puts a value under one of the author's own names, and waits until it is certified.
 
@@ -226,9 +227,18 @@ class Ledger:
         - "VERSION_CONFLICT": `if_version` is not the latest version, or another value took the next version first.
         - "VALUE_RESTRICTED": the value is public, the latest version is restricted, and there is no `if_version`.
         - "NAME_CONFUSABLE": the name is new, and looks like an existing one. `allow_confusable=True` creates it anyway.
+        - "LEDGER_CANNOT_ERASE": the value is restricted, and the ledger has no granters. `allow_unerasable=True` puts it anyway.
         """
         if_versions = {} if if_version is None else {name: if_version}
-        return self.put_many({name: value}, key, public=public, if_versions=if_versions, allow_confusable=allow_confusable)[name]
+        written = self.put_many(
+            {name: value},
+            key,
+            public=public,
+            if_versions=if_versions,
+            allow_confusable=allow_confusable,
+            allow_unerasable=allow_unerasable,
+        )
+        return written[name]
 
     def put_many(
         self,
@@ -238,6 +248,7 @@ class Ledger:
         public: bool,
         if_versions: Mapping[str, int] | None = None,
         allow_confusable: bool = False,
+        allow_unerasable: bool = False,
     ) -> dict[str, Written]:
         """Like `put` for many names. After a conflict, the others are recorded, and the error has the `names` that were not."""
         if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
@@ -248,7 +259,7 @@ class Ledger:
         if expected.keys() - values.keys():
             raise Usage("if_versions has a name that is not among the values")
         puts = [(name, value_of(name, value), expected.get(name)) for name, value in values.items()]
-        results = self._session.put(puts, public, allow_confusable, key)
+        results = self._session.put(puts, public, (allow_confusable, allow_unerasable), key)
         return {name: Written(*written) for name, written in zip(values, results)}
 
     def get(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:

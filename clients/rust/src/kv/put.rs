@@ -21,7 +21,7 @@ use futures::future::BoxFuture;
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 
 use super::latest::{self, BATCH, Batch, number};
-use super::refusals::{check_rows, refused};
+use super::refusals::{check_erasable, check_rows, refused};
 use crate::age::is_old;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
@@ -39,6 +39,8 @@ const IN_FLIGHT: usize = 4;
 pub struct PutOptions {
     /// Creates a name even if it looks like an existing one.
     pub allow_confusable: bool,
+    /// Puts restricted values even if the ledger has no granters, and so can never erase them.
+    pub allow_unerasable: bool,
 }
 
 /// A certified version.
@@ -82,6 +84,7 @@ pub struct Row {
 /// | `VERSION_CONFLICT` | `if_version` is not the latest version, or another value takes the next version first |
 /// | `VALUE_RESTRICTED` | the value is public, the latest version is restricted, and there is no `if_version` |
 /// | `NAME_CONFUSABLE` | the name is new, and looks like an existing one. [`put_all`] can allow that |
+/// | `LEDGER_CANNOT_ERASE` | the value is restricted, and the ledger has no granters. [`put_all`] can allow that |
 pub async fn put(session: &Session, put: &Put, key: &dyn Signer) -> Result<Written, Failure> {
     let puts = std::slice::from_ref(put);
     let mut all = put_all(session, puts, key, PutOptions::default(), &()).await?;
@@ -183,6 +186,9 @@ impl<'a> Call<'a> {
 
     /// What would become of each value now. Nothing is submitted.
     pub async fn plan(&self) -> Result<Vec<Row>, Failure> {
+        if !self.options.allow_unerasable && self.writes.iter().any(|write| !write.put.is_public) {
+            check_erasable(&self.session.chain)?;
+        }
         let all = (0..self.writes.len()).map(|at| (at, 0)).collect();
         let rows = self.decide(all, 0).await?;
         let mut rows = Vec::from_iter(rows.into_iter().map(|(_, row)| row));

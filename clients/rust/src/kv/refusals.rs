@@ -1,5 +1,6 @@
 //! The failures with which a client refuses to put or to read values. `cairn-ledger` decides and words them.
 
+use cairn_ledger::chain::Chain;
 use cairn_ledger::kv::{self, decide::Outcome};
 
 use super::Row;
@@ -18,6 +19,12 @@ const CONFUSABLE: Intent = Intent {
 const REVOKED: Intent = Intent {
     key: "AUTHOR_REVOKED",
     option: "allow-revoked",
+};
+
+/// Putting a restricted value on a ledger that can never erase it.
+const UNERASABLE: Intent = Intent {
+    key: kv::LEDGER_CANNOT_ERASE,
+    option: "allow-unerasable",
 };
 
 /// Fails if a row was refused.
@@ -44,6 +51,13 @@ fn check_outcome(rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
 pub(super) fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), Failure> {
     kv::check_author(is_revoked, allow_revoked).map_err(|(reason, message)| {
         refused(reject_reason(reason), message).because(Cause::NeedsIntent(REVOKED))
+    })
+}
+
+/// Fails if the ledger can never erase a restricted value.
+pub(super) fn check_erasable(chain: &Chain) -> Result<(), Failure> {
+    kv::check_erasable(&chain.genesis).map_err(|message| {
+        refused(UNERASABLE.key, message.to_owned()).because(Cause::NeedsIntent(UNERASABLE))
     })
 }
 

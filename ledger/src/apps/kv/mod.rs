@@ -89,6 +89,22 @@ pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), (Reject
     Ok(())
 }
 
+/// The cause with which [`check_erasable`] fails.
+#[doc(hidden)]
+pub const LEDGER_CANNOT_ERASE: &str = "LEDGER_CANNOT_ERASE";
+
+/// Checks that the ledger can erase a restricted value, which is why people put personal data as restricted. A genesis
+/// without granters stays without them in every edition. An error is the message for the caller.
+#[doc(hidden)]
+pub fn check_erasable(genesis: &v1::Genesis) -> Result<(), &'static str> {
+    if genesis.mandate_policy.is_none() {
+        return Err(
+            "nothing was put: this ledger has no granters, so a restricted value could never be erased",
+        );
+    }
+    Ok(())
+}
+
 fn check(name: &str, value: &[u8]) -> Result<(), String> {
     check_name(name)?;
     match value.len() {

@@ -84,6 +84,9 @@ pub struct Args {
     /// Create a name even if it looks like an existing one, for example with another kind of space
     #[arg(long)]
     allow_confusable: bool,
+    /// Put restricted values even if the ledger has no granters, and so can never erase them
+    #[arg(long)]
+    allow_unerasable: bool,
     /// Character encoding of the CSV file (default: detected)
     #[arg(long, value_name = "NAME")]
     encoding: Option<Encoding>,
@@ -145,6 +148,7 @@ impl Args {
         let mut call = Call::begin(session, writes, key, bar).await?;
         call.reads_own = self.read_own;
         call.options.allow_confusable = self.allow_confusable;
+        call.options.allow_unerasable = self.allow_unerasable;
         let rows = if self.dry_run {
             call.plan().await?
         } else {

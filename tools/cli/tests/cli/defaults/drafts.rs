@@ -5,10 +5,12 @@ use std::path::Path;
 use std::process::Output;
 
 use cairn_client::text::timestamp;
-use cairn_ledger::hash;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::{canonical, hash};
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 
 use crate::command::cairn;
+use crate::fake::Ledger;
 use crate::fake::genesis::{OFFICES, REGION, SHOP, public};
 use crate::scene::Scene;
 use crate::scene::codes::{ID_CARD, Order, code};
@@ -189,4 +191,23 @@ fn an_erasure_of_the_list_of_an_order_in_force_needs_the_flag() {
         "{error}"
     );
     assert!(!Path::new(&live.path("draft")).exists());
+}
+
+#[test]
+fn a_ledger_without_granters_takes_a_restricted_value_only_on_request() {
+    let mut genesis = Ledger::current().chain.genesis;
+    genesis.mandate_policy = None;
+    let chain = Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
+    let live = with_keys(Live::of(Ledger::of(chain)));
+    let put = "kv put case/1 open --restricted --key health.key";
+    let error = ends_with(1, &live, put);
+    assert!(
+        error.contains("LEDGER_CANNOT_ERASE") && error.contains("--allow-unerasable"),
+        "{error}"
+    );
+    assert!(live.node.submitted().is_empty());
+
+    ends_with(0, &live, "kv put licence/1 valid --public --key health.key");
+    ends_with(0, &live, &format!("{put} --allow-unerasable"));
+    assert_eq!(live.kinds(), [EntryKind::NamedValue; 2]);
 }
