@@ -75,6 +75,8 @@ export type Connection = Reads & {
   nodes: Nodes;
   /** The same reads without that limit. */
   anyAge: Reads;
+  /** Throws if the proof is too old to say what holds now. */
+  current(proof: NamedValue): NamedValue;
   submit(entry: SignedEntry, until: number): Promise<{ entry_id: string; leaf_index: number }>;
 };
 
@@ -227,6 +229,8 @@ export class Register {
     if (earlier === null) throw await behind();
     const isNew = latest.latestAsOfMs >= beganMs;
     const decision: Decision = JSON.parse(checked(Usage, () => wanted.decide(this.#to.known, JSON.stringify(latest.facts), earlier?.commitment ?? "", isNew, hasLost)));
+    // The ledger checks a write again, but nothing corrects a stale "unchanged" or conflict.
+    if (!decision.isWritten) this.#to.current(latest);
     const { version, outcome } = decision;
     const { entry_id, leaf_index } = version === latest.version ? latest.facts : (earlier ?? {});
     return { ...decision, written: { version, entry_id, leaf_index, is_new: false, is_replaced: false, is_erased: outcome === "erased" } };

@@ -146,6 +146,7 @@ export class Ledger {
       newest: async (question, judge, until) => this.#recent.current(await this.#recent.newest(question, judge, until)),
       checkpoint: async () => this.#recent.current(await this.#recent.checkpoint(nodes.deadline())),
       value: (namespace, key) => this.value(namespace, key),
+      current: (proof) => this.#recent.current(proof),
       anyAge: {
         newest: (question, judge, until) => this.#recent.newest(question, judge, until),
         checkpoint: () => this.#recent.checkpoint(nodes.deadline()),
