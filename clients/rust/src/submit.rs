@@ -58,7 +58,8 @@ pub fn sign_draft(
 }
 
 /// Fails if the rules would reject the format of this body. Even a rejected entry is stored on every node.
-pub(crate) fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
+#[doc(hidden)]
+pub fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
     let checked = kinds::of(kind).map_or(Ok(()), |kind| kind.check_body(body));
     checked.map_err(|rejection| Failure::Refused {
         reason: reject_reason(rejection.reason).to_owned(),

@@ -9,6 +9,7 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::form as forms;
+use cairn_client::submit::check_format;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
@@ -165,6 +166,7 @@ pub async fn draft(
             .next()
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
         let (visibility, body) = (visibility::read(&form, kind), bytes::Bytes::from(body));
+        check_format(kind.kind, &body).map_err(DeskError::misfilled)?;
         erasure::refuse_in_use(&session, kind.kind, &body).await?;
         let proposal = Proposal {
             visibility,
