@@ -18,12 +18,8 @@ pub(crate) fn agreeing<'a>(context: &'a Context<'_>) -> Vec<&'a Peer> {
 
 /// The failure of a run that has not compared a node of every member.
 ///
-/// Nodes of early releases do not say whose they are. Each of them counts as one further member, and a ledger that
-/// has only such nodes is not judged.
+/// Nodes of early releases do not say whose they are. Each of them counts as one further member.
 pub(crate) fn shortfall(context: &Context<'_>) -> Option<Failure> {
-    if context.peers.iter().all(|peer| peer.member.get().is_none()) {
-        return None;
-    }
     let agreeing = agreeing(context);
     let claims = agreeing.iter().map(|peer| peer.member.get());
     let unidentified = claims.clone().filter(Option::is_none).count();

@@ -89,9 +89,15 @@ impl Auditor {
         command
     }
 
-    /// Runs once, and expects this exit code.
+    /// Runs once with the nodes of only some members, and expects this exit code.
     #[track_caller]
     pub fn once(&self, nodes: &[&str], more: &[&str], code: i32) -> Run {
+        self.once_by_default(nodes, &[more, &["--some-members"]].concat(), code)
+    }
+
+    /// Like [`Auditor::once`], but the run needs the nodes of all members.
+    #[track_caller]
+    pub fn once_by_default(&self, nodes: &[&str], more: &[&str], code: i32) -> Run {
         let output = self.command(nodes, more).arg("--once").output().unwrap();
         let [stdout, stderr] =
             [output.stdout, output.stderr].map(|it| String::from_utf8(it).unwrap());

@@ -73,20 +73,20 @@ fn a_run_updates_the_copy_and_fails_for_members_that_were_not_compared() {
     );
     let auditor = Auditor::of(&ledger);
 
-    let run = auditor.once(&[first], &[], 1);
+    let run = auditor.once_by_default(&[first], &[], 1);
     assert_eq!(auditor.height(), ledger.header().height);
     assert!(
         run.stderr.contains(&names[1..].join(", ")),
         "{}",
         run.stderr
     );
-    auditor.once(&[first], &["--some-members"], 0);
+    auditor.once_by_default(&[first], &["--some-members"], 0);
 
     let silent = dead_url();
-    let run = auditor.once(&[first, second, third, &silent], &["--timeout", "2"], 1);
+    let run = auditor.once_by_default(&[first, second, third, &silent], &["--timeout", "2"], 1);
     let expected = format!("would not show: {}.", names[3]);
     assert!(run.stderr.contains(&expected), "{}", run.stderr);
 
-    auditor.once(&[first, second, third, fourth], &[], 0);
-    Auditor::of(&ledger).once(&[first, second, third, fourth], &[], 0);
+    auditor.once_by_default(&[first, second, third, fourth], &[], 0);
+    Auditor::of(&ledger).once_by_default(&[first, second, third, fourth], &[], 0);
 }

@@ -611,7 +611,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
         &["reason"],
     );
 
-    let line = "audit follow --copy copy --once --quiet --config input";
+    let line = "audit follow --copy copy --once --some-members --quiet --config input";
     walk.toml("audit follow --config", line, "events = []\n", &[]);
     walk.toml(
         "* --profile",

@@ -147,5 +147,5 @@ fn inbox(scene: &mut Scene) -> Vec<String> {
 }
 
 fn monitor(_: &mut Scene) -> Vec<String> {
-    vec!["audit follow --once --copy copy".to_owned()]
+    vec!["audit follow --once --some-members --copy copy".to_owned()]
 }
