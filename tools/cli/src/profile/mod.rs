@@ -71,7 +71,8 @@ fn add(
 ) -> Result<Defaults, String> {
     let mut known = BTreeSet::new();
     flags(command, &mut known);
-    if let Some(unknown) = table.keys().find(|flag| !known.contains(*flag)) {
+    let is_known = |flag: &String| known.contains(flag) || reach::RETIRED.contains(&flag.as_str());
+    if let Some(unknown) = table.keys().find(|flag| !is_known(flag)) {
         return Err(format!("no command has the flag --{unknown}"));
     }
     let typed = Typed::new(command, matches);

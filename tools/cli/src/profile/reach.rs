@@ -104,6 +104,8 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("entry list", "from", Valid),
     // `audit authority`.
     ("entry list", "to", NextTo(SEARCH)),
+    // `member propose` and `member recover`.
+    ("genesis new", "threshold", Never),
     // `genesis new`, where it names the cards of all institutions.
     ("genesis show", "card", Never),
     // None. A person decides about each key.
@@ -121,6 +123,31 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     // `pass verify`.
     ("proof verify", "now-ms", Never),
 ];
+
+/// The flags that state an intent or relax a check. A person decides about them each time, so no profile sets them.
+const INTENTS: &[&str] = &[
+    "allow-confusable",
+    "allow-revoked",
+    "allow-unerasable",
+    "displace-appeals",
+    "ease",
+    "erase-in-use",
+    "exceed-mandate",
+    "fewer-units",
+    "leave-newer",
+    "not-founder",
+    "overwrite",
+    "second-codes",
+    "short-periods",
+    "similar-units",
+    "some-members",
+    "too-few-contributors",
+    "unmasked-numbers",
+    "without-units",
+];
+
+/// Keys in stored profiles of 0.1.4 whose flags are gone, because what they asked for is the default.
+pub const RETIRED: &[&str] = &["office-granters", "omit", "online"];
 
 /// The flags with which a command shows less than it would otherwise.
 const FILTERS: &[(&str, &[&str])] = &[
@@ -157,6 +184,9 @@ const FILTERS: &[(&str, &[&str])] = &[
 
 /// The condition for a key in a command such as `entry list`, if there is one.
 pub fn condition(command: &str, key: &str) -> Option<Condition> {
+    if INTENTS.contains(&key) {
+        return Some(Never);
+    }
     let row = CONDITIONS
         .iter()
         .find(|row| (row.0, row.1) == (command, key));
@@ -234,5 +264,7 @@ mod tests {
         for (command, keys) in FILTERS {
             check(command, keys);
         }
+        let exists = |key: &&str| actual.iter().any(|(_, flag)| flag == key);
+        assert!(INTENTS.iter().all(exists) && !RETIRED.iter().any(exists));
     }
 }

@@ -211,3 +211,20 @@ fn a_ledger_without_granters_takes_a_restricted_value_only_on_request() {
     ends_with(0, &live, &format!("{put} --allow-unerasable"));
     assert_eq!(live.kinds(), [EntryKind::NamedValue; 2]);
 }
+
+#[test]
+fn a_profile_states_no_intent_and_may_have_the_keys_of_flags_that_are_gone() {
+    let live = with_keys(Live::start());
+    live.write(
+        "profile.toml",
+        "erase-in-use = true\nonline = true\nomit = ['id']\n",
+    );
+    ends_with(
+        0,
+        &live,
+        "kv put case/1 open --restricted --key health.key --profile profile.toml",
+    );
+    let erase = erase_until_now(&live, "named-value");
+    ends_with(1, &live, &format!("{erase} --profile profile.toml"));
+    assert!(!Path::new(&live.path("draft")).exists());
+}
