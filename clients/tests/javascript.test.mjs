@@ -112,6 +112,7 @@ test("a node that is behind neither causes a conflict nor swallows a value", asy
   const { now } = Date;
   const later = t.mock.method(Date, "now", () => now() + 60_000);
   await assert.rejects(put(alone, "revoked"), Unknown);
+  await assert.rejects(put(alone, "revoked", 0), Unknown);
   later.mock.restore();
   await put(ledger, "revoked");
   assert.equal((await put(await cairn.connect([old, ledger.node], net.chain), "revoked", 2)).version, 3);
