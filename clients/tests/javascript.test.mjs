@@ -108,11 +108,12 @@ test("a node that is behind neither causes a conflict nor swallows a value", asy
   await (await cairn.connect([net.nodes()[0]], net.chain)).put(name, "revoked", key, { public: true, ifVersion: 0 });
   assert.equal((await alone.get(key.publicKey, name)).version, 1);
   await put(ledger, "valid");
+  const strict = await cairn.connect([old], net.chain);
 
   const { now } = Date;
   const later = t.mock.method(Date, "now", () => now() + 60_000);
   await assert.rejects(put(alone, "revoked"), Unknown);
-  await assert.rejects(put(alone, "revoked", 0), Unknown);
+  await assert.rejects(put(strict, "revoked", 0), Unknown);
   later.mock.restore();
   await put(ledger, "revoked");
   assert.equal((await put(await cairn.connect([old, ledger.node], net.chain), "revoked", 2)).version, 3);
