@@ -344,6 +344,7 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let public = (draft.public || draft.restricted).then_some(draft.public);
     let visibility = kinds::chosen_visibility(kind.kind, public);
     let body = entries::complete_form(&session, kind.kind, body, &key.public_key()).await?;
+    entries::refuse_hazards(&session, kind.kind, &body).await?;
     draft.in_use.check(&session, kind.kind, &body).await?;
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
     confirm_and_write(

@@ -228,3 +228,34 @@ fn a_profile_states_no_intent_and_may_have_the_keys_of_flags_that_are_gone() {
     ends_with(1, &live, &format!("{erase} --profile profile.toml"));
     assert!(!Path::new(&live.path("draft")).exists());
 }
+
+#[test]
+fn a_form_does_not_open_a_lottery_with_rules_that_lottery_open_refuses() {
+    let live = with_keys(Live::start());
+    live.key("organiser");
+    live.lottery_rules("Masks");
+    let open = "lottery open --rules rules.toml --organiser-key organiser.key --short-periods --out open.draft";
+    let rules = fs::read_to_string(live.path("rules.toml")).unwrap();
+    let rules = Vec::from_iter(
+        rules
+            .lines()
+            .filter(|line| !line.contains("objection_window_ms")),
+    )
+    .join("\n");
+    for (objection_window_ms, code) in [(60_000, 1), (86_400_000, 0)] {
+        live.write(
+            "rules.toml",
+            format!("objection_window_ms = {objection_window_ms}\n{rules}"),
+        );
+        ends_with(0, &live, open);
+        let shown = run(&live, "entry show open.draft -o json").stdout;
+        let shown: serde_json::Value = serde_json::from_slice(&shown).unwrap();
+        live.write("form.toml", shown["form"].as_str().unwrap());
+        ends_with(
+            code,
+            &live,
+            "entry draft form.toml --key organiser.key --out draft --yes",
+        );
+        assert_eq!(Path::new(&live.path("draft")).exists(), code == 0);
+    }
+}

@@ -167,6 +167,7 @@ pub async fn draft(
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
         let (visibility, body) = (visibility::read(&form, kind), bytes::Bytes::from(body));
         check_format(kind.kind, &body).map_err(DeskError::misfilled)?;
+        entries::refuse_hazards(&session, kind.kind, &body).await?;
         erasure::refuse_in_use(&session, kind.kind, &body).await?;
         let proposal = Proposal {
             visibility,
