@@ -7,8 +7,6 @@ use std::path::PathBuf;
 
 use cairn_ledger::hash::Hash;
 
-use crate::intent::Intent;
-
 /// Why something failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Cause {
@@ -75,4 +73,16 @@ pub enum Cause {
     NeedsIntent(Intent),
     /// The step did what it could, and the message says what is left.
     Incomplete,
+}
+
+/// An irreversible effect that a step has only if the caller asks for it.
+///
+/// A step that would publish, erase, ease a restriction or undo someone's change does not warn. It fails before
+/// anything is signed, unless the caller has stated that intent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Intent {
+    /// The cause key of the refusal, such as `SECOND_CODES`.
+    pub key: &'static str,
+    /// The name of the option that states the intent, such as `second-codes`. The CLI has a flag of this name.
+    pub option: &'static str,
 }

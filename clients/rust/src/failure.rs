@@ -7,7 +7,7 @@ use tonic::Code;
 use tonic_types::StatusExt as _;
 
 use crate::annotations::{self, Annotations};
-use crate::cause::Cause;
+use crate::cause::{Cause, Intent};
 
 /// Why an operation failed.
 ///
@@ -57,6 +57,13 @@ pub enum Failure {
         /// The cause.
         cause: Cause,
     },
+}
+
+impl Intent {
+    /// The failure for a caller that has not stated this intent. `effect` says what the step would have done.
+    pub fn refusal(self, effect: impl Into<String>) -> Failure {
+        Failure::Failed(effect.into()).because(Cause::NeedsIntent(self))
+    }
 }
 
 impl Failure {

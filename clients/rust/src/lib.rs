@@ -135,7 +135,6 @@
 // | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 // | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
 // | | `cause_key` | the cause of an error for programs, and whether a retry can help |
-// | | `intent` | irreversible effects that the caller has to ask for |
 // | | `chinese` | the reason of an error in Chinese |
 // | | `annotations` | what is known about an error besides its message |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
@@ -174,7 +173,6 @@ pub mod inbox;
 mod inclusion;
 #[doc(hidden)]
 pub mod index;
-pub mod intent;
 #[doc(hidden)]
 pub mod irreplaceable;
 #[doc(alias = "idempotency")]

@@ -191,50 +191,46 @@ async fn a_removed_node_serves_its_log_but_no_current_state() {
     code_status(&cluster, 1).await.unwrap();
 }
 
-mod slow {
-    use super::*;
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn http_reads_of_the_current_state_need_a_recent_certificate_or_the_header() {
+    let mut cluster = Cluster::with_threshold(4);
+    cluster.serve_replicas();
+    cluster.form().await;
+    let height = cluster.certified(1, cluster.evidence(1)).await.height;
+    let replica = cluster.replica(&[1]).await;
+    cluster.copied(replica, height).await;
+    let code = get(format!("codes/{}", "ab".repeat(32)));
+    for id in [1, replica] {
+        assert_eq!(http(&cluster, id, &code, &[]).await.status(), 200);
+    }
 
-    #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-    async fn http_reads_of_the_current_state_need_a_recent_certificate_or_the_header() {
-        let mut cluster = Cluster::with_threshold(4);
-        cluster.serve_replicas();
-        cluster.form().await;
-        let height = cluster.certified(1, cluster.evidence(1)).await.height;
-        let replica = cluster.replica(&[1]).await;
-        cluster.copied(replica, height).await;
-        let code = get(format!("codes/{}", "ab".repeat(32)));
-        for id in [1, replica] {
-            assert_eq!(http(&cluster, id, &code, &[]).await.status(), 200);
-        }
-
-        cluster.kill(4);
-        for id in [1, replica] {
-            let refused = eventually(async || {
-                let response = http(&cluster, id, &code, &[]).await;
-                let is_refused = response.status() == 503;
-                is_refused
-                    .then_some(response)
-                    .ok_or("it answers".to_owned())
-            });
-            let refused = refused.await;
-            assert_eq!(refused.body()["reason"], "OLD_ANSWER");
-            assert_eq!(refused.headers()["vary"], "accept, cairn-max-age");
-            let allowed = http(&cluster, id, &code, &[("cairn-max-age", "3600")]).await;
-            assert_eq!(allowed.body()["effective_status"], "never-issued");
-            code_status(&cluster, id).await.unwrap();
-        }
-        for read in reads_of_current_state() {
-            let refused = http(&cluster, 1, &read, &[]).await;
-            assert_eq!(refused.body()["reason"], "OLD_ANSWER", "{read:?}");
-            let allowed = http(&cluster, 1, &read, &[ANY_AGE]).await;
-            assert_ne!(allowed.status(), 503, "{read:?}");
-        }
-        for read in lasting_reads() {
-            assert_eq!(
-                http(&cluster, 1, &read, &[]).await.status(),
-                200,
-                "{read:?}"
-            );
-        }
+    cluster.kill(4);
+    for id in [1, replica] {
+        let refused = eventually(async || {
+            let response = http(&cluster, id, &code, &[]).await;
+            let is_refused = response.status() == 503;
+            is_refused
+                .then_some(response)
+                .ok_or("it answers".to_owned())
+        });
+        let refused = refused.await;
+        assert_eq!(refused.body()["reason"], "OLD_ANSWER");
+        assert_eq!(refused.headers()["vary"], "accept, cairn-max-age");
+        let allowed = http(&cluster, id, &code, &[("cairn-max-age", "3600")]).await;
+        assert_eq!(allowed.body()["effective_status"], "never-issued");
+        code_status(&cluster, id).await.unwrap();
+    }
+    for read in reads_of_current_state() {
+        let refused = http(&cluster, 1, &read, &[]).await;
+        assert_eq!(refused.body()["reason"], "OLD_ANSWER", "{read:?}");
+        let allowed = http(&cluster, 1, &read, &[ANY_AGE]).await;
+        assert_ne!(allowed.status(), 503, "{read:?}");
+    }
+    for read in lasting_reads() {
+        assert_eq!(
+            http(&cluster, 1, &read, &[]).await.status(),
+            200,
+            "{read:?}"
+        );
     }
 }

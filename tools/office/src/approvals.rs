@@ -65,42 +65,49 @@ pub async fn add(
     }
     let before = entry.clone();
     drafts::sign(chain_id, &mut entry, key)?;
-    let is_wrong = match session {
-        _ if entry == before => false,
-        Some(session) => {
-            has_wrong_signer(session, &entry).await? && !has_wrong_signer(session, &before).await?
-        }
-        None => !is_checked(&entry),
+    let reason = match session {
+        _ if entry == before => None,
+        Some(session) if has_wrong_signer(session, &before).await? => None,
+        Some(session) => wrong_signer(session, &entry).await?,
+        None => (!is_checked(&entry)).then_some(RejectReason::ApprovalUnexpected),
     };
-    if is_wrong {
-        let key = hex::encode(key.public_key());
-        return Err(Failure::Refused {
-            reason: reject_reason(RejectReason::ApprovalUnexpected).to_owned(),
-            message: format!(
-                "the rules do not ask for an approval by the key {key}, so the draft was not changed (APPROVAL_UNEXPECTED). \
-                 To see whose approval is missing, run: cairn entry check"
-            ),
-        });
-    }
-    Ok(entry)
+    let Some(reason) = reason.map(reject_reason) else {
+        return Ok(entry);
+    };
+    let key = hex::encode(key.public_key());
+    let refusal = Failure::Refused {
+        reason: reason.to_owned(),
+        message: format!(
+            "the rules do not ask for an approval by the key {key}, so the draft was not changed"
+        ),
+    };
+    Err(refusal.with_key(reason).map(|message| {
+        format!("{message}. To see whose approval is missing, run: cairn entry check")
+    }))
 }
 
-/// Whether the rules would reject the entry because of one of its signers.
 async fn has_wrong_signer(session: &Session, entry: &v1::SignedEntry) -> Result<bool, Failure> {
+    Ok(wrong_signer(session, entry).await?.is_some())
+}
+
+/// The reason for which the rules would reject the entry, if that reason is one of its signers.
+async fn wrong_signer(
+    session: &Session,
+    entry: &v1::SignedEntry,
+) -> Result<Option<RejectReason>, Failure> {
     if !is_checked(entry) {
         // Bulk kinds have no approvals.
-        return Ok(entry.signatures.len() > 1);
+        return Ok((entry.signatures.len() > 1).then_some(RejectReason::ApprovalUnexpected));
     }
     let reasons = [
         RejectReason::ApprovalUnexpected,
         RejectReason::SignerUnknown,
-    ]
-    .map(reject_reason);
+    ];
     match session.check(entry).await {
         Err(failure) if failure.is_retryable() => Err(failure),
-        Err(failure) => Ok(failure
-            .refused_for()
-            .is_some_and(|reason| reasons.contains(&reason))),
-        Ok(_) => Ok(false),
+        Err(failure) => Ok(reasons
+            .into_iter()
+            .find(|reason| failure.refused_for() == Some(reject_reason(*reason)))),
+        Ok(_) => Ok(None),
     }
 }

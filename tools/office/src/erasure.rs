@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use cairn_client::cause::Intent;
 use cairn_client::entries::{self, KindSearch};
 use cairn_client::failure::Failure;
 use cairn_client::form::kind_word;
-use cairn_client::intent::Intent;
 use cairn_client::kv::{self, Content};
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};

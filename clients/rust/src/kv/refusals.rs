@@ -4,9 +4,8 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::kv::{self, decide::Outcome};
 
 use super::Row;
-use crate::cause::Cause;
+use crate::cause::{Cause, Intent};
 use crate::failure::Failure;
-use crate::intent::Intent;
 use crate::submit::reject_reason;
 
 /// Creating a name that looks like an existing one.

@@ -332,12 +332,16 @@ fn every_namespace_of_the_map_is_in_the_formats() {
 /// What other libraries and standards call so.
 const NAMES_OF_OTHERS: [&str; 2] = ["verify_strict", "derive_key"];
 
+/// Keys of a gate's policy, which is no message.
+const POLICY_KEYS: [&str; 2] = ["recognitions_of", "rejections_of"];
+
 #[test]
 fn names_and_examples_in_the_formats_are_those_of_messages_and_vectors() {
     let vectors = files(&root().join("ledger/vectors"), ".json");
     let vectors = vectors.iter().map(|path| fs::read_to_string(path).unwrap());
     let vectors: String = vectors.collect();
     let protos: String = protos().into_values().collect();
+    let verdicts = read("ledger/src/verifier/health_codes/pass/rejection.rs");
     let (mut names, mut values, mut examples) = (0, 0, 0);
     for page in [formats(), read("docs/verify-a-receipt.md")] {
         for token in quoted(&page) {
@@ -348,13 +352,16 @@ fn names_and_examples_in_the_formats_are_those_of_messages_and_vectors() {
             } else if token.len() > 2 && all(|c| c.is_ascii_uppercase() || *c == '_') {
                 values += 1;
                 let whole = protos.contains(&format!("  {token} = "));
-                let known = whole || protos.contains(&format!("_{token} = "));
+                let known = whole
+                    || protos.contains(&format!("_{token} = "))
+                    || verdicts.contains(&format!("\"{token}\""));
                 assert!(known, "no enum has the value {token}");
             } else if token.find('_') > Some(0) && all(|c| c.is_ascii_lowercase() || *c == '_') {
                 names += 1;
                 let known = protos.contains(&format!(" {token} = "))
                     || vectors.contains(&format!("\"{token}\":"))
-                    || NAMES_OF_OTHERS.contains(&token);
+                    || NAMES_OF_OTHERS.contains(&token)
+                    || POLICY_KEYS.contains(&token);
                 assert!(known, "no message has the field {token}");
             }
         }

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use cairn_client::session::{EntryKey, Session};
 use cairn_client::submit::{draft, new_draft};
 use cairn_client::{authors, entries, single};

@@ -15,11 +15,11 @@ use std::fs;
 use std::path::PathBuf;
 
 use cairn_client::authors;
+use cairn_client::cause::Intent;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::in_order::{self, Sequence};
-use cairn_client::intent::Intent;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::submit::sign_entry;

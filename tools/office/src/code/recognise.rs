@@ -5,8 +5,8 @@
 //! approval that the mandate requires for orders.
 
 use bytes::Bytes;
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use cairn_client::session::Session;
 use cairn_client::submit::new_draft;
 use cairn_client::{single, system};

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use cairn_client::cause::Cause;
+use cairn_client::cause::{Cause, Intent};
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use cairn_client::kv::{Basis, Outcome, Put, Row, Write};
 use cairn_ledger::kv::check_name;
 use csv::StringRecord;

@@ -9,7 +9,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::intent::Intent;
+use cairn_client::cause::Intent;
 use cairn_client::session::{self, Session};
 use cairn_client::submit::{new_draft, sign_draft};
 use cairn_client::{drafts, system};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_client::intent::Intent;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
 use cairn_client::submit::reject_reason;

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::edition::UNIT_LISTS;
 use cairn_proto::v1;

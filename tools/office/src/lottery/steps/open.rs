@@ -6,8 +6,8 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::{drafts, file, single};

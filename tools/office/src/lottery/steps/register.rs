@@ -8,9 +8,9 @@
 use std::path::PathBuf;
 
 use cairn_client::authors;
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::in_order::{self, Sequence};
-use cairn_client::intent::Intent;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::submit::sign_new;

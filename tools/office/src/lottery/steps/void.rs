@@ -5,8 +5,8 @@
 use std::path::PathBuf;
 
 use bytes::Bytes;
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;

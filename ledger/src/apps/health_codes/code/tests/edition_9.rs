@@ -49,7 +49,7 @@ fn policy(granters: &[u8], required: u32) -> Option<v1::MandatePolicy> {
     Some(v1::MandatePolicy { granters, required })
 }
 
-/// As `--office-granters` makes it.
+/// The default of `cairn genesis new`.
 fn founding(rules_version: u32) -> v1::Genesis {
     v1::Genesis {
         rules_version,

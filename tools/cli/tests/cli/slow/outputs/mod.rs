@@ -112,6 +112,8 @@ fn printed(folder: &Path, names: &Names, run: &Run, json: bool) -> String {
     // Progress depends on the machine.
     cairn.arg("--quiet");
     cairn.env_clear().env("CAIRN_NODE", names.get("node"));
+    // The fake node does not renew its certificates.
+    cairn.env("CAIRN_MAX_AGE", "any");
     // Dates are days of the reader's time zone.
     cairn.env("TZ", "CST-8");
     // It says more where no ledger is pinned.

@@ -1,7 +1,7 @@
 //! Which columns of the office's list the public reads, and which of them are masked.
 
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::intent::Intent;
 use csv::StringRecord;
 
 use crate::files::table::{Table, TableError};
