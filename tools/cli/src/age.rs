@@ -2,13 +2,11 @@
 //!
 //! Every other command fails in the session if the newest certificate is older than `--max-age`.
 
-use std::time::Duration;
-
 use cairn_client::age::Age;
 use cairn_client::text::timestamp;
 
 use crate::exit::Failure;
-use crate::global::seconds;
+use crate::global::MaxAge;
 use crate::output;
 
 /// The commands and groups of commands that are needed during an outage, or whose results never become stale.
@@ -36,21 +34,6 @@ const EXEMPT: [&str; 22] = [
     "tlog",
     "trust",
 ];
-
-/// The value of `--max-age`. `None` accepts any age.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct MaxAge(pub Option<Duration>);
-
-impl MaxAge {
-    /// Parses a number of seconds, or `any`.
-    pub fn parse(text: &str) -> Result<MaxAge, String> {
-        if text == "any" {
-            return Ok(MaxAge(None));
-        }
-        let max_age = seconds(text).map_err(|error| format!("{error}, or \"any\""))?;
-        Ok(MaxAge(Some(max_age)))
-    }
-}
 
 /// Whether a command, such as `["member", "show"]`, accepts a certificate of any age.
 pub fn is_exempt(command: &[&str]) -> bool {
@@ -80,7 +63,7 @@ pub fn apply(result: Result<(), Failure>, age: Age, max_age: MaxAge) -> Result<(
             Ok(())
         }
         Err(failure) if depends_on_state(&failure) => {
-            Err(failure.map(|message| format!("{message}; {sentence}")))
+            Err(failure.map(|message| format!("{}; {sentence}", message.trim_end_matches('.'))))
         }
         Err(failure) => Err(failure),
     }

@@ -10,7 +10,6 @@ use cairn_client::text;
 use cairn_ledger::hash::Hash;
 use clap::{Args, ValueEnum};
 
-use crate::age::MaxAge;
 use crate::exit::Failure;
 use crate::profile::Defaults;
 
@@ -126,6 +125,21 @@ pub enum Format {
     Table,
     /// JSON, one line per result.
     Json,
+}
+
+/// The value of `--max-age`. `None` accepts any age.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct MaxAge(pub Option<Duration>);
+
+impl MaxAge {
+    /// Parses a number of seconds, or `any`.
+    pub fn parse(text: &str) -> Result<MaxAge, String> {
+        if text == "any" {
+            return Ok(MaxAge(None));
+        }
+        let max_age = seconds(text).map_err(|error| format!("{error}, or \"any\""))?;
+        Ok(MaxAge(Some(max_age)))
+    }
 }
 
 pub fn seconds(text: &str) -> Result<Duration, String> {

@@ -22,7 +22,6 @@ use cairn_proto::v1;
 
 use crate::admin::members::review;
 use crate::approvals;
-use crate::lottery::hazards::{self, Hazard};
 
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
 pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
@@ -53,29 +52,6 @@ pub async fn complete_form(
         return Ok(cairn_ledger::canonical::encode(&put));
     }
     Ok(body)
-}
-
-/// Fails if a form opens a lottery with rules that can harm applicants. Only the step that opens a lottery has the
-/// options that accept such rules.
-#[doc(hidden)]
-pub async fn refuse_hazards(
-    session: &Session,
-    kind: v1::EntryKind,
-    body: &[u8],
-) -> Result<(), Failure> {
-    if kind != v1::EntryKind::LotteryOpen {
-        return Ok(());
-    }
-    let rules = canonical::decode(body).map_err(|error| Failure::Failed(error.to_string()))?;
-    let edition = session.checkpoint().await?.header().rules_version;
-    let Some(Hazard { effect, .. }) = hazards::find(&rules, edition).into_iter().next() else {
-        return Ok(());
-    };
-    let message = format!(
-        "{}; if that is intended, use cairn lottery open instead of a form",
-        effect.en
-    );
-    Err(Failure::Failed(message).in_chinese(effect.zh))
 }
 
 /// The ids of the authors that a draft's body names, each with the name of its field.

@@ -33,7 +33,7 @@ pub struct Restart {
     /// After a lost quorum: the signed disaster recovery (cairn member recover)
     #[arg(long, value_name = "DRAFT", conflicts_with = "at")]
     restart: Option<PathBuf>,
-    /// Continue from the draft's block even if a backup contains later blocks
+    /// Continue from the draft's block even if a backup contains later blocks, or is damaged and may contain them
     #[arg(long, requires = "restart")]
     leave_newer: bool,
 }

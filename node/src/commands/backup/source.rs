@@ -80,6 +80,11 @@ impl Source {
             );
             log::print_warning(&format!("{dropped}: what was recorded in between is lost"));
         }
+        ensure!(
+            leave_newer || base.is_none() || !history.has_damage,
+            "it is unknown what the disaster recovery drops, because a backup in {from} is damaged: see cairn-node \
+             backups. To continue anyway: cairn-node restore with --leave-newer"
+        );
         base.map(|it| &it.manifest).with_context(|| {
             format!(
                 "no backup in {from}{} ends with block {height}, at which the disaster recovery continues the ledger; the \

@@ -38,10 +38,6 @@ pub async fn show(
     let manifest = match restart {
         Some(path) => {
             let base = source.of_restart(&history, &source::read_restart(path)?.1, false)?;
-            ensure!(
-                !history.has_damage,
-                "it is unknown what the disaster recovery drops, because a backup here is damaged: see cairn-node backups"
-            );
             let (height, member) = (base.height, base.member);
             log::print(format_args!(
                 "the disaster recovery continues from the backup of height {height} by member {member}, and drops no block of a backup that was read here"

@@ -1,5 +1,8 @@
 //! Disaster recovery, as in docs/restart.md: the offices continue the ledger from a backup, with new nodes.
 
+use std::fs;
+use std::path::PathBuf;
+
 use super::Operator;
 use super::backups::BACKUPS;
 use super::institutions::Member;
@@ -50,7 +53,7 @@ impl Operator {
                 member.office
             ));
             if index == 0 {
-                std::fs::copy(self.path(draft), self.path(&format!("{draft}.two"))).unwrap();
+                fs::copy(self.path(draft), self.path(&format!("{draft}.two"))).unwrap();
             }
         }
         read
@@ -81,6 +84,9 @@ impl Operator {
                     said.contains(&format!("block {height},")) && said.contains("would be lost");
                 assert!(is_named, "{command} does not name block {height}: {said}");
             }
+            if newer.is_none() {
+                self.refuses_beside_damaged_backup(machine, &format!("restore {flags}"));
+            }
             let said = self.node_ok(machine, &format!("restore {flags} {leave}"));
             assert!(
                 said.contains("next, on every member of the disaster recovery: cairn-node run"),
@@ -92,5 +98,20 @@ impl Operator {
             );
         }
         self.start_absent();
+    }
+
+    /// A damaged backup may have had blocks that the disaster recovery drops.
+    fn refuses_beside_damaged_backup(&self, machine: u64, restore: &str) {
+        let first_in = |directory: PathBuf| {
+            let entries = fs::read_dir(directory).unwrap();
+            let mut paths = entries.map(|entry| entry.unwrap().path());
+            paths.find(|path| path.is_dir()).unwrap()
+        };
+        let member = first_in(first_in(self.path(BACKUPS)));
+        let manifest = member.join(format!("backups/{:020}.json", u32::MAX));
+        fs::write(&manifest, "damaged").unwrap();
+        let said = self.node_refuses(machine, restore);
+        assert!(said.contains("it is unknown what"), "{said}");
+        fs::remove_file(manifest).unwrap();
     }
 }

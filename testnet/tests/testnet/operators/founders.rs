@@ -77,7 +77,7 @@ impl FirstDay {
             rig.ok(&format!("trust export --out {gate}.trust"));
         }
         rig.ok("kv put licence/17 valid --public --key 1/office.key");
-        rig.ok("kv get licence/17 --author Member-1 --out licence.proof");
+        rig.ok("kv get licence/17 --author Member-1 --allow-revoked --out licence.proof");
         let put = rig.json("kv put patient/3 recovered --restricted --key 2/office.key");
         FirstDay {
             code: code.to_owned(),
@@ -111,7 +111,7 @@ impl FirstDay {
             let offline = at_gate(rig, &format!("proof verify {proof} --genesis genesis.bin"));
             says(&offline, "exit status: 0");
         }
-        let licence = rig.json("kv get licence/17 --author Member-1");
+        let licence = rig.json("kv get licence/17 --author Member-1 --allow-revoked");
         assert_eq!(licence["text"], "valid", "{licence}");
 
         // A replica that begins today knows only the genesis, too.

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use cairn_client::cause::Cause;
 use cairn_client::session::{self, EntryKey, parse_hash};
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::{canonical, verify};
@@ -16,6 +17,8 @@ use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
+
+const UNKNOWN_TYPE: &str = "application/octet-stream";
 
 /// `cairn evidence …`
 #[derive(Debug, Subcommand)]
@@ -51,7 +54,7 @@ pub struct Record {
     #[arg(long, value_name = "DOC")]
     file: PathBuf,
     /// Media type of the document
-    #[arg(long, value_name = "TYPE", default_value = "application/octet-stream")]
+    #[arg(long, value_name = "TYPE", default_value = UNKNOWN_TYPE)]
     media_type: String,
     /// Title of the document; public
     #[arg(long, value_name = "TEXT", default_value = "")]
@@ -139,14 +142,20 @@ impl Record {
             is_new: matches!(found, EntryKey::Id(_)),
         };
         output::print(global, &recorded, Recorded::table);
-        if verified.envelope.body_hash != hash::plain(&canonical::encode(&evidence)).to_bytes() {
-            output::note(format_args!(
-                "warning: a document is recorded only once, and this one keeps another title, media \
-                 type or custodian; see them with: cairn entry get {}",
-                verified.leaf_index
-            ));
+        let is_same =
+            verified.envelope.body_hash == hash::plain(&canonical::encode(&evidence)).to_bytes();
+        let is_described = evidence.media_type != UNKNOWN_TYPE
+            || !evidence.title.is_empty()
+            || !evidence.custodian.is_empty();
+        if is_same || !is_described {
+            return Ok(());
         }
-        Ok(())
+        let message = format!(
+            "a document is recorded only once, and this one keeps another title, media type or custodian; see them \
+             with: cairn entry get {}",
+            verified.leaf_index
+        );
+        Err(Failure::Failed(message).because(Cause::Incomplete))
     }
 }
 

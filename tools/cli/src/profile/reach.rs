@@ -126,6 +126,7 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
 
 /// The flags that state an intent or relax a check. A person decides about them each time, so no profile sets them.
 const INTENTS: &[&str] = &[
+    "allow-absent",
     "allow-confusable",
     "allow-revoked",
     "allow-unerasable",
@@ -137,12 +138,14 @@ const INTENTS: &[&str] = &[
     "leave-newer",
     "not-founder",
     "overwrite",
+    "replace-ledgers",
     "second-codes",
     "short-periods",
     "similar-units",
     "some-members",
     "too-few-contributors",
     "unmasked-numbers",
+    "without-contact",
     "without-units",
 ];
 

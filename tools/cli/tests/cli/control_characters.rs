@@ -50,7 +50,8 @@ fn control_characters_in_names_on_a_ledger_are_escaped() {
         .chars()
         .map(|c| format!("\\U{:08X}", u32::from(c)))
         .collect();
-    let plan = plan(folder.path(), "").replace("name = \"test\"", &format!("name = \"{evil}\""));
+    let plan = plan(folder.path(), "threshold = 3")
+        .replace("name = \"test\"", &format!("name = \"{evil}\""));
     fs::write(&plan_file, plan).unwrap();
     let [plan_file, out] = [&plan_file, &out].map(|path| path.to_str().unwrap());
     json(&["genesis", "new", "--plan", plan_file, "--out", out]);

@@ -21,7 +21,7 @@ fn genesis(folder: &Path, plan: &str, name: &str) -> assert_cmd::assert::Assert 
 #[test]
 fn a_genesis_is_made_shown_checked_and_pinned() {
     let folder = tempfile::tempdir().unwrap();
-    let plan = plan(folder.path(), "");
+    let plan = plan(folder.path(), "threshold = 3");
     let assert = genesis(folder.path(), &plan, "genesis.bin").success();
     let made: Value = serde_json::from_slice(&assert.get_output().stdout).unwrap();
     assert_eq!(made["members"], 4);

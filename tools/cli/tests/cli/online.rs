@@ -184,8 +184,7 @@ fn absence_is_proven_by_the_node_with_the_newest_certificate() {
             "--node",
             nodes,
         ];
-        let output = cairn(&args).assert().code(3);
-        stdout_of(&output)
+        stderr_of(&cairn(&args).assert().code(3))
     };
     let old = "what happened since is unknown";
     let alone = show(&behind.url);

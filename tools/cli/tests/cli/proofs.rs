@@ -187,10 +187,10 @@ fn a_document_that_was_recorded_before_is_not_reported_as_new() {
     assert_eq!(first["is_new"], true);
     first["is_new"] = false.into();
     assert_eq!(json(&record), first);
-    for (flags, warns) in [(&[][..], false), (&["--title", "Valid again"], true)] {
-        let done = cairn(&record).args(flags).assert().success();
+    for (flags, code) in [(&[][..], 0), (&["--title", "Valid again"], 1)] {
+        let done = cairn(&record).args(flags).assert().code(code);
         assert!(stdout_of(&done).starts_with("recorded before "));
-        assert_eq!(stderr_of(&done).contains("keeps another title"), warns);
+        assert_eq!(stderr_of(&done).contains("keeps another title"), code == 1);
     }
 }
 

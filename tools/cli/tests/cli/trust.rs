@@ -100,14 +100,47 @@ fn an_update_never_lengthens_the_lifetime_nor_shortens_it_for_good() {
 }
 
 #[test]
-fn an_export_names_a_ledger_that_it_removes_and_keeps_the_higher_block() {
+fn an_export_removes_a_ledger_only_on_purpose_and_keeps_the_higher_block() {
     let (city, nanjing) = (Scene::city(), Scene::city());
     let (out, theirs) = (city.path("both.trust"), nanjing.trust());
     let export = ["trust", "export", "--out", &out, "--with", &theirs];
     let ahead = json(&Node::start(&city.later(2, city.start())).args(&export));
     assert!(ahead["notices"].is_null());
-    let shown = json(&city.node().args(&export[..4]));
+    let both = fs::read(&out).unwrap();
+    let stderr = fails(&city.node().args(&export[..4]), 1);
+    assert!(stderr.contains("add --replace-ledgers"), "{stderr}");
+    assert_eq!(fs::read(&out).unwrap(), both);
+    assert_eq!(
+        json(&city.node().args(&export))["ledgers"],
+        ahead["ledgers"]
+    );
+
+    let remove = [&export[..4], &["--replace-ledgers"]].concat();
+    let shown = json(&city.node().args(&remove));
     assert_eq!(shown["ledgers"][0], ahead["ledgers"][0]);
     assert_eq!(shown["notices"][0]["reason"], "NODES_BEHIND");
     assert_eq!(shown["notices"][1]["reason"], "LEDGER_REMOVED");
+}
+
+#[test]
+fn an_export_accepts_another_history_of_another_ledger_only_on_purpose() {
+    let (city, nanjing) = (Scene::city(), Scene::city());
+    let (out, theirs) = (city.path("both.trust"), nanjing.path("theirs.trust"));
+    let their_history = |after_ms| {
+        let _ = fs::remove_file(&theirs);
+        let node = Node::start(&nanjing.later(2, nanjing.start() + after_ms));
+        json(&node.args(&["trust", "export", "--out", &theirs]));
+    };
+    let node = city.node();
+    let export = node.args(&["trust", "export", "--out", &out, "--with", &theirs]);
+    their_history(1_000);
+    json(&export);
+    let first = fs::read(&out).unwrap();
+
+    their_history(2_000);
+    let stderr = fails(&export, 1);
+    assert!(stderr.contains("contradicts"), "{stderr}");
+    assert_eq!(fs::read(&out).unwrap(), first);
+    let shown = json(&[&export[..], &["--replace-ledgers"]].concat());
+    assert_eq!(shown["notices"][0]["reason"], "LEDGER_REPLACED");
 }

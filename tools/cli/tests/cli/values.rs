@@ -383,7 +383,7 @@ fn the_erasure_of_values_warns_of_those_in_force() {
     let offline = stdout_of(&cairn(&["entry", "show", &draft]).assert().success());
     for review in [offline, printed(&live, &format!("entry check {draft}"))] {
         assert_eq!(
-            review.matches("values of ALL authors").count(),
+            review.matches("values of all authors").count(),
             1,
             "{review}"
         );

@@ -45,6 +45,7 @@ messages! {
     records_choice_result(number, result) "选房记录：{number} {result}" "{number}: {result}";
     comparison_differs(number) "核对不一致：{number} 处" "Differences found: {number}";
     rows_differ_hint() "账本上的名单与登记单位交来的不一致。查明原因之前，请不要签名。" "The list on the ledger differs from the registrar's. Do not sign before you know why.";
+    sign_without_comparison() "我没有核对名单，仍要签名" "I have not compared the list, and sign anyway";
     sign_despite_differences() "我知道名单不一致，仍要签名" "I know that the lists differ, and sign anyway";
     test_file_mark() "测试" "test";
     card_travels() "公证处和登记单位的名片会通过服务器自动送到主办方。也可以保存成文件发送。" "The nodes take the cards of notaries and registrars to organisers. You can also send yours as a file.";

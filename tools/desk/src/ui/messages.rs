@@ -3,7 +3,7 @@
 //! The compiler rejects a text that lacks a language or a placeholder, and warns of one that is not used.
 
 use cairn_keys::Purpose;
-use cairn_office::language::Language;
+use cairn_office::language::{Both, Language};
 use cairn_office::terms;
 use cairn_proto::v1::{LotteryStage, Role};
 
@@ -38,6 +38,11 @@ impl Messages {
     pub const CHINESE: Messages = Messages(Language::Chinese);
     /// The English texts.
     pub const ENGLISH: Messages = Messages(Language::English);
+
+    /// One of these texts, in both languages.
+    pub fn both(text: fn(Messages) -> String) -> Both {
+        Both::of(text(Messages::CHINESE), text(Messages::ENGLISH))
+    }
 
     /// One of two texts that are not from here.
     pub fn pick<'a>(self, zh: &'a str, en: &'a str) -> &'a str {

@@ -8,9 +8,12 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use cairn_client::file;
+use cairn_client::irreplaceable::Irreplaceable;
 
 use crate::event::Event;
 use crate::webhook::ACCEPT_WITHIN;
+
+const EVENT_BEGINNING: &[u8] = br#"{"id":"#;
 
 /// The file is opened each time, so it can be rotated.
 pub(super) fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
@@ -25,6 +28,16 @@ pub(super) fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Re
         .open(path)?;
     let is_new = file.metadata()?.len() == 0;
     if !is_new {
+        // Events quote what authors have written, which may look like a key.
+        let mut beginning = Vec::new();
+        (&file)
+            .take(EVENT_BEGINNING.len() as u64)
+            .read_to_end(&mut beginning)?;
+        if beginning != EVENT_BEGINNING
+            && let Some(content) = Irreplaceable::at(path)?
+        {
+            return Err(content.error());
+        }
         // A line that a crash cut short must not spoil the next one.
         let mut last = [0];
         file.seek(SeekFrom::End(-1))?;

@@ -4,11 +4,10 @@
 //! - Entries: [`search`] finds them, with a `filter`, a `scan` of the blocks and the names of their `signers`.
 //!   [`export`] writes them as CSV. [`authors`] lists who may sign, and `namesakes` finds
 //!   the author of a register among them. `values` proves whether the value in an entry still holds.
-//! - Health codes: an authority's [`acts`], its [`orders`] and [`spikes`]; a code's [`history`] and its `renewals`.
+//! - Health codes: an authority's [`orders`] and [`spikes`]; a code's [`history`] and its `renewals`.
 //! - The rules: [`replay`], with erased `bodies` from a folder.
 //! - For others: [`report`] is printable; [`grpc_json`] reads what grpcurl prints.
 
-pub mod acts;
 pub mod authors;
 mod bodies;
 pub mod export;

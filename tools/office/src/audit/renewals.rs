@@ -13,8 +13,9 @@ use cairn_ledger::edition::RENEWALS;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, ActKind, Role};
 
+use super::authors;
 use super::history::History;
-use super::{acts, authors};
+use crate::code::acts;
 
 /// A renewal that gave the code a later end.
 #[derive(Debug, Clone)]

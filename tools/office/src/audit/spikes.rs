@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use cairn_ledger::code::acts::tally_by;
 use cairn_proto::v1::OrderCounter;
 
-use super::acts::Acts;
+use crate::code::acts::Acts;
 use crate::code::days::Days;
 
 /// What is unusual.

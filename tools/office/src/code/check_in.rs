@@ -19,7 +19,7 @@ use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::{is_locked_out, keeps_lapse};
 use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
-use cairn_ledger::edition::CHECK_INS_AFTER_EXPIRY;
+use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RELEASES_KEEP_LAPSES};
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
 
@@ -66,16 +66,26 @@ pub struct CheckedIn {
 }
 
 impl CheckedIn {
-    /// Says for how many restricted codes the check-in cannot count. None if there are none.
+    /// Says how many codes stay restricted until the authority gives an order. None if there are none.
     pub fn remainder(&self) -> Option<String> {
-        (self.locked_out > 0).then(|| {
+        let lost_lapses = (self.lost_lapses > 0).then(|| {
+            format!(
+                "the release keeps {} restricted after the order would have lapsed; the authority has to end that \
+                 with an order. From edition {} of the rules on, a release keeps the lapse",
+                many(self.lost_lapses as u64, "code"),
+                RELEASES_KEEP_LAPSES.first_edition()
+            )
+        });
+        let locked_out = (self.locked_out > 0).then(|| {
             format!(
                 "the check-in does not count for {} that expired while restricted; the authority has to end the \
                  status with an order, and can then renew. From edition {} of the rules on, it counts",
                 many(self.locked_out as u64, "code"),
                 CHECK_INS_AFTER_EXPIRY.first_edition()
             )
-        })
+        });
+        let remainders = Vec::from_iter(lost_lapses.into_iter().chain(locked_out));
+        (!remainders.is_empty()).then(|| remainders.join("\n"))
     }
 }
 

@@ -15,7 +15,6 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
-use super::people::Person;
 use crate::files::csv_writer::CsvWriter;
 use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
@@ -167,6 +166,10 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
         .map(|((_, code), salt)| NewCode { code, salt })
         .collect())
 }
+
+/// A line of a list, and the normalised number of the document in it.
+#[doc(hidden)]
+pub type Person = (u64, String);
 
 /// The people to whom codes are bound, in the order of the codes.
 #[derive(Debug, Default)]

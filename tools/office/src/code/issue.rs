@@ -31,10 +31,10 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, map};
 use cairn_proto::v1::{self, ActKind, EntryKind, Role, Visibility};
 
-use super::codes_file::{self, Holders, NewCode};
-use super::people::{self, Held, Person};
+use super::acts;
+use super::codes_file::{self, Holders, NewCode, Person};
+use super::people::{self, Held};
 use super::states;
-use crate::audit::acts;
 
 /// Issuing codes to holders without checking whether the authority has issued codes to them before.
 pub const SECOND_CODES: Intent = Intent {

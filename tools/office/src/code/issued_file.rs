@@ -10,8 +10,7 @@ use cairn_client::failure::Failure;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
-use super::codes_file::{self, CODE, IDENTITY_CHECK, SALT, hex_32, identity_check};
-use super::people::Person;
+use super::codes_file::{self, CODE, IDENTITY_CHECK, Person, SALT, hex_32, identity_check};
 use crate::files::beside;
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::unmarked;

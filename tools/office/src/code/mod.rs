@@ -3,6 +3,7 @@
 //! A step of one entry finds its entry if it is run again soon. A step of many entries continues
 //! after the last certified one.
 
+pub mod acts;
 pub mod appeal;
 pub mod check_in;
 pub mod codes_file;

@@ -13,7 +13,7 @@ use cairn_ledger::code::is_holder;
 use cairn_proto::v1;
 use csv::StringRecord;
 
-use super::codes_file::{self, CODE, List, Listed};
+use super::codes_file::{self, CODE, List, Listed, Person};
 use super::issued_file::{Index, MAX_OTHER_ROWS, Row, Rows};
 use super::states;
 use crate::files::entered;
@@ -58,9 +58,6 @@ impl Matched {
         })
     }
 }
-
-/// A line of a list, and the normalised number of the document in it.
-pub type Person = (u64, String);
 
 /// The result of a search for people's codes.
 #[derive(Default)]

@@ -22,8 +22,8 @@ use cairn_proto::v1::{self, EntryKind, Role};
 use super::{edition, mandate};
 use crate::entries;
 
-/// Ending or replacing a recognition or a rejection that the authority's mandate does not cover. Before edition 8,
-/// the rules accept that.
+/// Ending or replacing a recognition or a rejection that the authority's mandate does not cover, which the rules
+/// accept before edition 8. Also rejecting an order before edition 7, where the mandate's limits do not apply.
 pub const EXCEED_MANDATE: Intent = Intent {
     key: "EXCEEDS_MANDATE",
     option: "exceed-mandate",
@@ -156,6 +156,15 @@ impl Statement {
     ) -> Result<(), Failure> {
         if self.exceed_mandate {
             return Ok(());
+        }
+        if self.kind == EntryKind::OrderRejection
+            && !RECOGNITION_ACTS.is_in(edition(session).await?)
+        {
+            return Err(EXCEED_MANDATE.refusal(format!(
+                "nothing was signed: before edition {} of the rules, the mandate's limits and approval do not apply \
+                 to the rejection of an order, and the rejection can never be ended",
+                RECOGNITION_ACTS.first_edition()
+            )));
         }
         let Some(problem) = self.unenforced(session, authority).await? else {
             return Ok(());

@@ -6,15 +6,22 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use cairn_client::cause::{Cause, Intent};
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked, own_file};
 use cairn_client::session::Session;
 use cairn_client::trust::{compared, fetch, refused};
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::trust::{Alarm, MapKey, NextTrust, Refusal, Renewed, Source, Trust};
+use cairn_ledger::trust::{Alarm, MapKey, NextTrust, Notice, Refusal, Renewed, Source, Trust};
 
 use crate::files::private_file;
+
+/// Removing another city's ledger from a trust file, or replacing it by a history that contradicts it.
+const REPLACE_LEDGERS: Intent = Intent {
+    key: "REPLACES_LEDGERS",
+    option: "replace-ledgers",
+};
 
 /// What a trust file contains besides the members of the session's ledger.
 #[derive(Debug, Clone)]
@@ -53,9 +60,21 @@ pub fn read(path: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
 }
 
 /// Writes the current members, with their proof from the genesis on, and the regions' rejections and recognitions to
-/// the file `out`.
+/// the file `out`. Fails if `out` has another ledger that `what` omits or contradicts.
 pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trust, Failure> {
-    Ok(export_with(session, what, &[], out).await?.trust)
+    let next = export_with(session, what, &[], false, out).await?;
+    check_searched(&next, !what.rejections.is_empty())?;
+    Ok(next.trust)
+}
+
+/// Fails if an export could not search for rejections and recognitions, unless the caller has named them.
+#[doc(hidden)]
+pub fn check_searched(next: &Renewed, has_named: bool) -> Result<(), Failure> {
+    if has_named || !next.notices.contains(&Notice::NotSearched) {
+        return Ok(());
+    }
+    let message = "the trust file was written, but it may lack recent rejections and recognitions";
+    Err(Failure::Failed(message.to_owned()).because(Cause::Incomplete))
 }
 
 /// Like [`export`], and names these recognitions: a region, and the chain id of the other ledger.
@@ -64,6 +83,7 @@ pub async fn export_with(
     session: &Session,
     what: &Export,
     recognitions: &[(String, Hash)],
+    replace_ledgers: bool,
     out: &Path,
 ) -> Result<Renewed, Failure> {
     let own = session.chain.id;
@@ -85,10 +105,37 @@ pub async fn export_with(
         let source = Source::Export { lifetime_ms };
         let mut next = fetch(session, present.as_ref(), source, &named).await?;
         next.set_others(others.clone());
+        if !replace_ledgers {
+            check_other_ledgers(&next, out)?;
+        }
         if let Some(locked) = lock_if_unchanged(out, &own, present.as_ref())? {
             return replace(&locked, &next);
         }
     }
+}
+
+/// Fails if the next file would shut out another city's passes, or trust a fork of its ledger.
+fn check_other_ledgers(next: &NextTrust, out: &Path) -> Result<(), Failure> {
+    // `replace` reports a failure, and keeps its evidence.
+    let Ok(Renewed { notices, .. }) = next.finish() else {
+        return Ok(());
+    };
+    let name = out.display();
+    for notice in notices {
+        let effect = match notice {
+            Notice::LedgerRemoved(id) => format!(
+                "{name} has the ledger {id}, and gates would reject its passes after this export. To keep that \
+                 ledger, pass its trust file again"
+            ),
+            Notice::LedgerReplaced(id) => format!(
+                "the given file of the ledger {id} contradicts {name}, which was not changed. Ask that ledger's \
+                 institutions whether there was a disaster recovery"
+            ),
+            _ => continue,
+        };
+        return Err(REPLACE_LEDGERS.refusal(effect));
+    }
+    Ok(())
 }
 
 /// Renews the trust file `path` from the session's nodes. Its lifetime and the members of other ledgers stay.

@@ -36,6 +36,8 @@ pub use queries::{
     applicant, audit_roster, check, choices, compare_roster, counter, export, fetch, history,
     ledger_rows, list, listed, pending, public_list, results, units, watch, winners,
 };
+#[doc(hidden)]
+pub use steps::general_form;
 pub use steps::{
     certify, choose, close, contribute, correct, dice, draw, freeze, hazards, issue, objections,
     open, present, promote, publish, receipt_sheet, redeem, register, rehearsal, round, ruling,

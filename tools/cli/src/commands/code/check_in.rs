@@ -7,7 +7,6 @@ use std::time::Instant;
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::session;
 use cairn_client::text::many;
-use cairn_ledger::edition::RELEASES_KEEP_LAPSES;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::{check_complete, check_in};
@@ -71,14 +70,6 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
     let bar = progress::bar(global, 0, "check-ins");
     let recorded = check_in::check_in(&session, &station, &what, &bar).await?;
     bar.finish();
-    if recorded.lost_lapses > 0 {
-        output::note(format_args!(
-            "warning: the release keeps {} restricted after the order would have lapsed; the authority has to end \
-             that with an order. From edition {} of the rules on, a release keeps the lapse",
-            many(recorded.lost_lapses as u64, "code"),
-            RELEASES_KEEP_LAPSES.first_edition()
-        ));
-    }
     if recorded.to_renew > 0 {
         output::note(format_args!(
             "note: {} released after expiry; the authority still has to run: cairn code renew",

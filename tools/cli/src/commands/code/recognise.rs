@@ -37,7 +37,8 @@ struct Signers {
     /// Write a draft for an approver on another machine, who records it with `cairn entry sign --submit`
     #[arg(long, value_name = "FILE")]
     draft: Option<PathBuf>,
-    /// Before edition 8: end or replace a recognition or rejection, although the mandate lacks its statuses
+    /// Before edition 8: end or replace a recognition or rejection, although the mandate lacks its statuses.
+    /// Before edition 7: reject an order, although that needs no approval and cannot be ended
     #[arg(long)]
     exceed_mandate: bool,
 }
@@ -138,14 +139,14 @@ impl Signers {
             }
         };
         let approvers: Vec<&dyn Signer> = approver.as_deref().into_iter().collect();
-        if !RECOGNITION_ACTS.is_in(edition(session).await?) {
+        let status = statement.record(session, key, &approvers).await?;
+        if !self.exceed_mandate && !RECOGNITION_ACTS.is_in(edition(session).await?) {
             output::note(format_args!(
                 "warning: until the ledger changes to edition {} of the rules, this is not in the authority's log, \
-                 the mandate's limits and approval do not apply to it, and a rejection cannot be ended",
+                 and the mandate's limits and approval do not apply to it",
                 RECOGNITION_ACTS.first_edition()
             ));
         }
-        let status = statement.record(session, key, &approvers).await?;
         Facts::default().with_entry(session, &status).await
     }
 }

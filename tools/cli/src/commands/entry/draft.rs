@@ -15,6 +15,7 @@ use cairn_ledger::entry::Signer as _;
 use cairn_ledger::kinds::{self, Kind};
 use cairn_office::approvals;
 use cairn_office::entries::{self, Approvals};
+use cairn_office::lottery::general_form;
 use cairn_office::members::{losses, restart_review};
 use cairn_office::{gate_needs, key_file};
 use cairn_proto::v1;
@@ -22,7 +23,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::context::{Context, connect_briefly, names_node};
-use super::erase::InUse;
+use super::in_use::InUse;
 use crate::disclosure::public_part;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
@@ -344,7 +345,7 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let public = (draft.public || draft.restricted).then_some(draft.public);
     let visibility = kinds::chosen_visibility(kind.kind, public);
     let body = entries::complete_form(&session, kind.kind, body, &key.public_key()).await?;
-    entries::refuse_hazards(&session, kind.kind, &body).await?;
+    general_form::refuse_hazards(&session, kind.kind, &body).await?;
     draft.in_use.check(&session, kind.kind, &body).await?;
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
     confirm_and_write(

@@ -2,13 +2,14 @@
 
 use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::form::{kind_word, parse_kind};
-use cairn_client::session::{self, Session};
+use cairn_client::session;
 use cairn_ledger::{canonical, kinds};
 use cairn_office::{entries, erasure, key_file};
 use cairn_proto::v1::EntryKind;
 use clap::Args;
 
 use super::draft::{Confirmation, confirm_and_write};
+use super::in_use::InUse;
 use crate::drafts::Proposal;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -42,30 +43,6 @@ pub struct Erase {
     draft: Proposal,
     #[command(flatten)]
     confirmation: Confirmation,
-}
-
-/// The flag of the commands that can draft the erasure of a kind.
-#[derive(Debug, Args)]
-pub(super) struct InUse {
-    /// Also erase bodies that are still in use: the latest values of names, undecided appeals, and the lists of orders
-    /// in force
-    #[arg(long)]
-    erase_in_use: bool,
-}
-
-impl InUse {
-    /// Fails if the body erases something that is in use, unless the flag asks for that.
-    pub async fn check(
-        &self,
-        session: &Session,
-        kind: EntryKind,
-        body: &[u8],
-    ) -> Result<(), Failure> {
-        if self.erase_in_use {
-            return Ok(());
-        }
-        erasure::refuse_in_use(session, kind, body).await
-    }
 }
 
 fn parse_erasable(text: &str) -> Result<EntryKind, String> {

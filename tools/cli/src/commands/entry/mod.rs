@@ -6,6 +6,7 @@
 mod context;
 mod draft;
 mod erase;
+mod in_use;
 mod list;
 mod show;
 

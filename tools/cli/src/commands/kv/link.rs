@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use cairn_client::author_search::AuthorKey;
+use cairn_client::cause::Intent;
 use cairn_client::kv::{self, ReadOptions};
 use cairn_client::session;
 use cairn_ledger::facts::AUTHOR_REVOKED;
@@ -15,6 +16,12 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, line};
 use crate::{result_file, versions};
+
+/// Linking to a name without a value. On a valid licence, a mistyped name would prove that there is none.
+const ABSENT: Intent = Intent {
+    key: "NAME_ABSENT",
+    option: "allow-absent",
+};
 
 /// `cairn kv link`
 #[derive(Debug, clap::Args)]
@@ -34,6 +41,9 @@ pub struct Args {
     /// Write the QR code to this SVG file
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
+    /// Create the link even if the name has no value yet, for example to print the paper first
+    #[arg(long)]
+    allow_absent: bool,
 }
 
 impl Args {
@@ -48,10 +58,9 @@ impl Args {
         options.allow_revoked = true;
         let proven = kv::read(&session, &author, &self.name, options).await;
         let name = proven.map_err(never_absent)?.name;
-        if name.latest().is_none() {
-            // The paper may be printed first.
+        if name.latest().is_none() && !self.allow_absent {
             let absence = versions::absence(&name);
-            output::note(format_args!("warning: {absence}; the page will say so"));
+            return Err(ABSENT.refusal(format!("{absence}, and the link would prove that")));
         }
         if name.author_revoked {
             output::note(format_args!("warning: {AUTHOR_REVOKED}"));

@@ -74,6 +74,9 @@ pub struct Open {
     /// Accept a list with fewer flats than there are prizes
     #[arg(long, requires = "rules")]
     fewer_units: bool,
+    /// Accept prizes that have to be redeemed, although no contact says where
+    #[arg(long, requires = "rules")]
+    without_contact: bool,
     /// For tests: use this nonce instead of a random one, so that the lottery's id is known in
     /// advance
     #[arg(long, value_name = "HEX", value_parser = parse_nonce, requires = "rules")]
@@ -91,6 +94,7 @@ impl Open {
             (self.without_units, hazards::WITHOUT_UNITS),
             (self.similar_units, hazards::SIMILAR_UNITS),
             (self.fewer_units, hazards::FEWER_UNITS),
+            (self.without_contact, hazards::WITHOUT_CONTACT),
         ];
         let flags = flags.into_iter();
         flags

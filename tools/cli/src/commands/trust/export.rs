@@ -26,9 +26,12 @@ pub struct Export {
         value_parser = clap::value_parser!(u64).range(1..=366)
     )]
     days: u64,
-    /// Add the ledger of another city from its trust file; repeat the flag
+    /// Add the ledger of another city from its trust file; repeat the flag, also in later exports
     #[arg(long = "with", value_name = "FILE")]
     with: Vec<PathBuf>,
+    /// Remove the other ledgers that --with omits, and accept a file of --with that contradicts the earlier one
+    #[arg(long)]
+    replace_ledgers: bool,
     /// REGION/ORDER: an order that a region of this ledger does not recognise. For an order of
     /// another ledger, REGION/CHAIN_ID/ORDER; repeat the flag. Needed only where no member's index finds it
     #[arg(long = "rejection", value_name = "REGION/[CHAIN/]ORDER", value_parser = parse_rejection)]
@@ -64,14 +67,22 @@ fn parse_rejection(text: &str) -> Result<RejectedOrder, String> {
 /// Writes a trust file.
 pub async fn run(global: &Global, args: Export) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
+    let has_named = !args.rejections.is_empty() || !args.recognitions.is_empty();
     let what = trust::Export {
         days: args.days,
         with: args.with,
         rejections: args.rejections,
     };
-    let next = trust::export_with(&session, &what, &args.recognitions, &args.out).await?;
+    let next = trust::export_with(
+        &session,
+        &what,
+        &args.recognitions,
+        args.replace_ledgers,
+        &args.out,
+    )
+    .await?;
     TrustView::of(&args.out, &next.trust).print(global, &next.notices);
-    Ok(())
+    trust::check_searched(&next, has_named)
 }
 
 #[cfg(test)]

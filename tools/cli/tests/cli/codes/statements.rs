@@ -158,15 +158,25 @@ fn before_edition_7_commands_warn_or_stop() {
             let (exit, _, stderr) = run(&city.args(&command));
             let names_edition = stderr.contains("edition 7") || stderr.contains("edition 8");
             let warns = stderr.contains("warning:") && names_edition;
-            // An authority's appeal would block the holder's own.
-            let is_refused = edition == 6 && command[1] == "appeal";
-            assert_eq!(
-                stderr.contains("--displace-appeals"),
-                is_refused,
-                "{stderr}"
+            let remedy = match command[1] {
+                _ if edition != 6 => None,
+                // An authority's appeal would block the holder's own.
+                "appeal" => Some("--displace-appeals"),
+                "reject-order" => Some("--exceed-mandate"),
+                "check-in" => Some("the authority has to end that with an order"),
+                _ => None,
+            };
+            let expected = (
+                i32::from(remedy.is_some()),
+                edition == 6 && remedy.is_none(),
             );
-            let expected = (i32::from(is_refused), edition == 6 && !is_refused);
             assert_eq!((exit, warns), expected, "{command:?}: {stderr}");
+            assert!(stderr.contains(remedy.unwrap_or_default()), "{stderr}");
+            if let Some(flag @ "--exceed-mandate") = remedy {
+                assert!(!city.kinds().contains(&EntryKind::OrderRejection));
+                city.run(&[&command[..], &[flag]].concat());
+                assert!(city.kinds().contains(&EntryKind::OrderRejection));
+            }
         }
         let in_eight_days = (now_ms() + 8 * DAY).to_string();
         let later = city.run(&["code", "status", &one, "--now-ms", &in_eight_days]);

@@ -24,9 +24,13 @@ struct Founders {
 
 impl Founders {
     fn new(count: usize) -> Founders {
+        Founders::with_roles(&ROLES[..count])
+    }
+
+    fn with_roles(roles: &[&str]) -> Founders {
         let scene = Scene::of(Ledger::current());
         let mut cards = Vec::new();
-        for (number, role) in (1..).zip(&ROLES[..count]) {
+        for (number, role) in (1..).zip(roles) {
             let name = format!("Member {number}");
             let address = format!("127.0.0.1:{number}");
             let out = scene.path(&number.to_string());
@@ -124,6 +128,18 @@ fn a_genesis_of_three_members_needs_a_stated_threshold() {
     assert_eq!(threshold(by_flag.members), 3);
     let by_plan = founders.genesis("[policy]\nthreshold = 2\ndetect_only = true", &[]);
     assert_eq!(threshold(by_plan.unwrap().members), 2);
+}
+
+#[test]
+fn a_genesis_that_depends_on_one_office_key_needs_a_stated_threshold() {
+    let founders = Founders::with_roles(&["notary", "government", "government", "government"]);
+    let error = founders.genesis("", &[]).unwrap_err();
+    assert!(error.contains("office key of Member 1 is final"), "{error}");
+    let stated = founders.genesis("", &["--threshold", "3"]).unwrap();
+    assert_eq!(threshold(stated.members), 3);
+
+    let ordinary = Founders::new(4).genesis("", &[]).unwrap();
+    assert_eq!(threshold(ordinary.members), 3);
 }
 
 #[test]

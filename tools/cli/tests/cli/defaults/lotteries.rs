@@ -342,6 +342,7 @@ fn unfair_rules_open_no_lottery_until_the_organiser_states_the_choice() {
     }
 
     let with_flats = |units: &str| format!("order_of_choice = true\nunits = [{units}]\n{ordinary}");
+    let to_redeem = format!("redemption_window_ms = 86400000\n{ordinary}");
     let hazards = [
         (
             ordinary.replace("notice_ms = 0", "notice_ms = 259200"),
@@ -353,6 +354,7 @@ fn unfair_rules_open_no_lottery_until_the_organiser_states_the_choice() {
             with_flats("'1-101'").replace("quota = 1", "quota = 2"),
             "--fewer-units",
         ),
+        (to_redeem.clone(), "--without-contact"),
     ];
     for (rules, flag) in &hazards {
         live.write("rules.toml", rules);
@@ -368,7 +370,9 @@ fn unfair_rules_open_no_lottery_until_the_organiser_states_the_choice() {
     }
     live.write("rules.toml", with_flats("'1-101', '1-102'"));
     live.run(&open);
-    assert_eq!(live.kinds(), [EntryKind::LotteryOpen; 9]);
+    live.write("rules.toml", format!("contact = 'Town hall'\n{to_redeem}"));
+    live.run(&open);
+    assert_eq!(live.kinds(), [EntryKind::LotteryOpen; 12]);
 }
 
 #[test]
@@ -410,5 +414,21 @@ fn a_void_ends_the_whole_lottery_only_on_purpose() {
     live.run(&[&drop_all[..], &["--too-few-contributors"]].concat());
     assert!(fs::exists(&out).unwrap());
 
-    live.run(&[&void[..], &["--out", &live.path("none.draft")]].concat());
+    let ordinary = live.path("none.draft");
+    live.run(&[&void[..], &["--out", &ordinary]].concat());
+
+    let copy = live.path("copy.draft");
+    for (draft, is_refused) in [(&out, true), (&ordinary, false)] {
+        let shown = live.run(&["entry", "show", draft]);
+        let form = live.write("form.toml", shown["form"].as_str().unwrap());
+        let args = [
+            "entry", "draft", &form, "--key", &key, "--out", &copy, "--yes",
+        ];
+        if is_refused {
+            assert_contains(&fails(&live.args(&args), 1), "use cairn lottery void");
+        } else {
+            live.run(&args);
+        }
+        assert_eq!(fs::exists(&copy).unwrap(), !is_refused);
+    }
 }

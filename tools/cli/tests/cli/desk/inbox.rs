@@ -259,6 +259,12 @@ fn tags_travel_by_themselves_and_a_lock_with_differences_needs_a_confirmation() 
     step(&registrar, "register", &[]);
     step(&registrar, "freeze", &[]);
     notary.sees(&page, "Not compared yet");
+    let sign = forms(&notary.open("/"))
+        .into_iter()
+        .find(|form| form.step() == "sign");
+    let (sign, key) = (sign.unwrap().action, hex::encode(public(OFFICES[0])));
+    let refused = notary.desk.post(&sign, &[("key", &key)], &[]).unwrap_err();
+    assert!(refused.contains("You have not compared"), "{refused}");
 
     let receipts = registrar
         .scene
@@ -277,10 +283,6 @@ fn tags_travel_by_themselves_and_a_lock_with_differences_needs_a_confirmation() 
     );
     step(&notary, "compare", &[]);
     notary.sees(&page, "Differences found: 1");
-    let sign = forms(&notary.open("/"))
-        .into_iter()
-        .find(|form| form.step() == "sign");
-    let (sign, key) = (sign.unwrap().action, hex::encode(public(OFFICES[0])));
     let refused = notary.desk.post(&sign, &[("key", &key)], &[]).unwrap_err();
     assert!(
         refused.contains("Do not sign before you know why"),

@@ -245,6 +245,16 @@ fn a_couple_that_has_applied_twice_is_named() {
         let shown = desk.settled(&page);
         assert_eq!(facts(&shown, "shared"), pairs, "{shown}");
         assert_eq!(shown.contains("lines 2 and 4"), !pairs.is_empty());
+
+        let tags = format!("{page}/tags");
+        if let Err(refused) = desk.post(&tags, &[], &[]) {
+            assert!(refused.contains("may have applied twice"), "{refused}");
+            assert!(!pairs.is_empty());
+            desk.post(&tags, &[("shared", "yes")], &[]).unwrap();
+        } else {
+            assert!(pairs.is_empty());
+        }
+        desk.settled(&page);
     }
 }
 

@@ -294,22 +294,47 @@ mod slow {
         let (lottery, _) = flats();
         let (id, live) = (lottery.id.to_string(), Live::of(lottery.ledger));
         let beacon = hex::encode(beacon::chain_hash(&private_beacon()));
+        let hash = "07".repeat(32);
+        // Enough for the format of every kind. A form ignores the fields of other kinds.
+        let mut fields = vec![
+            ("body.lottery_id", &id[..]),
+            ("body.beacon", &beacon),
+            ("body.max_duration_ms-none", "true"),
+            ("body.approver_role-none", "true"),
+            ("body.expected_sequences", "1"),
+            ("body.legal_basis", "Order 12"),
+            ("body.appeal_contact", "12345"),
+            ("body.operator", "clerk 7"),
+            ("body.rule_version", "1"),
+            ("body.status", "red"),
+            ("body.mode", "all-or-nothing"),
+            ("body.count", "1"),
+        ];
+        fields.extend(
+            [
+                "body.commitments",
+                "body.tags",
+                "body.code",
+                "body.codes",
+                "body.blind",
+                "body.changes_root",
+            ]
+            .map(|field| (field, &hash[..])),
+        );
         for language in ["zh", "en"] {
             let desk = Desk::of(&live, language, &["notary"]);
             // That kind has no form.
             for kind in kinds::all().filter(|it| it.kind != cairn_proto::v1::EntryKind::NamedValue)
             {
                 let name = kind_word(kind.kind);
-                let sent = desk.submit(
-                    &format!("/entry/{name}"),
-                    &[
-                        ("body.lottery_id", &id),
-                        ("body.beacon", &beacon),
-                        ("body.max_duration_ms-none", "true"),
-                        ("body.approver_role-none", "true"),
-                    ],
-                    &[],
-                );
+                let documents = [
+                    "body.hash",
+                    "body.evidence_commitment",
+                    "body.statement_commitment",
+                    "body.reasons_commitment",
+                ]
+                .map(|field| (field, "minutes.txt", &b"Minutes"[..]));
+                let sent = desk.submit(&format!("/entry/{name}"), &fields, &documents);
                 let check = sent.unwrap_or_else(|page| panic!("{name}: {}", text(&page)));
                 assert!(check.starts_with("/check/"), "{name} leads to {check}");
                 let page = desk.get(&check);

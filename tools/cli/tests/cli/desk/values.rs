@@ -39,7 +39,7 @@ fn a_recorded_value_follows_its_present_standing() {
 #[test]
 fn granters_are_warned_of_the_values_in_force() {
     for (language, warning) in [
-        ("en", "values of ALL authors"),
+        ("en", "values of all authors"),
         ("zh", "所有单位不公开的登记内容"),
     ] {
         let mut ledger = Ledger::current();

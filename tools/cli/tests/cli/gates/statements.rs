@@ -8,7 +8,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use proptest::prelude::*;
 use serde_json::Value;
 
-use crate::command::{cairn, json, stdout_of};
+use crate::command::{cairn, json, stderr_of, stdout_of};
 use crate::fake::genesis::{AUTHORITY, FREE_REGION, HEALTH, REGION};
 use crate::fake::{Ledger, Node};
 use crate::scene::Scene;
@@ -332,7 +332,11 @@ fn an_export_that_cannot_find_everything_says_so_and_keeps_what_the_file_had() {
     assert!(reasons(&cities.export("gate", &named)).is_empty());
     cities.node = Node::start(&cities.node.ledger()).without_index();
     cities.node.change(|it| it.grow(1));
-    assert_eq!(reasons(&cities.export("gate", &[])), ["NOT_SEARCHED"]);
+    let (out, with) = (cities.scene.path("gate"), cities.scene.path("guest.trust"));
+    let export = ["trust", "export", "--out", &out, "--with", &with];
+    let told = stderr_of(&cairn(&cities.node.args(&export)).assert().code(1));
+    assert!(told.contains("may lack recent rejections"), "{told}");
+    assert_eq!(reasons(&cities.export("gate", &named)), ["NOT_SEARCHED"]);
     assert_eq!(cities.admits(""), [true; 3]);
 }
 

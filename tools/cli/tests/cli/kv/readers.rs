@@ -294,6 +294,9 @@ fn a_link_has_the_authors_id_after_the_encoded_name() {
     let live = Live::of(Ledger::current().set_up());
     let (svg, key) = (live.path("link.svg"), hex::encode(public(AUTHORITY)));
     let line = format!("kv link 许可/1#? --author {key} --page https://a.example/ --svg {svg}");
+    assert!(fails(&live.args(&words(&line)), 1).contains("add --allow-absent"));
+    assert!(!fs::exists(&svg).unwrap());
+    let line = format!("{line} --allow-absent");
     let (ledger, id) = (&live.id()[..8], hex::encode(public(FORMER_AUTHORITY)));
     assert_eq!(
         live.run(&words(&line))["link"],

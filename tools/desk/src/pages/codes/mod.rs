@@ -47,7 +47,7 @@ use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::acts::{self, Acts, Asked};
+use cairn_office::code::acts::{self, Acts, Asked};
 use cairn_office::code::{appeal, states};
 use cairn_proto::v1::{self, ActKind, EntryKind, Role};
 use maud::{Markup, html};

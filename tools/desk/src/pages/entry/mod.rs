@@ -16,6 +16,7 @@ use cairn_ledger::kinds;
 use cairn_office::entries::{self, Approvals};
 use cairn_office::erasure;
 use cairn_office::evidence;
+use cairn_office::lottery::general_form;
 use cairn_proto::v1::EntryKind;
 use maud::html;
 
@@ -167,7 +168,7 @@ pub async fn draft(
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
         let (visibility, body) = (visibility::read(&form, kind), bytes::Bytes::from(body));
         check_format(kind.kind, &body).map_err(DeskError::misfilled)?;
-        entries::refuse_hazards(&session, kind.kind, &body).await?;
+        general_form::refuse_hazards(&session, kind.kind, &body).await?;
         erasure::refuse_in_use(&session, kind.kind, &body).await?;
         let proposal = Proposal {
             visibility,

@@ -39,7 +39,9 @@ pub async fn handle(
         let item = StoredDraft::read(&desk.folder, &id)?;
         let is_unsettled = desk.outbox.unsettled().iter().any(|kept| kept.id == id);
         if is_unsettled && matches!(action.as_str(), "remove" | "edit") {
-            return Err(refusal(Messages::may_still_be_recorded));
+            return Err(DeskError::Message(Messages::both(
+                Messages::may_still_be_recorded,
+            )));
         }
         let own_page = format!("/draft/{id}");
         let mut next = own_page.clone();
@@ -92,10 +94,6 @@ pub async fn unlock(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     desk.respond(Tab::Inbox, reply).await
 }
 
-fn refusal(text: fn(Messages) -> String) -> DeskError {
-    DeskError::message(text(Messages::CHINESE), text(Messages::ENGLISH))
-}
-
 /// The key for a form of the inbox. A draft has its buttons only below its review, and a delegation is no entry.
 fn signer(desk: &Desk, public: &[u8], form: &Form) -> Result<Box<dyn Signer>, DeskError> {
     let keys = desk.keys();
@@ -112,7 +110,9 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
     exchange::refresh(desk, session).await;
     let mut item = StoredDraft::read(&desk.folder, id)?;
     if item.meta.is_withdrawn {
-        return Err(refusal(Messages::draft_was_withdrawn));
+        return Err(DeskError::Message(Messages::both(
+            Messages::draft_was_withdrawn,
+        )));
     }
     let own = keys::authors(session, &desk.keys()).await?;
     // By a second click, or by another office that could sign as well.
@@ -124,7 +124,14 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
         return Err(DeskError::message(&why, &why));
     }
     if explanation.has_differences && !form.is_set("despite") {
-        return Err(refusal(Messages::rows_differ_hint));
+        return Err(DeskError::Message(Messages::both(
+            Messages::rows_differ_hint,
+        )));
+    }
+    if explanation.lacks_comparison && !form.is_set("uncompared") {
+        return Err(DeskError::Message(Messages::both(
+            Messages::rows_are_not_compared,
+        )));
     }
     let signer = signer(
         desk,

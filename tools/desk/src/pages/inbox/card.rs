@@ -51,6 +51,9 @@ impl Reading {
             @if has_differences {
                 label.box { input type="checkbox" name="despite" value="yes" required; (msg.sign_despite_differences()) }
             }
+            @if explanation.lacks_comparison && !is_final {
+                label.box { input type="checkbox" name="uncompared" value="yes" required; (msg.sign_without_comparison()) }
+            }
         };
         let job = desk.jobs.current(
             &exchange::job_key(&draft.id),

@@ -138,7 +138,14 @@ async fn new_list(view: &View<'_>, registrar: &Author, list: &List) -> Result<Pa
         let (panel, body) = hand_over(view, INNER, &rules.notary).await?;
         panel(msg.hand_to_notary(), around(body))
     } else {
-        let make = view.button("tags", &msg.make_file(), &[tag]);
+        let fields = html! {
+            @if !list.shared.is_empty() {
+                label.box { input type="checkbox" name="shared" value="yes" required; (msg.register_shared_lines()) }
+            }
+            (passphrase(msg, &[tag]))
+            button { (msg.make_file()) }
+        };
+        let make = form(&view.address("tags"), &fields);
         Panel::task(msg.prepare_for_notary(), around(make))
     })
 }

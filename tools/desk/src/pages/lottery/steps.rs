@@ -30,6 +30,7 @@ use crate::pages::review::{self, Proposal};
 use crate::store::documents::{self, Document};
 use crate::store::keys::Passphrases;
 use crate::ui::form::{Form, ListField, Sent};
+use crate::ui::messages::Messages;
 use crate::ui::widgets::Tab;
 
 /// A step, as the last part of its address names it.
@@ -207,7 +208,15 @@ async fn job_kind(
     form: &Form,
 ) -> Result<JobKind, DeskError> {
     Ok(match step {
-        JobStep::Tags => JobKind::Tags,
+        JobStep::Tags => {
+            let list = List::read(&Files::of(desk, id)?);
+            if list.is_some_and(|list| !list.shared.is_empty()) && !form.is_set("shared") {
+                return Err(DeskError::Message(Messages::both(
+                    Messages::household_may_be_twice,
+                )));
+            }
+            JobKind::Tags
+        }
         JobStep::Blind => JobKind::Blind,
         JobStep::Register => JobKind::Register,
         JobStep::Dice => JobKind::Dice(Entered::of(desk, &read(desk, id).await?, form)?),

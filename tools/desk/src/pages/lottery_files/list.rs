@@ -79,6 +79,7 @@ messages! {
     totals_to_skip() "这些行像是合计或备注，勾选的不算申请人" "These lines look like totals or notes. Those that are ticked are skipped";
     two_lines(first, second) "第 {first} 行和第 {second} 行" "lines {first} and {second}";
     lines_share_a_person(pairs) "有 {pairs} 处，同一个证件号码出现在两行里：" "Pairs of lines that have the same ID number in them: {pairs}.";
+    register_shared_lines() "这些行是不同的申请，都要登记" "These lines are separate applications, and all of them take part";
     household_may_be_twice() "可能是同一个家庭申请了两次，例如申请人和配偶对调。如果不允许，请改正名单后重新选择。" "One household may have applied twice, for example with applicant and spouse exchanged. If that is not allowed, correct the list, and choose it again.";
     line_reads(line) "第 {line} 行：" "Line {line}: ";
     line_is_skipped(line) "已跳过第 {line} 行：" "Line {line} is skipped: ";

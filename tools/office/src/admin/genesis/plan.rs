@@ -168,7 +168,7 @@ impl Plan {
             });
         }
         authors.sort_by(|a, b| a.public_key.cmp(&b.public_key));
-        let policy = self.policy.format(members.len(), threshold)?;
+        let policy = self.policy.format(&members, threshold)?;
         let mut mandate_policy = match self.mandate_policy {
             None => Some(office_granters(&members, &authors, policy.threshold)?),
             Some(OrNone(Some(listed))) => Some(listed.format(&authors)?),
@@ -308,19 +308,26 @@ impl PrivateBeacon {
 }
 
 impl Policy {
-    fn format(self, members: usize, threshold: Option<u32>) -> Result<v1::QuorumPolicy, String> {
-        let threshold = match threshold.or(self.threshold) {
-            Some(stated) => stated,
-            None => {
-                losses::check_default_threshold(members).map_err(|error| error.to_string())?;
-                policy::default_threshold(members)
-            }
-        };
-        Ok(v1::QuorumPolicy {
-            threshold,
+    fn format(
+        self,
+        members: &[v1::Member],
+        threshold: Option<u32>,
+    ) -> Result<v1::QuorumPolicy, String> {
+        let stated = threshold.or(self.threshold);
+        let policy = v1::QuorumPolicy {
+            threshold: stated.unwrap_or_else(|| policy::default_threshold(members.len())),
             min_roles: self.min_roles.unwrap_or(2),
             detect_only: self.detect_only,
-        })
+        };
+        if stated.is_none() {
+            let set = v1::MemberSet {
+                epoch: 0,
+                policy: Some(policy),
+                members: members.to_vec(),
+            };
+            losses::check_default_threshold(&set, None).map_err(|error| error.to_string())?;
+        }
+        Ok(policy)
     }
 }
 

@@ -101,8 +101,8 @@ pub fn next_with(
         next.members.push(card::read(card)?.member);
     }
     check_addresses(&in_force, &next)?;
-    if !states_threshold && next.members.len() != in_force.members.len() {
-        losses::check_default_threshold(next.members.len())?;
+    if !states_threshold {
+        losses::check_default_threshold(&next, Some(&in_force))?;
     }
     Ok(next)
 }

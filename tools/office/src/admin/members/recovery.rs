@@ -85,11 +85,11 @@ pub async fn prepare(
     next.policy.get_or_insert_default().threshold = match recovery.threshold {
         Some(threshold) => threshold,
         None if count == before.members.len() => agreed,
-        None => {
-            losses::check_default_threshold(count)?;
-            policy::default_threshold(count)
-        }
+        None => policy::default_threshold(count),
     };
+    if recovery.threshold.is_none() {
+        losses::check_default_threshold(&next, Some(&before))?;
+    }
     Ok(Restart {
         session,
         body: v1::MembershipRestart {

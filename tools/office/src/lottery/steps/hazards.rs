@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_ledger::code::DAY_MS;
-use cairn_ledger::edition::UNIT_LISTS;
+use cairn_ledger::edition::{LOTTERY_CONTACTS, UNIT_LISTS};
 use cairn_proto::v1;
 
 use crate::lottery::likeness::likeness;
@@ -33,6 +33,12 @@ pub const SIMILAR_UNITS: Intent = Intent {
 pub const FEWER_UNITS: Intent = Intent {
     key: "FEWER_UNITS",
     option: "fewer-units",
+};
+
+/// Winners have to redeem their prizes, and the rules do not say where.
+pub const WITHOUT_CONTACT: Intent = Intent {
+    key: "WITHOUT_CONTACT",
+    option: "without-contact",
 };
 
 /// A part of the rules that can harm applicants.
@@ -62,6 +68,7 @@ pub fn find(rules: &v1::LotteryOpen, edition: u32) -> Vec<Hazard> {
         (WITHOUT_UNITS, without_units(rules, edition)),
         (SIMILAR_UNITS, similar_units(&rules.units)),
         (FEWER_UNITS, fewer_units(rules)),
+        (WITHOUT_CONTACT, without_contact(rules, edition)),
     ];
     let found = checks.into_iter();
     found
@@ -109,6 +116,17 @@ fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
             "规则中没有房源清单：账本会接受不存在的房号，也会把同一套房源的两种写法当作两套。请在开设前加上房源清单。",
             "the rules have no list of units (units_file), so the ledger would accept a flat that does not \
              exist, or one flat under two names",
+        )
+    })
+}
+
+fn without_contact(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
+    let is_missing = LOTTERY_CONTACTS.is_in(edition) && rules.contact.is_empty();
+    (is_missing && rules.redemption_window_ms > 0).then(|| {
+        Both::of(
+            "规则中没有咨询方式：结果、凭证和短信都不会告诉中签者到哪里领取。请在咨询方式里写明领取地点。",
+            "the rules have no contact, so no result, receipt or text message tells winners where to redeem their \
+             prizes. Name the counters in the contact",
         )
     })
 }

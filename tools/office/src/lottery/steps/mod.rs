@@ -9,7 +9,7 @@
 //! 5. Prizes: [`choose`], [`promote`], [`present`], [`redeem`].
 //!
 //! [`step`] has what the steps of one entry share. [`rehearsal`] opens a lottery with all keys in one
-//! program.
+//! program. `general_form` applies the steps' refusals to the form for any entry.
 
 pub mod certify;
 pub mod choose;
@@ -19,6 +19,8 @@ pub mod correct;
 pub mod dice;
 pub mod draw;
 pub mod freeze;
+#[doc(hidden)]
+pub mod general_form;
 pub mod hazards;
 pub mod issue;
 pub mod objections;

@@ -152,29 +152,20 @@ fn too_few_contributors(
     .into_failure(Failure::Failed)
 }
 
-/// Warns if winners would not learn where to go, or if a counter cannot tell whose paper receipt it sees.
-fn at_the_counter(rules: &v1::LotteryOpen) -> Vec<Both> {
+/// Warns if a counter cannot tell whose paper receipt it sees.
+fn at_the_counter(rules: &v1::LotteryOpen) -> Option<Both> {
     let rule = IdentityRule::named(&rules.identity_rule);
     let has_documents = matches!(
         rule,
         Some(IdentityRule::ResidentId | IdentityRule::Document)
     );
-    let no_place = rules.contact.is_empty().then(|| {
-        Both::of(
-            "规则中没有咨询方式：结果、凭证和短信都不会告诉中签者到哪里领取。请在咨询方式里写明领取地点。",
-            "the rules have no contact, so no result, receipt or text message tells winners where to redeem their \
-             prizes; name the counters in the contact",
-        )
-    });
-    let no_documents = (!has_documents).then(|| {
+    (rules.redemption_window_ms > 0 && !has_documents).then(|| {
         Both::of(
             "名单不按证件号码登记：没有智能手机的中签者凭纸质凭证领取时，柜台无法用证件号码核对是不是本人。",
             "people are not registered by the number of a document, so a counter cannot check by that number whether \
              a paper receipt belongs to the person who brings it",
         )
-    });
-    let all = no_place.into_iter().chain(no_documents);
-    all.filter(|_| rules.redemption_window_ms > 0).collect()
+    })
 }
 
 /// Opens a lottery where organiser and notary are one program, as in a rehearsal. With the same

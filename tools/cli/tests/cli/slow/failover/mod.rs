@@ -87,8 +87,8 @@ fn an_old_answer_says_so_only_if_no_node_has_a_recent_one() {
     assert_eq!(list(&[&behind.url, &healthy.url]), (3, false));
     assert_eq!(list(&[&behind.url]), (1, true));
 
-    let error = error_of(&ledger.line("entry get 2", &[&behind.url]), 3);
-    assert_eq!(error["reason"], "NOT_FOUND");
+    let error = error_of(&ledger.line("entry get 2 --max-age 30", &[&behind.url]), 1);
+    assert_eq!(error["reason"], "FAILED");
     assert_eq!(error["cause"], "OLD_ANSWER");
     assert_eq!(error["retryable"], true);
     assert!(error["latest_as_of_ms"].as_u64().unwrap() < now_ms());

@@ -276,7 +276,7 @@ pub const RUNS: &[Run] = &[
     run(
         "kv link",
         "absent",
-        "licence/17 --author Authority --page https://notary.example",
+        "licence/17 --author Authority --page https://notary.example --allow-absent",
     ),
     run("proof get entry", "", "{document} --out entry.proof"),
     run(

@@ -13,14 +13,39 @@ use crate::text::terms;
 
 const MEMBER_ROLES: [Role; 3] = [Role::Notary, Role::Government, Role::Institute];
 
-/// Fails if so few `members` have no safe policy, so that the caller has to state a threshold.
-pub(crate) fn check_default_threshold(members: usize) -> Result<(), Failure> {
-    // The rules have their own errors for a ledger without members, and for a single member with the default policy.
-    if !(2..=3).contains(&members) {
+/// Fails if `next` is unsafe with a threshold that nobody has stated. `before` is the member set that it replaces.
+pub(crate) fn check_default_threshold(
+    next: &v1::MemberSet,
+    before: Option<&v1::MemberSet>,
+) -> Result<(), Failure> {
+    let count = next.members.len();
+    // These members have chosen their threshold before.
+    let chosen = before.filter(|before| before.members.len() == count);
+    if chosen.is_none() && (2..=3).contains(&count) {
+        return Err(too_few(count));
+    }
+    if count < 2 || !has_final_key(next) || chosen.is_some_and(has_final_key) {
         return Ok(());
     }
+    let notes = of(next);
+    let en = String::from_iter(notes.iter().map(|note| format!("\n  {}", note.en)));
+    let zh = String::from_iter(notes.iter().map(|note| &*note.zh));
+    let message = format!(
+        "the ledger would depend on a single office key, so there is no default threshold. Change the members, or \
+         state the threshold (docs/security.md, Choose a policy):{en}"
+    );
+    Err(Failure::Failed(message).in_chinese(format!("{zh}请调整成员机构，或者填写至少几家签名。")))
+}
+
+/// Whether the loss of one institution's office key can never be remedied. The rules report an invalid policy.
+fn has_final_key(set: &v1::MemberSet) -> bool {
+    let set = &numbered(set.clone());
+    policy::check(set).is_ok() && !needed(set, can_govern).is_empty()
+}
+
+fn too_few(members: usize) -> Failure {
     let fewer = members - 1;
-    Err(Failure::Failed(format!(
+    Failure::Failed(format!(
         "no policy is safe for {members} members, so there is no default threshold. With {members} of {members}, \
          nothing is certified while a node is down, and the loss of one office key is final. With {fewer} of \
          {members}, one institution can fork the ledger, so that policy needs detect_only = true in a plan. Use four \
@@ -29,7 +54,7 @@ pub(crate) fn check_default_threshold(members: usize) -> Result<(), Failure> {
     .in_chinese(format!(
         "只有 {members} 家成员机构时，没有安全的签名规则。要求 {members} 家都签名，则一个节点停机就无法认证，\
          丢失一把机构签名密钥就无法补救；要求更少，则一家机构就能造成分叉。请保留四家成员机构，或者填写至少几家签名。"
-    )))
+    ))
 }
 
 /// The warnings about the members that a change, a preparation or a restart proposes. Needs no node.
