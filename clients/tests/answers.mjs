@@ -7,6 +7,7 @@ const connect = () => cairn.connect(undefined, undefined, { maxAgeMs: 20_000 });
 
 async function online(question, about) {
   const ledger = await connect();
+  if (question === "get") return (await ledger.get(...about, { allowRevoked: true })).facts;
   return (await ledger[question === "entry" ? "receipt" : question](...about)).facts;
 }
 

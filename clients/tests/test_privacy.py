@@ -30,6 +30,12 @@ RESTRICTED = [kind for kind in KINDS.values() if kind.restricted]
 #: What every order of the command has.
 ORDER = f"code order --key @{AUTHOR} --region lakeside --basis law --status yellow --lapses-days 7 --on-lapse green"
 ORDER_TEXTS = ["--reason", "close contact", "--contact", "12345", "--operator", "7", "--rule-version", "1"]
+#: The other fields without which a client does not sign a body.
+REQUIRED = {
+    "status-order": {"status": "red", "mode": "all-or-nothing", "count": 1},
+    "status-chunk": {"expected_sequences": [1]},
+    "decision": {"granted": True},
+}
 
 
 def new_value() -> str:
@@ -47,9 +53,15 @@ def in_days(days: float) -> str:
 
 
 def made_up(kind: Kind) -> dict:
-    """A body with a new value in each field of bytes or text. Its rule rejects it."""
+    """A body with a new value in each field of bytes or text. Its format is valid, but its rule rejects it."""
     fields = [field for field in MESSAGES[kind.body] if field.type in ("bytes", "string")]
-    return {field.name: [new_value()] if field.repeated else new_value() for field in fields}
+    body = {field.name: [new_value()] if field.repeated else new_value() for field in fields}
+    return {**body, **REQUIRED.get(kind.name, {})}
+
+
+def signable(kind: Kind) -> dict:
+    """Any body that a client signs. That is the empty one, unless clients check the kind's format."""
+    return made_up(kind) if kind.restricted or kind.name in ("evidence", "decision", "roster-chunk") else {}
 
 
 class Scene(LedgerTest):
@@ -104,7 +116,7 @@ class Scene(LedgerTest):
     @classmethod
     def public_fields(cls, kind: Kind) -> set[str]:
         """What the signer of a restricted body is told."""
-        return set(cls.python.sign({kind.name: {}}, public=False)[0].fields["public_fields"])
+        return set(cls.python.sign({kind.name: signable(kind)}, public=False)[0].fields["public_fields"])
 
     @classmethod
     def note_body(cls, kind: Kind, body: dict) -> None:
@@ -341,12 +353,12 @@ class NewestEdition(Scene):
         for kind in (kind for kind in KINDS.values() if kind.name not in compared):
             if self.public_fields(kind) != {field.name for field in MESSAGES[kind.body]}:
                 with self.assertRaisesRegex(cairn.Refused, "MUST_BE_PUBLIC", msg=f"record a restricted {kind.name}"):
-                    self.ledger.submit(self.python.sign({kind.name: {}}, public=False)[0])
+                    self.ledger.submit(self.python.sign({kind.name: signable(kind)}, public=False)[0])
 
     def test_command_packages_and_desk_tell_signers_the_same(self) -> None:
         draft = self.command.folder / "told.draft"
         for kind in KINDS.values():
-            self.python.sign({kind.name: {}}, public=False)[0].save(draft)
+            self.python.sign({kind.name: signable(kind)}, public=False)[0].save(draft)
             told = self.command("entry show", draft)["public_fields"]
             self.assertEqual(set(told), self.public_fields(kind), kind)
         self.assertRegex(self.desk.get("/entry/status-order"), "任何人都能看到这条记录的全部内容|anybody can read all fields")
@@ -377,7 +389,7 @@ class NewestEdition(Scene):
             self.assertEqual(envelope["visibility"], "restricted" if restricted else "public", entry)
 
     def test_packages_sign_every_kind_with_its_default_or_as_chosen(self) -> None:
-        bodies = {name: {} for name in KINDS}
+        bodies = {name: signable(kind) for name, kind in KINDS.items()}
         for package in (self.python, self.javascript):
             for public in (None, True, False):
                 signed = [entry.fields["envelope"] for entry in package.sign(bodies, public)]

@@ -9,7 +9,7 @@ export function counter(world) {
   test("a winner scans the counter inside the page, and the tab keeps the receipt only as long as it is needed", async (t) => {
     const { net } = world;
     const key = (name) => `${net.folder}/keys/${name}.key`;
-    const id = await net.lottery({ title: "Vouchers", closed: true, objection_window_ms: 0, redemption_window_ms: 600 * MINUTE }, "publish");
+    const id = await net.lottery({ title: "Vouchers", closed: true, contact: "Town hall", objection_window_ms: 0, redemption_window_ms: 600 * MINUTE }, "publish");
     await net.cairn("lottery", "certify", id, "--notary-key", key("author-1"), "--document", net.write("deed.txt", "Vouchers"));
     const [serial] = (await net.cairn("lottery", "results", id, "--tier", "0")).serials;
     const receipt = `${net.data}/voucher.json`;
