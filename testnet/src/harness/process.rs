@@ -5,6 +5,7 @@
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{Read as _, Seek as _, SeekFrom};
+use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 use std::process::{Command, Output};
 
@@ -43,8 +44,12 @@ pub fn runs_with(pid: u32, config: &Path) -> bool {
         return false;
     };
     let mut args = line.split(|&byte| byte == 0);
-    let config = config.as_os_str().as_encoded_bytes();
-    args.any(|arg| arg == config)
+    // The node may have been started with another spelling of the path.
+    let real = fs::canonicalize(config).ok();
+    args.any(|arg| {
+        let arg = Path::new(OsStr::from_bytes(arg));
+        arg == config || real.is_some() && arg.is_absolute() && fs::canonicalize(arg).ok() == real
+    })
 }
 
 /// The most memory that a process ever had resident, in bytes.

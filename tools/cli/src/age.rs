@@ -10,10 +10,11 @@ use crate::global::MaxAge;
 use crate::output;
 
 /// The commands and groups of commands that are needed during an outage, or whose results never become stale.
-const EXEMPT: [&str; 22] = [
+const EXEMPT: [&str; 23] = [
     "audit evidence",
     "audit follow",
     "audit replay",
+    "author list",
     "checkpoint",
     "code order",
     "entry check",

@@ -114,8 +114,9 @@ fn advice(cause: &Cause) -> Option<String> {
         Cause::OtherLedger => "name a node of your ledger with --node".to_owned(),
         Cause::Undecided(id) => format!("check it with: cairn entry status {id}"),
         Cause::OldAnswer(_) => {
-"try other nodes with --node, or accept a stale response with --max-age SECONDS or --max-age any".to_owned()
-}
+            "try other nodes with --node, or accept a stale response with --max-age SECONDS or --max-age any"
+                .to_owned()
+        }
         Cause::WrongAnswer => "ask another node with --node".to_owned(),
         Cause::NoLottery => "list all lotteries with: cairn lottery list".to_owned(),
         Cause::StateOf(lottery) => format!("see: cairn lottery show {lottery}"),

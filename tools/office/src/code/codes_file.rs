@@ -419,6 +419,21 @@ pub(super) fn each<T>(
     Ok(())
 }
 
+/// Fails if these are the headings of issued codes with their salts, or of the holders' links.
+#[doc(hidden)]
+pub fn refuse<'a>(headings: impl IntoIterator<Item = &'a str>) -> Result<(), &'static str> {
+    let headings = Vec::from_iter(headings.into_iter().map(|heading| {
+        heading
+            .trim_matches(|c: char| !c.is_alphanumeric())
+            .to_lowercase()
+    }));
+    let has = |name: &str| headings.iter().any(|heading| heading == name);
+    if has(CODE) && has(SALT) {
+        return Err("these are issued health codes, which are secret");
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {

@@ -57,7 +57,7 @@ pub struct Issue {
     pub visibility: Visibility,
     /// The files of earlier issues. A holder who has a code of the region in one of them gets no other.
     pub issued: Vec<PathBuf>,
-    /// Whether holders get codes without such files, although the authority has issued codes in the region before.
+    /// Whether holders get codes although these files lack codes that the authority has issued in the region.
     pub second_codes: bool,
 }
 
@@ -102,7 +102,7 @@ pub async fn issue(
         let is_out = *file == what.out || out.is_some() && fs::canonicalize(file).ok() == out;
         !is_out
     });
-    let left_out = leave_out(session, &mut what).await?;
+    let (left_out, known_codes) = leave_out(session, &mut what).await?;
     if matches!(&what.people, People::Holders(people) if people.is_empty()) {
         return Ok(Issued {
             codes: 0,
@@ -113,7 +113,7 @@ pub async fn issue(
         });
     }
     if !what.out.exists() {
-        check_first_codes(session, authority, &what).await?;
+        check_earlier_issues(session, authority, &what, known_codes).await?;
     }
     let (codes, is_continued) = codes(&what)?;
     let holders = codes.iter().filter(|(_, holder)| holder.is_some()).count();
@@ -122,6 +122,7 @@ pub async fn issue(
         valid_until_ms: system::now_ms() + what.valid_days * DAY_MS,
         earliest_end_ms: None,
         what: &what,
+        known_codes,
         authority,
         total: codes.len() as u64,
         missing: chunks(codes),
@@ -141,13 +142,14 @@ pub async fn issue(
     })
 }
 
-/// Removes the holders who have a code in the region, and returns their codes.
-async fn leave_out(session: &Session, what: &mut Issue) -> Result<Vec<Held>, Failure> {
+/// Removes the holders who have a code in the region, and returns their codes. Also returns how many codes of the
+/// region the files of earlier issues have.
+async fn leave_out(session: &Session, what: &mut Issue) -> Result<(Vec<Held>, u64), Failure> {
     let People::Holders(holders) = &mut what.people else {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), 0));
     };
     if what.issued.is_empty() {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), 0));
     }
     let search = people::search(session, &what.issued, holders).await?;
     if let Some(doubt) = search.doubt {
@@ -157,16 +159,27 @@ async fn leave_out(session: &Session, what: &mut Issue) -> Result<Vec<Held>, Fai
     held.retain(|code| code.state.region == what.region);
     let lines = BTreeSet::from_iter(held.iter().map(|code| code.listed.line));
     holders.retain(|(line, _)| !lines.contains(line));
-    Ok(held)
+
+    // An issue is for one region, so the first code stands for its file.
+    let (first_codes, lengths): (Vec<[u8; 32]>, Vec<u64>) = search.lengths.into_iter().unzip();
+    let states = states::proven(session, &first_codes, 0).await?;
+    let files = states.into_iter().zip(lengths);
+    let of_region = files.filter(|(state, _)| {
+        state
+            .as_ref()
+            .is_none_or(|state| state.region == what.region)
+    });
+    Ok((held, of_region.map(|(_, length)| length).sum()))
 }
 
-/// Fails if the holders may have codes from an earlier issue, and nothing says which of them do.
-async fn check_first_codes(
+/// Fails if the holders may have codes from an earlier issue whose file is missing.
+async fn check_earlier_issues(
     session: &Session,
     authority: &dyn Signer,
     what: &Issue,
+    known_codes: u64,
 ) -> Result<(), Failure> {
-    if what.second_codes || !what.issued.is_empty() || matches!(what.people, People::Unnamed(_)) {
+    if what.second_codes || matches!(what.people, People::Unnamed(_)) {
         return Ok(());
     }
     // The rules reject the issue of any other author, and say why.
@@ -183,13 +196,18 @@ async fn check_first_codes(
     let acts = acts::all(session, &whole_log).await?.acts.into_iter();
     let issues = acts.filter(|act| act.kind() == ActKind::CodesIssued && act.region == what.region);
     let earlier: u64 = issues.map(|act| u64::from(act.codes)).sum();
-    if earlier == 0 {
+    if earlier <= known_codes {
         return Ok(());
     }
+    let known = if what.issued.is_empty() {
+        String::new()
+    } else {
+        format!(", and the files have only {known_codes} of them")
+    };
     Err(SECOND_CODES.refusal(format!(
-        "nothing was issued, because this authority has issued {} in {} before. Specify the file of each \
-         earlier issue with --issued, so that those holders are left out. Without the files, a holder who is \
-         yellow or red can get a second, green code",
+        "nothing was issued, because this authority has issued {} in {} before{known}. Specify the \
+         file of each earlier issue with --issued, so that those holders are left out. Without the files, a \
+         holder who is yellow or red can get a second, green code",
         many(earlier, "code"),
         what.region
     )))
@@ -272,6 +290,8 @@ fn chunks(mut codes: Vec<Bound>) -> Vec<Vec<Bound>> {
 struct Entries<'a> {
     session: &'a Session,
     what: &'a Issue,
+    /// The number of codes of the region in the files of earlier issues.
+    known_codes: u64,
     valid_until_ms: u64,
     /// Of the codes that a continued run has looked up.
     earliest_end_ms: Option<u64>,
@@ -295,7 +315,8 @@ impl Entries<'_> {
             }
             if self.issued() == 0 {
                 // The earlier run issued nothing, and another one may have given its holders codes since.
-                check_first_codes(self.session, self.authority, self.what).await?;
+                check_earlier_issues(self.session, self.authority, self.what, self.known_codes)
+                    .await?;
             }
             let missing = self.missing.clone();
             submitted += in_order::submit(self.session, self, progress).await?;

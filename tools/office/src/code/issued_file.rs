@@ -44,6 +44,8 @@ pub(super) struct Rows<'a> {
     pub others: Vec<Row<'a>>,
     /// The first rows of the files without salts. The codes of such a file should be bound to nobody.
     pub unsalted: Vec<Row<'a>>,
+    /// The number of rows in each file, by the file's first code. A copy of a file has the same first code.
+    pub lengths: HashMap<[u8; 32], u64>,
 }
 
 /// People by what a file of codes says about them. Files of earlier releases say less, so more codes are looked up.
@@ -77,11 +79,13 @@ impl Index {
         let mut record = StringRecord::new();
         let mut problems = Problems::default();
         let max_unsalted = found.unsalted.len() + MAX_OTHER_ROWS;
-        let mut has_rows = false;
+        let mut length = 0;
+        let mut first_code = None;
         while let Some(line) = rows.next_row(&mut record).map_err(failed)? {
-            has_rows = true;
+            length += 1;
             let field =
                 |column: Option<usize>| column.and_then(|at| record.get(at)).unwrap_or_default();
+            first_code = first_code.or_else(|| hex_32(CODE, field(Some(code_column))).ok());
             let masked = masked_number(field(masked_column));
             let check = masked
                 .as_ref()
@@ -125,9 +129,10 @@ impl Index {
             }
         }
         // No issue writes a file without codes.
-        if !has_rows {
+        if length == 0 {
             return Err(codes_file::nothing_in(file, CODE));
         }
+        found.lengths.extend(first_code.map(|code| (code, length)));
         if problems.is_empty() {
             return Ok(());
         }

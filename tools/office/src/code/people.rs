@@ -3,7 +3,7 @@
 //! A file of codes has no whole numbers. Its masked numbers and check letters select a few candidates, and the proven
 //! commitment of each one decides. Nodes are asked only for codes, so no identity leaves this computer.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
@@ -66,6 +66,8 @@ pub(super) struct Search {
     pub held: Vec<Held>,
     /// The first row that seems to belong to a person without a code, although the ledger does not confirm that.
     pub doubt: Option<Failure>,
+    /// The number of rows in each file, by the file's first code.
+    pub lengths: HashMap<[u8; 32], u64>,
 }
 
 /// The codes in the `files` that belong to these people, in any region, in the order of their lines.
@@ -140,7 +142,11 @@ pub(super) async fn search(
     let mut seen = HashSet::new();
     held.retain(|code| seen.insert(code.listed.code));
     held.sort_by_key(|code| code.listed.line);
-    Ok(Search { held, doubt })
+    Ok(Search {
+        held,
+        doubt,
+        lengths: rows.lengths,
+    })
 }
 
 /// Each row with the proven state of its code. None for a code that was never issued.

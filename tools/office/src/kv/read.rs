@@ -11,6 +11,7 @@ use csv::StringRecord;
 
 use super::columns::{Columns, Headings, IF_VERSION, LISTED_VERSION, RESTRICTED_VALUE};
 use super::{doubts, headings};
+use crate::code::codes_file;
 use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Part, Reading, Rows, Table, TableError};
@@ -155,9 +156,12 @@ fn open(
 ) -> Result<(Table, Columns), Failure> {
     let table = Table::open(list, encoding).map_err(|error| error.failure(&list.path))?;
     let first = table.header().first().map_or("", String::as_str);
-    receipts::refuse(first.as_bytes()).map_err(|what| {
-        Failure::Failed(format!("{}: {what}; nothing was put", list.path.display()))
-    })?;
+    let names = table.header().iter().map(String::as_str);
+    receipts::refuse(first.as_bytes())
+        .and(codes_file::refuse(names))
+        .map_err(|what| {
+            Failure::Failed(format!("{}: {what}; nothing was put", list.path.display()))
+        })?;
     let found = Columns::find(table, headings);
     found.map_err(|error| match error {
         TableError::ColumnMissing { .. } => Failure::Failed(format!(

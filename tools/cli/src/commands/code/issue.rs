@@ -56,7 +56,7 @@ pub struct Issue {
     /// in these files gets no other, even if it has expired
     #[arg(long, value_name = "FILE", requires = "holders")]
     issued: Vec<PathBuf>,
-    /// Issue without --issued, although the authority has issued codes in the region before. A holder who has a
+    /// Issue although --issued lacks codes that the authority has issued in the region. A holder who has such a
     /// code, even a red one, then gets a second, green code
     #[arg(long, requires = "holders")]
     second_codes: bool,

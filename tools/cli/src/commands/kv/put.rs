@@ -4,12 +4,14 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
+use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::file::text_file::Flaw;
 use cairn_client::kv::{self, Call, Content, ListOptions, Put, Row, Write};
 use cairn_client::session::Session;
 use cairn_client::{file, session};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
+use cairn_office::code::codes_file;
 use cairn_office::kv::{Headings, List, Previous};
 use cairn_office::lottery::receipt_file::ReceiptFile;
 use cairn_office::lottery::receipts;
@@ -115,7 +117,14 @@ impl Args {
         let bar = progress::bar(global, list.writes.len() as u64, "values");
         let decided = self.decide(&session, &list.writes, &key, &bar).await;
         bar.finish();
-        let (author, rows) = decided?;
+        let (author, rows) = decided.map_err(|failure| {
+            let lacks_version = self.from.is_none() && self.if_version.is_none();
+            if lacks_version && failure.cause_key() == OLD_ANSWER {
+                let advice = "a put with --if-version needs no recent certificate";
+                return failure.map(|message| format!("{message}; {advice}"));
+            }
+            failure
+        })?;
         let gone = match previous {
             Some(previous) => Some(Gone::Previous(unlisted(previous.names, &list))),
             None if self.dry_run && self.from.is_some() => {
@@ -210,8 +219,8 @@ impl Args {
     }
 }
 
-/// The content of a file, unless that is a key or has applicants' receipts. The operators of all nodes can read
-/// even a restricted value.
+/// The content of a file, unless that is a key, or has applicants' receipts or issued health codes. The operators of
+/// all nodes can read even a restricted value.
 fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
     let is_input = path == Path::new("-");
     let name = if is_input {
@@ -227,6 +236,13 @@ fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
     };
     Flaw::refuse_key(&bytes).map_err(|flaw| refused(&flaw))?;
     receipts::refuse(&bytes).map_err(|what| refused(&what))?;
+    let text = String::from_utf8_lossy(&bytes);
+    let headings = text
+        .lines()
+        .next()
+        .unwrap_or_default()
+        .split([',', ';', '\t']);
+    codes_file::refuse(headings).map_err(|what| refused(&what))?;
     match ReceiptFile::parse(&bytes).is_ok() {
         true => Err(refused(&"this is an applicant's receipt, which is secret")),
         false => Ok(bytes),

@@ -255,7 +255,14 @@ fn a_later_issue_needs_the_earlier_files_or_the_intent_to_give_second_codes() {
         json!([result["codes"], result["left_out"]]),
         json!([1, [2, 3]])
     );
+
     let again = issue_to(&live, REGION, &updated, "again.csv");
+    let copy = live.write("copy.csv", fs::read(&more).unwrap());
+    let before = live.kinds();
+    let only_latest = format!("{again} --issued {more} --issued {copy} --issued {more}");
+    let stderr = run(&live, 1, &only_latest).stderr;
+    assert!(stderr.contains("have only 1 of them"), "{stderr}");
+    assert_eq!(live.kinds(), before);
     assert_eq!(
         run(&live, 0, &format!("{again} --second-codes")).result["codes"],
         3
@@ -387,4 +394,32 @@ fn a_journal_is_incomplete_without_the_authoritys_key_and_loses_no_test() {
     .result;
     assert_eq!(json!([result["recorded"], result["left"]]), json!([2, 0]));
     run(&live, 0, &sync);
+}
+
+#[test]
+fn issued_codes_are_not_put_into_a_register() {
+    let live = Live::of(Ledger::current().set_up());
+    run(&live, 0, &issue_to(&live, REGION, RESIDENTS, "codes.csv"));
+    let products = live.write("products.csv", "code,masked_identity\n17,a\n");
+    let key = live.key("authority");
+    for (file, exit) in [(live.path("codes.csv"), 1), (products, 0)] {
+        for source in [
+            format!("list --file {file}"),
+            format!("--from {file} --name-column masked_identity --value-column code"),
+        ] {
+            let before = live.kinds();
+            let stderr = run(
+                &live,
+                exit,
+                &format!("kv put {source} --public --key {key}"),
+            )
+            .stderr;
+            assert_eq!(
+                stderr.contains("issued health codes"),
+                exit == 1,
+                "{stderr}"
+            );
+            assert_eq!(live.kinds() == before, exit == 1);
+        }
+    }
 }

@@ -78,6 +78,7 @@ pub fn remainder(left_out: &[LeftOut]) -> Option<String> {
         many(left_out.len() as u64, "code"),
         first_lines(lines)
     );
+    text.push_str("\nif this order still applies when their present status ends, give it for those codes then");
     if left_out.iter().any(|code| code.is_allowed) {
         text.push_str("\nif easing is intended, give a new order for those codes with --ease");
     }

@@ -20,13 +20,12 @@ use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Table, TableError};
 use crate::lottery::state::Proven;
 
-/// Headings that mean the number of tickets, in lower case and without separators. A plain "ticket" is missing,
-/// because that column usually has a serial number.
+/// Headings that mean the number of tickets without the word "tickets", in lower case and without separators. A plain
+/// "ticket" is missing, because that column usually has a serial number.
 const TICKET_HEADINGS: [&str; 16] = [
-    "tickets",
     "ticketcount",
-    "numberoftickets",
-    "numtickets",
+    "lots",
+    "entries",
     "weight",
     "weights",
     "chances",
@@ -39,6 +38,7 @@ const TICKET_HEADINGS: [&str; 16] = [
     "摇号签数",
     "摇号权重",
     "中签倍数",
+    "摇号次数",
 ];
 
 /// Whether a column with this heading has each applicant's number of tickets.
@@ -47,7 +47,7 @@ pub fn means_tickets(heading: &str) -> bool {
     // A remark can follow in brackets, as in "tickets (1 to 64)".
     let subject = heading.split('(').next().unwrap_or_default();
     let subject: String = subject.chars().filter(|c| c.is_alphanumeric()).collect();
-    TICKET_HEADINGS.contains(&subject.as_str())
+    subject.ends_with("tickets") || TICKET_HEADINGS.contains(&subject.as_str())
 }
 
 /// A workbook or a CSV file with applicants. A line above them names the columns.
@@ -295,7 +295,14 @@ mod tests {
 
     #[test]
     fn headings_mean_tickets_in_any_spelling() {
-        for heading in ["Tickets", "number_of_tickets", "签数（1 至 64）", " 票 数"] {
+        for heading in [
+            "Tickets",
+            "number_of_tickets",
+            "No. of tickets",
+            "摇号次数",
+            "签数（1 至 64）",
+            " 票 数",
+        ] {
             assert!(means_tickets(heading), "{heading}");
         }
         for heading in ["ticket", "ticket number", "body weight", "签名", ""] {

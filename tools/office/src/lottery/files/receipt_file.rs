@@ -12,6 +12,7 @@ use std::path::Path;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::failure::Failure;
+use cairn_client::irreplaceable::Irreplaceable;
 use cairn_client::session::parse_hash;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
@@ -124,17 +125,27 @@ impl ReceiptFile {
         })
     }
 
-    /// Writes the file. Replaces an existing one.
+    /// Writes the file. Replaces an earlier receipt only if that is the same applicant's, and no holder key is lost.
     #[expect(
         clippy::disallowed_methods,
-        reason = "a result, which does not depend on the old content"
+        reason = "nothing of the old content is kept"
     )]
     pub fn write(&self, path: &Path) -> std::io::Result<()> {
+        if path.is_file() && ReceiptFile::read(path).is_ok_and(|old| !self.supersedes(&old)) {
+            return Err(Irreplaceable::Receipt.error());
+        }
         let text = serde_json::to_vec_pretty(&self.fields())?;
         private_file::write_lazily(path, |file| {
             file.write_all(&text)?;
             file.write_all(b"\n")
         })
+    }
+
+    fn supersedes(&self, old: &ReceiptFile) -> bool {
+        let secret = old.receipt.holder_secret;
+        self.lottery_id == old.lottery_id
+            && self.receipt.identity == old.receipt.identity
+            && (secret.is_none() || secret == self.receipt.holder_secret)
     }
 
     /// The receipt on one line without its proof, which is too long for a QR code.
@@ -217,8 +228,10 @@ mod tests {
             written.proof = None;
             written.receipt.holder_secret = None;
             written.receipt.holder_key = Vec::new();
+            std::fs::remove_file(&path).unwrap();
             written.write(&path).unwrap();
             assert_eq!(ReceiptFile::read(&path).unwrap(), written);
+            std::fs::remove_file(&path).unwrap();
         }
     }
 
@@ -252,6 +265,24 @@ mod tests {
                 error.contains(expected) && error.contains("use the file"),
                 "{error}"
             );
+        }
+    }
+
+    #[test]
+    fn a_receipt_replaces_only_one_that_says_no_more() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("receipt-0.json");
+        let first = file("A1");
+        first.write(&path).unwrap();
+        first.write(&path).unwrap();
+
+        let mut without_key = first.clone();
+        without_key.receipt.holder_secret = None;
+        let mut other_lottery = first.clone();
+        other_lottery.lottery_id = Hash([0xee; 32]);
+        for other in [file("A2"), without_key, other_lottery] {
+            assert!(other.write(&path).is_err());
+            assert_eq!(ReceiptFile::read(&path).unwrap(), first);
         }
     }
 }

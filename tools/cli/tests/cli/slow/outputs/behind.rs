@@ -25,6 +25,7 @@ const EXEMPT: &[&str] = &[
     "audit evidence",
     "audit replay",
     "audit report",
+    "author list",
     "checkpoint show",
     "checkpoint watch",
     "code order",
