@@ -79,6 +79,7 @@ ALL: dict[str, Stage] = {
     "slow": lambda run: rust.stage(run, "slow"),
     "faults": lambda run: rust.stage(run, "faults"),
     "nodes": lambda run: rust.stage(run, "nodes"),
+    "releases": lambda run: run.test("testnet/releases/test --binaries target/debug", CURL),
     "build": build,
     "packages": packages,
     "pages": pages,
@@ -95,7 +96,7 @@ AHEAD = {
 QUICK = {name: ALL[name] for name in ("format", "clippy", "unit")}
 #: The stages with tests, and the stage that builds what they use.
 BUILT_BY = {
-    **dict.fromkeys(selection.STAGES, "compile"),
+    **dict.fromkeys((*selection.STAGES, "releases"), "compile"),
     **dict.fromkeys(("packages", "pages"), "build"),
 }
 #: The stages after which more dependencies are compiled, and no compiler runs.
