@@ -8,8 +8,8 @@
 //! [`crate::canonical`] rejects them in earlier blocks. They need a name here only if other code asks
 //! for them. [`crate::upgrade`] says how members change to the next edition.
 //!
-//! To add an edition, raise `NEWEST` and add a section below. The numbers of released editions never
-//! change, because blocks depend on them.
+//! To add an edition, raise `NEWEST` and add a section below. Released editions are never changed or
+//! removed: every stored block is replayed, and every stored proof is verified, by the rules of its own edition.
 
 use cairn_proto::v1;
 

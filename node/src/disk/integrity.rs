@@ -2,7 +2,7 @@
 //!
 //! RocksDB detects damage in all files but one: a manifest that is truncated at a record looks like
 //! an older one, and the tables that it no longer names are deleted. Storage then drops the log
-//! that does not continue the tables, but a folder that an earlier version opened may lack blocks
+//! that does not continue the tables, but a data directory of release 0.1.0 may lack blocks
 //! in the middle. Clients would be told that their entries do not exist (although that could not be
 //! proven). A table contains many consecutive blocks, so a sample of fixed size finds such a gap,
 //! however long the ledger is.

@@ -56,7 +56,7 @@ impl Locked {
 
     /// The secret. None if the passphrase is wrong, or the file was changed.
     pub fn unlock(&self, passphrase: &str) -> Option<Secret> {
-        // Earlier releases treated a file's byte order mark as part of the passphrase.
+        // Release 0.1.0 locked keys with the byte order mark of a passphrase file as part of the passphrase.
         let marked = || Zeroizing::new(["\u{feff}", passphrase].concat());
         self.open(passphrase).or_else(|| self.open(&marked()))
     }

@@ -7,8 +7,8 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
-/// The format that this program writes. Folders of the formats 1 to 3 have no such file. In format 5, a crashed node's
-/// database lacks pages of the map.
+/// The format that this program writes. The releases of 0.1.0 wrote the formats 1 to 3, without such a file, and
+/// 0.1.1 wrote format 4. In format 5, a crashed node's database lacks pages of the map.
 ///
 /// A node must be able to go back to the previous release. So it may record a higher number, and write what that
 /// release cannot read, only once its ledger has reached an edition that this release does not know. The scenario

@@ -6,10 +6,10 @@
 //! reads have every page. After a crash, the marked pages are computed from a journal, and from what
 //! is below them.
 //!
-//! Never storing these pages would be a second layout, which earlier releases cannot read. Computing them from all
-//! values takes 12 s or more for a city, during which a ledger of three members stands still. The cost is that each
-//! change writes 36 bytes to the journal, from about two million keys on. If slow readers keep too many old pages in
-//! memory, each block stores its pages until those reads end.
+//! Never storing these pages would be a second layout, beside that of all stored databases and backups. Computing them
+//! from all values takes 12 s or more for a city, during which a ledger of three members stands still. The cost is
+//! that each change writes 36 bytes to the journal, from about two million keys on. If slow readers keep too many old
+//! pages in memory, each block stores its pages until those reads end.
 //!
 //! `tree` holds the pages, `reader` reads them together with the disk, `journal` notes their changes, and
 //! `recover` computes them.

@@ -190,7 +190,7 @@ async fn install(context: &Context<'_>, peer: &Peer, state: TemporaryState) -> R
     Ok(())
 }
 
-/// Checks the indexes of a state that an earlier release has taken on a node's word. If they are false, the state is
+/// Checks the indexes of a state that a monitor of 0.1.1 has stored without checking them. If they are false, the state is
 /// dropped, so that the replay is resumed again.
 pub(crate) async fn check_earlier_state(context: &Context<'_>) -> Result<(), Failure> {
     let chain = context.copy.chain.clone();

@@ -80,7 +80,7 @@ impl History {
         let latest_ms = present.map(|it| it.header().timestamp_ms).max();
         let judge = |manifest: Manifest| {
             let header = manifest.header();
-            // Earlier releases stored no changes of members. But within one history, times never decrease.
+            // Backups from before 0.1.2 have no changes of members. But within one history, times never decrease.
             let is_overtaken = unproven
                 .iter()
                 .any(|it| it.height <= header.height && it.timestamp_ms > header.timestamp_ms);

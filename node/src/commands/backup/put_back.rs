@@ -39,7 +39,8 @@ pub fn record_hashes(version: &Version, staged: &Path, files: &Uploaded) -> anyh
             bytes: file.bytes,
             hash: file.hash.clone(),
         });
-        // The hash of a reused file is from a manifest. If an earlier release has stored it, it is read once more.
+        // The hash of a reused file is from a manifest. Releases before 0.1.4 noted no hashes in the data
+        // directory, so a file that they have backed up is read once more.
         let read = || {
             TableHash::of(&path)
                 .ok()

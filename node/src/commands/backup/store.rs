@@ -156,7 +156,7 @@ impl Store {
 
     async fn list(&self, member: Path, found: &mut Listing) -> anyhow::Result<()> {
         let unreadable = format!("cannot list {}", self.display_path(&member));
-        // A manifest may be pruned meanwhile, and earlier releases stored no epochs.
+        // A manifest may be pruned meanwhile, and backups from before 0.1.2 have no epochs.
         let get = async |path: &Path| match self.objects.get(path).await {
             Err(object_store::Error::NotFound { .. }) => Ok(None),
             object => {

@@ -55,7 +55,7 @@ pub async fn upload(
             new.push(file);
             continue;
         }
-        // An earlier release may have copied it with its damage.
+        // A backup from before 0.1.2 may contain the file with its damage.
         if let Err(error) = check(path.clone()).await
             && hash_of(path)
                 .await

@@ -1,4 +1,4 @@
-//! Tables that copies of earlier releases lack. A user may have given their names to something else.
+//! Tables that some or all copies from before 0.1.4 lack. A user may have given their names to something else.
 
 use rusqlite::{Connection, OptionalExtension as _};
 

@@ -1,4 +1,6 @@
 //! Brings the tables of a copy that an earlier release made to the present version.
+//!
+//! Copies of release 0.1.0 have version 1, those of 0.1.1 have version 2, and those of 0.1.2 and 0.1.3 have version 3.
 
 use cairn_proto::v1;
 use prost::Message as _;

@@ -24,8 +24,8 @@ use super::state::{end_of, unreadable};
 use super::{acts, outbox, rows};
 use crate::event::{Event, EventType};
 
-/// A copy of an earlier release lacks the tables. Its gaps are then checked, too. It may also have stopped at an
-/// entry that this release can check, so each start tries that entry again.
+/// A copy from before 0.1.2 lacks the tables. Its gaps are then checked, too. A copy of any earlier release may have
+/// stopped at an entry that this release can check, so each start tries that entry again.
 pub(super) const SCHEMA: &str = "
     CREATE TABLE IF NOT EXISTS public_state (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT;
     CREATE TABLE IF NOT EXISTS public_check AS SELECT 0 AS next_leaf, NULL AS stopped;

@@ -31,7 +31,7 @@ pub(super) const CODE: &str = "code";
 /// Column with the salt that opens the commitment to the holder's document. Only the holder should
 /// get it.
 pub(super) const SALT: &str = "salt";
-/// Column with the [`identity_check`] of each holder.
+/// Column with the [`identity_check`] of each holder. Files from before 0.1.4 lack it.
 #[doc(hidden)]
 pub const IDENTITY_CHECK: &str = "identity_check";
 /// The usual name of the column with the numbers of the holders' identity documents.
@@ -182,7 +182,7 @@ impl Holders<'_> {
         Some([line.to_string(), beside::masked(number)])
     }
 
-    /// The first line of a file of codes that names another holder. Files of earlier releases name none.
+    /// The first line of a file of codes that names another holder. Files of the first two releases of 0.1.0 name none.
     fn first_other(&self, table: &Table) -> Result<Option<u64>, TableError> {
         let columns = beside::COLUMNS.map(|name| table.column(name).ok());
         let (mut rows, mut row) = (table.body()?, StringRecord::new());

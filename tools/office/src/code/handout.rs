@@ -225,7 +225,7 @@ impl Handout {
     }
 }
 
-/// What stands beside each code. Files of earlier releases lack these columns.
+/// What stands beside each code. Files of the first two releases of 0.1.0 lack these columns.
 fn read_beside(codes: &Path) -> Result<Vec<[String; 2]>, TableError> {
     // The file was checked when its codes were read.
     let codes = ListSource::named(codes).unchecked();

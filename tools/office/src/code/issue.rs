@@ -304,8 +304,8 @@ struct Entries<'a> {
 }
 
 impl Entries<'_> {
-    /// Returns the number of submitted entries. An earlier release has divided the codes otherwise, and its
-    /// entries may still be under way, so each code is looked up before and after.
+    /// Returns the number of submitted entries. An interrupted run from before 0.1.2 has divided the codes otherwise,
+    /// and its entries may still be under way, so each code is looked up before and after.
     async fn finish_earlier_run(&mut self, progress: &dyn Progress) -> Result<u64, Failure> {
         let mut submitted = 0;
         loop {

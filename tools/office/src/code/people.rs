@@ -2,6 +2,8 @@
 //!
 //! A file of codes has no whole numbers. Its masked numbers and check letters select a few candidates, and the proven
 //! commitment of each one decides. Nodes are asked only for codes, so no identity leaves this computer.
+//!
+//! Files from before 0.1.4 have no check letters, and those of the first two releases of 0.1.0 no masked numbers either.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;

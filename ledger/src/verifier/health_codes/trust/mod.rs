@@ -44,7 +44,7 @@ pub use {
 
 /// What a trust file begins with.
 const FILE_LABEL: &str = "CAIRN TRUST";
-/// Earlier releases reject unknown fields, but ignore a second block.
+/// The label of a second block. Trust files have it since 0.1.3, and those of earlier releases have only the first.
 const SUPPLEMENT_LABEL: &str = "CAIRN TRUST SUPPLEMENT";
 /// Ledgers in one file: each takes a few kilobytes, and a pass names its own by four bytes.
 pub const MAX_LEDGERS: usize = 64;

@@ -24,8 +24,8 @@ use crate::files::private_file;
 use crate::files::spreadsheet::{self, unmarked};
 
 /// The header. The lottery's id follows the first name. The last column exists only if the
-/// registrar created keys. Files of newer versions also have the column [`CHECK`], and one without
-/// values for each of [`FACTS`], which it names.
+/// registrar created keys. Files of the first release of 0.1.0 have only these columns. Later ones also have the
+/// column [`CHECK`], and one without values for each of [`FACTS`], which it names.
 const HEADER: [&str; 5] = [
     "serial in ",
     "identity",
@@ -41,8 +41,8 @@ const OPEN_COLUMNS: usize = 4;
 const CHECK: &str = "check";
 /// What the names of the last columns begin with: facts about the whole file.
 const FACTS: [&str; 3] = ["lottery: ", "office: ", "date: "];
-/// The name of one more column, without values, if [`About::needs_state`]. Programs that do not know it
-/// read it as a second title, which they ignore.
+/// The name of one more column, without values, if [`About::needs_state`]. It looks like a second title,
+/// and stored receipts contain these exact words.
 const NEEDS_STATE: &str = "lottery: its state says which rows count";
 /// Number of check letters.
 const LETTERS: usize = 6;
@@ -176,7 +176,7 @@ pub struct Receipt<T = String, K = Vec<u8>> {
 pub struct About {
     /// The lottery's id.
     pub lottery_id: Hash,
-    /// The lottery's title. Empty in files of older versions, as are office and date.
+    /// The lottery's title. Empty in files of the first release of 0.1.0, as are office and date.
     pub title: String,
     /// The name of the registrar.
     pub office: String,

@@ -1,4 +1,5 @@
 //! The words of the first form of the report, which notaries have sealed. Never change them.
+//! The reports of the second release of 0.1.0 have this form.
 //!
 //! A sealed report must come out of its record again, byte for byte. The sections are written once, in
 //! today's terms, and this module turns their Chinese back. What the first form lacks, the sections

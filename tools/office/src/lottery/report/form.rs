@@ -6,7 +6,8 @@ use super::first_form;
 use super::words::{self, Both};
 
 /// The form of a report. One record always gives the same bytes in one form, so a change of the text
-/// needs a new form once reports in the present one are sealed.
+/// needs a new form once reports in the present one are sealed. Forms 1 to 3 stay for the reports that the releases
+/// of 0.1.0 wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum Form {

@@ -1,6 +1,7 @@
 //! What the forms 2 and 3 say otherwise about lotteries from before edition 6, whose reports may be sealed.
 //!
-//! They name only the organiser's uncertified draws, and do not say how long a hearing lasted.
+//! They name only the organiser's uncertified draws, and do not say how long a hearing lasted. The third release
+//! of 0.1.0 wrote these forms, and a report that was sealed then must come out of its record again, byte for byte.
 
 use std::collections::BTreeMap;
 

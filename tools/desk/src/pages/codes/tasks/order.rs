@@ -23,7 +23,7 @@ use crate::ui::form::Form;
 pub struct Reviewed {
     /// The codes of its list that it leaves out, in hex.
     pub left_out: BTreeSet<String>,
-    /// The root of the changes of the others, in hex. Empty in a task of an earlier release.
+    /// The root of the changes of the others, in hex. Empty in a task from before 0.1.2.
     pub root: String,
     /// The first lines that it leaves out, with the names in them.
     pub left_out_names: BTreeMap<u64, String>,
@@ -40,7 +40,7 @@ pub struct FollowUp {
     pub term: Term,
     /// The people's lines, and their codes in hex.
     pub people: Vec<(u64, String)>,
-    /// The ledger's time of the newest of their states in the review. None in a task of an earlier release.
+    /// The ledger's time of the newest of their states in the review. None in a task of 0.1.3.
     pub since_ms: Option<u64>,
     /// Only for 0.1.3, which skips a task without it.
     #[serde(default)]
@@ -54,7 +54,7 @@ pub struct Origin {
     pub id: String,
     /// Whose days it has.
     pub of: RestOf,
-    /// In a task of an earlier release: the id of the displaced order in hex, if the days are that one's.
+    /// In a task of 0.1.3: the id of the displaced order in hex, if the days are that one's.
     earlier: String,
 }
 
@@ -103,7 +103,7 @@ pub struct NewStatus {
     pub appeal: String,
     /// For the days of an order that holds: the status with its end, which is fixed.
     term: Option<Term>,
-    /// For a follow-up of an earlier release: the lines of the list that it is for.
+    /// For a follow-up that 0.1.3 has stored: the lines of the list that it is for.
     lines: Option<BTreeSet<u64>>,
     /// Only for 0.1.3, which would offer its follow-up again without it.
     origin: Option<Origin>,

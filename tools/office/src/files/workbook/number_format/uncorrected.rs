@@ -1,6 +1,7 @@
-//! Number formats as release cb65fe7f applied them, mistakes included, and numbers as they are stored.
+//! Number formats as the third release of 0.1.0 applied them, mistakes included, and numbers as they are stored.
 //!
-//! Do not correct this file. Lists were registered with its results, and have to be audited with them.
+//! Do not correct this file. The releases of 0.1.0 registered rosters from workbooks with these results, so an audit of
+//! such a roster must read its workbook in the same way.
 
 use ssfmt::ast::FormatPart;
 use ssfmt::{DateSystem, FormatOptions, NumberFormat};
