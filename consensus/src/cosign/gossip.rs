@@ -56,7 +56,7 @@ pub(crate) async fn send_to(
                 pause = BACKOFF.0;
                 let answer = v1::CosignatureAnswer::decode(&answer[..]).unwrap_or_default();
                 links.set_keys(peer, answer.keys);
-                // Members with older versions do not send their time.
+                // An invalid response, or one without a time, says nothing about the clocks.
                 if answer.clock_ms != 0 {
                     cosigner.compare_clocks(peer, answer.clock_ms, sent_at + sent_at.elapsed() / 2);
                 }

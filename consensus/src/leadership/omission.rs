@@ -202,8 +202,7 @@ impl OmissionMonitor {
     }
 }
 
-/// Sends `request` to all other members except `leader`, without waiting. Their answers say nothing,
-/// and members with older versions reject the request.
+/// Sends `request` to all other members except `leader`, without waiting. Their responses and refusals are ignored.
 pub(crate) fn tell_followers(
     presence: &Presence,
     cosigner: &Cosigner,

@@ -125,7 +125,7 @@ impl Relay {
             .collect();
         let mut reaches = Vec::new();
         while let Some((member, answer)) = asked.next().await {
-            // Members with older versions reject this request.
+            // Any member may refuse this request, or fail to respond.
             let Ok(Ok(answer)) = answer else { continue };
             let Ok(answer) = v1::CosignaturesResponse::decode(answer) else {
                 continue;

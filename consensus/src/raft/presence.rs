@@ -80,8 +80,8 @@ impl Presence {
         keys.min(self.caught_up(member.raft_id))
     }
 
-    /// Whether the node of `member` has proved its keys and its `raft_id`. `None`: it does not answer, or has
-    /// an older version.
+    /// Whether the node of `member` has proved its keys and its `raft_id`. `None`: it does not respond, or
+    /// sends no proof.
     pub(crate) fn has_keys_of(&self, member: &v1::Member) -> Option<bool> {
         let proof = match member.raft_id == self.me {
             true => self.own_keys.clone(),

@@ -1,7 +1,7 @@
 //! Single requests between members, each on a stream of its own, with which nodes copy the inbox.
 //!
-//! They are rare and never urgent, so they have no lane. A node of an older version does not know the protocol,
-//! and gives no answer.
+//! They are rare and never urgent, so they have no lane. A member may refuse the protocol, and then gives
+//! no response.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -76,7 +76,7 @@ pub(super) async fn send(
             // The other side closes the stream when it has read everything.
             stream.read(&mut [0]).await.ok()
         };
-        // A node of an older version does not support notices. It is disconnected anyway.
+        // The node may refuse the notice. It is disconnected anyway.
         let _ = tokio::time::timeout(DEADLINE, deliver).await;
         if link
             .commands

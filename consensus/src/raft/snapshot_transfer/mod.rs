@@ -35,7 +35,7 @@ pub(crate) enum Request {
     },
     /// Everything is sent. Asks the receiver to verify and install it.
     Finish { transfer: u64 },
-    /// Asks how far the verification is. Release 0.1.1 rejects this.
+    /// Asks how far the verification is.
     Progress { transfer: u64 },
 }
 

@@ -37,7 +37,7 @@ const MIN_CHUNKS: u64 = 256;
 const CHUNKS_IN_FLIGHT: usize = 4;
 /// How often the receiver is asked while it verifies the snapshot.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// A receiver that verifies fewer bytes per second has to show its progress. Release 0.1.1 cannot.
+/// A receiver that verifies fewer bytes per second has to show its progress.
 const MIN_VERIFY_BYTES_PER_SECOND: u64 = 4 << 20;
 /// The time that a receiver may need in addition.
 const VERIFY_GRACE_PERIOD: Duration = Duration::from_secs(60);
