@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { test } from "../../web/tests/time-limit.mjs";
-import { between, serve } from "./servers.mjs";
+import { between } from "./servers.mjs";
 import { cairn, NODE_MODULES } from "./package.mjs";
 
 const DIST = join(NODE_MODULES, "cairn-ledger/clients/javascript/dist");
@@ -16,21 +16,6 @@ async function ids(ledger) {
 }
 
 export function versions(world) {
-  for (const status of [400, 413]) {
-    test(`a page that is refused with status ${status} as too large is read in smaller ones`, async (t) => {
-      const { net, ledger } = world;
-      const passing = await between(t, net.nodes()[0], (answer) => answer);
-      const strict = await serve(t, (asked, answer) => {
-        const size = new URL(asked.url, passing).searchParams.get("page_size");
-        if (Number(size) <= 3) return answer.writeHead(307, { location: passing + asked.url }).end();
-        answer.writeHead(status).end(JSON.stringify({ code: "OUT_OF_RANGE", message: "too many values" }));
-      });
-      const all = await ids(ledger);
-      assert.ok(all.length > 6);
-      assert.deepEqual(await ids(await net.connect([strict])), all);
-    });
-  }
-
   for (const [what, change] of [
     ["kind", (text) => text.replaceAll('"kind":"evidence"', '"kind":"admission"')],
     // The body's hash covers the new field. Without it, the rest has another hash.

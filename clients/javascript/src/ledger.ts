@@ -477,15 +477,13 @@ export class Ledger {
   async *entries(startLeaf = 0): AsyncGenerator<Recorded> {
     let start = index("the leaf index", startLeaf);
     let size = 0;
-    let length: number | undefined;
     for (;;) {
-      const read = await page<Recorded>(this.#nodes, this.#known, start, start < size, length);
-      yield* read.entries;
-      start += read.entries.length;
-      length = read.nextLength;
+      const entries = await page<Recorded>(this.#nodes, this.#known, start, start < size);
+      yield* entries;
+      start += entries.length;
       // Only a recent certificate shows that the log ends here.
-      if (read.entries.length === 0) size = await this.size();
-      if (read.entries.length === 0 && size <= start) return;
+      if (entries.length === 0) size = await this.size();
+      if (entries.length === 0 && size <= start) return;
     }
   }
 

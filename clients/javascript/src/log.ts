@@ -1,7 +1,7 @@
 // Reads checkpoints and pages of the log, and verifies them.
 
 import { checked, InvalidProof, Unknown } from "./errors.js";
-import { type Judge, type Nodes, type Question, TooLarge } from "./nodes.js";
+import type { Judge, Nodes, Question } from "./nodes.js";
 import type { Known } from "./program.js";
 
 /** How many entries are read at once. */
@@ -27,17 +27,8 @@ export async function proven<T>(known: Known, more: (question: Question) => Prom
   }
 }
 
-/**
- * At most `length` verified entries from the leaf `start` on, and how many to ask for next. If that leaf `isRecorded`, a node
- * that lists nothing is behind.
- */
-export async function page<Entry>(
-  nodes: Nodes,
-  known: Known,
-  start: number,
-  isRecorded: boolean,
-  length = PAGE,
-): Promise<{ entries: Entry[]; nextLength: number }> {
+/** The next page of verified entries from the leaf `start` on. If that leaf `isRecorded`, a node that lists nothing is behind. */
+export function page<Entry>(nodes: Nodes, known: Known, start: number, isRecorded: boolean): Promise<Entry[]> {
   const judge: Judge<Entry[]> = async (listing, more) => {
     const listed: unknown[] = JSON.parse(listing).entries;
     if (listed.length === 0) {
@@ -47,16 +38,7 @@ export async function page<Entry>(
     const leaves = listed.map((_, at) => start + at);
     return included(known, more, leaves, listing);
   };
-  const until = nodes.deadline();
-  for (let asked = length; ; asked = Math.ceil(asked / 2)) {
-    try {
-      const entries = await nodes.ask({ path: `/api/v1/entries?page_size=${asked}&start_leaf=${start}` }, judge, until);
-      return { entries, nextLength: Math.min(PAGE, asked === length ? 2 * asked : asked) };
-    } catch (error) {
-      // Older nodes refuse a page with too many values instead of shortening it.
-      if (!(error instanceof TooLarge) || asked === 1) throw error;
-    }
-  }
+  return nodes.ask({ path: `/api/v1/entries?page_size=${PAGE}&start_leaf=${start}` }, judge, nodes.deadline());
 }
 
 /** The verified entries at these leaves, without their bodies. */

@@ -42,11 +42,6 @@ export type Judge<T> = (answer: string, more: (question: Question) => Promise<st
 /** An accepted answer, and the node that gave it. */
 export type Answer<T> = { node: string; value: T };
 
-/** A node does not send so much at once. */
-export class TooLarge extends Refused {
-  override name = "Refused";
-}
-
 export class Nodes {
   readonly #nodes: string[];
   readonly #replicas: Set<string>;
@@ -125,7 +120,7 @@ export class Nodes {
         if (error instanceof InvalidProof) {
           if (!(worst instanceof Outdated)) worst = notProven(node, error);
           unproven.add(node);
-        } else if (error instanceof CairnError && isRefusal && !(error instanceof TooLarge)) {
+        } else if (error instanceof CairnError && isRefusal) {
           if ([...refusals.values()].some((other) => other.cause === error.cause)) throw error;
           refusals.set(node, error);
         } else if (!(error instanceof Unknown)) throw error;
@@ -267,7 +262,7 @@ function failure({ status, headers }: Response, text: string): CairnError {
   }
   const { code, reason = "", message = "" } = error ?? {};
   const told = reason ? `${message} (${reason})` : message;
-  if (status === 413 || code === "OUT_OF_RANGE") return new TooLarge(told || "HTTP 413", reason);
+  if (status === 413 || code === "OUT_OF_RANGE") return new Refused(told || "HTTP 413", reason);
   if (!code) {
     if (status === 429 || status >= 500) return new Unknown(`HTTP ${status}`);
     return new InvalidProof(`HTTP ${status}, and no answer of a node: is the address right?`);
