@@ -14,7 +14,6 @@ sed -i '1i newer_setting = true' ../etc/cairn/node.toml
 section upgrades.md#go-back-to-the-previous-release
 refused newer_setting step dpkg-deb
 sed -i '/^newer_setting/d' ../etc/cairn/node.toml
-step "mv -f"
 
 for n in 1 2 3; do
   at $n; run systemctl start cairn-backup

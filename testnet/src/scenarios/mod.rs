@@ -105,7 +105,7 @@ pub struct Options {
         value_parser = clap::value_parser!(u64).range(district::DISTRICT as u64..=10_000_000)
     )]
     codes: u64,
-    /// Upgrade: an older cairn-node to begin with
+    /// Upgrade: the cairn-node of the previous release, to begin with
     #[arg(long, value_name = "PROGRAM")]
     older: Option<PathBuf>,
     /// Leave the cluster running at the end

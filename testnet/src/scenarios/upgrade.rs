@@ -1,7 +1,7 @@
 //! The nodes are upgraded to this build one after the other, and then the members change to each later
 //! version of the rules at an agreed block. An office records documents all the time.
 //!
-//! From release 0.1.2 on, members, a replica and backups also go back to the older program in between.
+//! If the nodes begin with the previous release, the members, a replica and a backup are also downgraded in between.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,10 +22,12 @@ use crate::harness::layout::Layout;
 use crate::harness::process;
 use crate::scene::{REJECTED, Scene};
 
-/// The releases to which a node can go back, each with the newest edition that it knows.
-const WAYS_BACK: [([u32; 3], u32); 2] = [([0, 1, 2], 7), ([0, 1, 3], 8)];
-/// The newest edition that these releases know, and the format of their data folders.
-const THEIR_FORMAT: (u32, &str) = (8, "5\n");
+/// The release to which a node can be downgraded.
+const PREVIOUS_RELEASE: &str = "0.1.4";
+/// The newest edition that the previous release knows.
+const PREVIOUS_EDITION: u32 = 9;
+/// The format of the previous release's data directories.
+const PREVIOUS_FORMAT: &str = "5\n";
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
 const AHEAD: u64 = 40;
 /// The pause between the documents of the office that writes all the time.
@@ -38,10 +40,8 @@ const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 /// The program that the nodes begin with.
 #[derive(Debug, Clone, Default)]
 pub struct Older {
-    /// `None`: that of this build.
+    /// The previous release's binary. `None`: that of this build.
     program: Option<PathBuf>,
-    /// The newest edition that it knows, if a node can go back to it.
-    way_back: Option<u32>,
 }
 
 impl Older {
@@ -53,19 +53,23 @@ impl Older {
         let output = output.with_context(|| format!("cannot run {}", program.display()))?;
         let text = String::from_utf8_lossy(&output.stdout);
         let version = text.split_whitespace().nth(1).unwrap_or_default();
-        let numbers: Result<Vec<u32>, _> = version.split('.').map(str::parse).collect();
-        let numbers = numbers.with_context(|| format!("{} names no version", program.display()))?;
-        let mut releases = WAYS_BACK.into_iter();
-        let release = releases.rfind(|(release, _)| release[..] <= numbers[..]);
+        ensure!(
+            version == PREVIOUS_RELEASE,
+            "{} is not cairn-node {PREVIOUS_RELEASE}, the previous release",
+            program.display()
+        );
         Ok(Older {
             program: Some(program.to_owned()),
-            way_back: release.map(|(_, edition)| edition),
         })
     }
 
     /// The edition that the ledger begins with. The way back matters most for the older program's newest one.
     fn first_edition(&self) -> u32 {
-        self.way_back.unwrap_or(1)
+        if self.program.is_some() {
+            PREVIOUS_EDITION
+        } else {
+            1
+        }
     }
 
     /// The genesis of so many members. Its granters are the members' offices, which edition 9 changes.
@@ -79,7 +83,7 @@ impl Older {
 
     /// Call it before the nodes start.
     pub fn install(&self, cluster: &mut Cluster) -> anyhow::Result<()> {
-        if self.way_back.is_some() {
+        if self.program.is_some() {
             cluster.serve_replicas()?;
         }
         let ids = cluster.ids();
@@ -154,7 +158,7 @@ async fn replace_programs(
     older: &Older,
     document: &mut u32,
 ) -> anyhow::Result<()> {
-    let Some(program) = older.way_back.and(older.program.as_deref()) else {
+    let Some(program) = older.program.as_deref() else {
         record(scene, document, BIDI_TITLE, 0).await?;
         return switch(scene, cluster, None, document, "programs replaced").await;
     };
@@ -274,12 +278,12 @@ async fn change_editions(
     Ok(())
 }
 
-/// Fails if a node could not go back to a release that knows this edition.
+/// Fails if a node could not be downgraded although the previous release knows this edition.
 fn check_format(scene: &Scene, ids: &[u64], edition: u32) -> anyhow::Result<()> {
-    for &id in ids.iter().filter(|_| edition <= THEIR_FORMAT.0) {
+    for &id in ids.iter().filter(|_| edition <= PREVIOUS_EDITION) {
         let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
         ensure!(
-            format == THEIR_FORMAT.1,
+            format == PREVIOUS_FORMAT,
             "node {id} has the format {format} under edition {edition}, so it cannot go back"
         );
     }

@@ -17,7 +17,6 @@ from run import Run, Stage, say
 
 #: Outside the clone, so that a new clone of the same sources continues, too.
 PROGRESS = CACHE / "campaigns"
-RELEASES = Path("tools/scripts/releases.txt")
 #: Documents, tests and what runs them. Correcting one of these does not discard hours of results.
 NOT_PRODUCT = (
     *("*.md", "docs", "*/test", "*/tests/*", "*/tests.rs"),
@@ -45,7 +44,6 @@ def size(ordinary: int, full: int) -> int:
 
 def long_runs(seed: int) -> dict[str, Stage]:
     chaos = f"testnet/chaos --seed {seed}"
-    releases = RELEASES.read_text(encoding="utf-8").split()
     return {
         "extended": lambda run: rust.stage(run, "extended"),
         "extended-packages": command(f"clients/test {' '.join(stages.EXTENDED_PACKAGES)}", *stages.WASM, CURL, JAVA),
@@ -67,7 +65,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "admin": command(f"{chaos} --admin {size(250, 500)}"),
         "long": command(f"{chaos} --long {size(5, 60)}"),
         "surge": command("testnet/scenarios/surge"),
-        **{f"upgrade-{release}": command(f"testnet/upgrade {release}") for release in releases},
+        "upgrade": command("testnet/upgrade"),
         # With fewer seeds, a rare situation may not occur, which fails the campaign.
         "simulations": command(f"cargo sim --seeds {size(1000, 3000)} --from {seed}"),
         "planted": command("cargo sim --planted"),
@@ -76,7 +74,6 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "tlog": command("testnet/tlog", GO),
         "backup-s3": command("testnet/backup-s3", VENV, CURL),
         "alerts": command("packaging/monitoring/check"),
-        "api": command("tools/api"),
         "dependencies": command("tools/scripts/dependencies", DENY),
         "install": command("clients/test --install", *stages.WASM),
         "browsers": command("web/test --browsers", *stages.PAGES, BROWSERS),

@@ -20,6 +20,7 @@ EXTENDED_PACKAGES = ("dashboard", "java", "proxies")
 #: The Rust tests of the desk take the same steps without a browser.
 EXTENDED_PAGES = ("desk",)
 CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
+RUSTDOC = "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked --quiet"
 
 
 def lints(run: Run) -> None:
@@ -28,7 +29,7 @@ def lints(run: Run) -> None:
 
 
 def documentation(run: Run) -> None:
-    run.test("tools/scripts/rustdoc")
+    run.test(RUSTDOC)
     run.test("cargo test --workspace --locked --doc --quiet")
 
 
@@ -89,7 +90,7 @@ ALL: dict[str, Stage] = {
 #: What is compiled from the beginning of a stage on, and the stage that needs it and waits for it.
 AHEAD = {
     "slow": (f"web/build && clients/javascript/build; {CLIPPY}", "build"),
-    "packages": ("tools/scripts/rustdoc", "clippy"),
+    "packages": (RUSTDOC, "clippy"),
     # These two are campaigns. The command is the first build of tools/package.
     "long-tests": ("cargo build --profile dist --locked -p cairn-node", "packaging"),
 }
