@@ -12,12 +12,10 @@
 //! | [`chinese`] | reasons of rejections in Chinese |
 //! | `status` | which errors of a node leave the outcome unknown, for Cairn's clients |
 //! | `submission` | what a submission waits for, and the error for a rejected entry |
-//! | `deprecated` | what only programs of the first release use |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod chinese;
-mod deprecated;
 pub mod http;
 pub mod schema;
 #[doc(hidden)]

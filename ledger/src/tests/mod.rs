@@ -1,4 +1,3 @@
 //! Tests that span several layers and need the fixtures of unit tests.
 
-mod deprecated;
 mod vectors;

@@ -42,7 +42,6 @@ pub mod caveat;
 pub mod check;
 pub mod choices;
 pub mod close;
-mod deprecated;
 pub mod draw;
 pub mod facts;
 pub mod holder;
@@ -85,8 +84,6 @@ use crate::crypto::hash::Hash;
 use crate::data::edition;
 use crate::data::state::StateError;
 pub use crate::runtime::roster_tags::RosterTagCache;
-#[allow(deprecated)]
-pub use deprecated::OpenRosters;
 
 /// The map's namespace of lottery states.
 pub const NAMESPACE: &str = "lottery";

@@ -7,8 +7,6 @@
 
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 
-#[allow(deprecated)]
-pub use super::deprecated::{Line, heard_until, is_heard};
 use super::periods;
 use crate::data::edition;
 

@@ -7,7 +7,6 @@
 //! verified headers and map values.
 
 mod between;
-mod deprecated;
 mod paths;
 mod proof;
 mod range;
@@ -15,7 +14,6 @@ mod tile;
 mod tile_cache;
 mod tree;
 
-pub use deprecated::*;
 pub use paths::inclusion_paths;
 pub use proof::{
     LogError, MAX_PATH, ProofError, consistency_proof, inclusion_proof, inclusion_proof_from,

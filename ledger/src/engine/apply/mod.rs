@@ -7,7 +7,6 @@
 //! rebuilt from the log. Times come with the proposal; disks and the choice of proposals belong
 //! elsewhere.
 
-mod deprecated;
 mod proposal;
 mod restart;
 
@@ -46,7 +45,6 @@ pub use crate::data::records::{
 pub use crate::runtime::ctx::RuleCaches;
 pub use crate::runtime::ctx::{Awaited, Caches};
 pub use crate::runtime::rejection::Rejection;
-pub use deprecated::*;
 pub use proposal::Proposal;
 use proposal::ProposedEntry;
 pub use restart::{NoRestart, restart};
@@ -105,9 +103,6 @@ pub struct Applied {
     /// Entries that were left out. Their authors may submit them again, later or with other
     /// approvals.
     pub dropped: Vec<DroppedEntry>,
-    /// A copy of `dropped`.
-    #[deprecated(note = "use `dropped`")]
-    pub left_out: Vec<DroppedEntry>,
     /// The changes of the state.
     pub writes: Writes,
 }
@@ -346,8 +341,6 @@ fn finish_block(
         header_bytes,
         outcomes: block.outcomes,
         details: decided.details,
-        #[allow(deprecated)]
-        left_out: decided.dropped.clone(),
         dropped: decided.dropped,
         writes,
     }

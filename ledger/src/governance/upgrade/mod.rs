@@ -9,10 +9,6 @@
 //!
 //! `data/edition.rs` lists what each version, or *edition*, changed.
 
-mod deprecated;
-
-pub use deprecated::*;
-
 use cairn_proto::v1::{self, RejectReason};
 
 use crate::data::chain::NEWEST_RULES;

@@ -102,12 +102,6 @@ pub fn of_checkpoint() -> Vec<NotShown> {
     ]
 }
 
-/// What the receipt of an entry does not show.
-#[deprecated(note = "use `of_receipt`: a value under a name may have been replaced")]
-pub fn of_entry(has_body: bool) -> Vec<NotShown> {
-    of_receipt(EntryKind::Unspecified, has_body)
-}
-
 /// What the receipt of an entry of this kind does not show.
 pub fn of_receipt(kind: EntryKind, has_body: bool) -> Vec<NotShown> {
     let later = ValueStanding::of(kind, 0, None).map(|_| NotShown::LaterVersions);

@@ -127,7 +127,7 @@ fn imports(krate: &str) -> BTreeSet<(Module, Module)> {
         let path = file.strip_prefix(&src).unwrap().with_extension("");
         let parts = path.iter().map(|part| part.to_str().unwrap().to_owned());
         let module: Module = parts.filter(|part| part != "mod").collect();
-        let is_skipped = |part: &String| ["tests", "testing", "deprecated"].contains(&&part[..]);
+        let is_skipped = |part: &String| ["tests", "testing"].contains(&&part[..]);
         if !module.iter().any(is_skipped) {
             sources.insert(module, without_tests(&read(&file)));
         }
@@ -313,13 +313,12 @@ fn a_layer_of_the_ledger_uses_only_those_below_it() {
     // The paths that lib.rs exports would hide the layer.
     for file in rust_files("ledger", "src")
         .iter()
-        .filter(|file| !file.ends_with("lib.rs") && file.file_stem().unwrap() != "deprecated")
+        .filter(|file| !file.ends_with("lib.rs"))
     {
         let source = without_tests(&read(file)).replace("super::", "");
         for path in used_paths(&["any".to_owned()], &source) {
             let is_known = |first: &String| {
-                LEDGER_LAYERS.contains(&&first[..])
-                    || ["testing", "tests", "deprecated"].contains(&&first[..])
+                LEDGER_LAYERS.contains(&&first[..]) || ["testing", "tests"].contains(&&first[..])
             };
             assert!(
                 path.first().is_none_or(is_known),
