@@ -438,17 +438,6 @@ mod tests {
         Dispatcher::new(Callers::Public, Routes::new(health), pages, Arc::default()).of_member(1)
     }
 
-    #[tokio::test]
-    async fn a_server_that_is_older_than_a_method_compiles_and_answers_unimplemented() {
-        use cairn_proto::v1::ResumeRequest;
-        use cairn_proto::v1::recovery_service_server::RecoveryService;
-
-        struct Older;
-        impl RecoveryService for Older {}
-        let answer = Older.resume(tonic::Request::new(ResumeRequest::default()));
-        assert_eq!(answer.await.unwrap_err().code(), Code::Unimplemented);
-    }
-
     async fn reason_of(dispatcher: Dispatcher, path: &str) -> String {
         let request = Request::post(path).header(CONTENT_TYPE, "application/grpc");
         let request = request.body(Body::empty());

@@ -1,4 +1,4 @@
-//! The messages and services in Rust: what tonic generates, with two additions.
+//! The messages and services in Rust: what tonic generates, and short names for the values of enums.
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -11,10 +11,6 @@ use crate::constant;
 /// tonic names the file after the package.
 pub const FILE: &str = "cairn.v1.rs";
 
-const DEFAULT_BODY: &str = r#" {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }"#;
-
 /// The content of [`FILE`].
 pub fn source(descriptors: &FileDescriptorSet) -> Result<String, Box<dyn Error>> {
     let out = tempfile::tempdir()?;
@@ -26,7 +22,7 @@ pub fn source(descriptors: &FileDescriptorSet) -> Result<String, Box<dyn Error>>
         .client_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
         .server_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
         .compile_fds(descriptors.clone())?;
-    let mut text = add_default_bodies(&fs::read_to_string(out.path().join(FILE))?);
+    let mut text = fs::read_to_string(out.path().join(FILE))?;
     for found in descriptors.file.iter().flat_map(|file| &file.enum_type) {
         let (name, prefix) = (found.name(), constant(found.name()));
         writeln!(
@@ -42,19 +38,4 @@ pub fn source(descriptors: &FileDescriptorSet) -> Result<String, Box<dyn Error>>
         )?;
     }
     Ok(text)
-}
-
-/// Gives each method of a server's trait a body, unless it returns a stream, so that a new method breaks no
-/// implementation. tonic's `generate_default_stubs` would remove the released associated types of the streams.
-fn add_default_bodies(source: &str) -> String {
-    // The methods of clients begin with `pub`.
-    const METHOD: &str = "\n        async fn ";
-    let parts = source.split(METHOD).enumerate();
-    let parts = parts.map(|(place, part)| match part.split_once(';') {
-        Some((signature, rest)) if place > 0 && !signature.contains("Self::") => {
-            format!("{signature}{DEFAULT_BODY}{rest}")
-        }
-        _ => part.to_owned(),
-    });
-    Vec::from_iter(parts).join(METHOD)
 }

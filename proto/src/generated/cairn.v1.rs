@@ -2666,9 +2666,7 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetNodeStatusResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Forms the cluster of the genesis' members. Called once, on one node, by an operator.
         async fn initialize_cluster(
             &self,
@@ -2676,9 +2674,7 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::InitializeClusterResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Sets the log levels until the node stops.
         async fn set_log_levels(
             &self,
@@ -2686,9 +2682,7 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SetLogLevelsResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Puts a certified snapshot of the state into the folder ledger/aside of the data folder, from where a
         /// backup copies it. It replaces the previous one. It fails with ERASURE_PENDING while the node removes erased bodies
         /// from its state, and with REBUILD_PENDING while it computes that of its newest certified block; call it again.
@@ -2698,9 +2692,7 @@ pub mod admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SetSnapshotAsideResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// Status and maintenance of one node.
     #[derive(Debug)]
@@ -3199,9 +3191,7 @@ pub mod maintenance_service_server {
         ) -> std::result::Result<
             tonic::Response<super::PurgeErasedResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Hands leadership to another member, and returns when that one leads. It fails with NOT_TRANSFERRED.
         async fn transfer_leadership(
             &self,
@@ -3209,17 +3199,13 @@ pub mod maintenance_service_server {
         ) -> std::result::Result<
             tonic::Response<super::TransferLeadershipResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Makes a snapshot of the state, deletes older ones, and removes from the Raft log what the snapshot covers. It fails
         /// with NOT_COMPACTED.
         async fn compact(
             &self,
             request: tonic::Request<super::CompactRequest>,
-        ) -> std::result::Result<tonic::Response<super::CompactResponse>, tonic::Status> {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        ) -> std::result::Result<tonic::Response<super::CompactResponse>, tonic::Status>;
     }
     /// Work on a member's node while it runs.
     #[derive(Debug)]
@@ -3619,9 +3605,7 @@ pub mod recovery_service_server {
         async fn resume(
             &self,
             request: tonic::Request<super::ResumeRequest>,
-        ) -> std::result::Result<tonic::Response<super::ResumeResponse>, tonic::Status> {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        ) -> std::result::Result<tonic::Response<super::ResumeResponse>, tonic::Status>;
     }
     /// Statements of a member's operator that the node cannot check.
     #[derive(Debug)]
@@ -3930,9 +3914,7 @@ pub mod replica_admin_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetReplicaStatusResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// The status of a read replica. Members do not serve it.
     #[derive(Debug)]
@@ -5201,9 +5183,7 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetStatusResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns proofs of many codes' states under one checkpoint.
         /// HTTP: POST /api/v1/codes
         async fn batch_get_status(
@@ -5212,9 +5192,7 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetStatusResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns a code's previous states. Only for callers who may read restricted bodies.
         async fn get_history(
             &self,
@@ -5222,9 +5200,7 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetHistoryResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns all acts of an authority in a period, with the proof that none is missing.
         /// HTTP: GET /api/v1/authorities/{authority}/orders
         async fn list_orders(
@@ -5233,9 +5209,7 @@ pub mod code_status_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListOrdersResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// Health codes with their proofs, and the acts of authorities.
     #[derive(Debug)]
@@ -5951,9 +5925,7 @@ pub mod inbox_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SendMessageResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the ids of all messages that an author may read.
         async fn list_messages(
             &self,
@@ -5961,9 +5933,7 @@ pub mod inbox_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListMessagesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns one message, if the author may read it.
         async fn get_message(
             &self,
@@ -5971,9 +5941,7 @@ pub mod inbox_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetMessageResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// Takes drafts to those who have to sign them, and signatures and refusals back. Only registered authors can use it.
     #[derive(Debug)]
@@ -7328,9 +7296,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::SubmitEntryResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns whether the rules would accept an entry now. Nothing is recorded. Of kinds that come in large numbers,
         /// such as chunks, only signatures, lifetime and format are checked.
         /// HTTP: POST /api/v1/entries/check
@@ -7340,9 +7306,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::CheckEntryResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Server streaming response type for the SubmitEntries method.
         type SubmitEntriesStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::SubmitEntriesResponse, tonic::Status>,
@@ -7366,9 +7330,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetEntryStatusResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the genesis. Its hash must be the chain id that the verifier pinned.
         /// HTTP: GET /api/v1/genesis
         async fn get_genesis(
@@ -7377,9 +7339,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetGenesisResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the newest certified checkpoint, with a consistency proof from old_size if that is set.
         /// HTTP: GET /api/v1/checkpoint
         async fn get_checkpoint(
@@ -7388,9 +7348,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetCheckpointResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the changes of members after a known epoch.
         /// HTTP: GET /api/v1/epoch-changes
         async fn get_epoch_changes(
@@ -7399,9 +7357,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetEpochChangesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the equivocations that this node has stored. None: this node has seen none.
         /// HTTP: GET /api/v1/equivocations
         async fn list_equivocations(
@@ -7410,9 +7366,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListEquivocationsResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Server streaming response type for the WatchCheckpoints method.
         type WatchCheckpointsStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<
@@ -7439,9 +7393,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetEntryResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns entries in the order of the log.
         /// HTTP: GET /api/v1/entries
         async fn list_entries(
@@ -7450,9 +7402,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListEntriesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the path from an entry's leaf to the log's root, for callers that have the entry. For a proof that can be
         /// verified by itself, call GetReceipt.
         /// HTTP: GET /api/v1/entries/{entry_id|leaf_index}/inclusion
@@ -7462,9 +7412,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetInclusionProofResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns such proofs for many entries under one checkpoint.
         /// HTTP: POST /api/v1/inclusions
         async fn batch_get_inclusion_proofs(
@@ -7473,9 +7421,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetInclusionProofsResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the proof that the log at one size continues the log at a smaller size.
         /// HTTP: GET /api/v1/consistency
         async fn get_consistency_proof(
@@ -7484,9 +7430,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetConsistencyProofResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns everything that proves an entry offline.
         /// HTTP: GET /api/v1/entries/{entry_id|leaf_index}/receipt
         async fn get_receipt(
@@ -7495,9 +7439,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetReceiptResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns a block with its proposal and outcomes. Of a large block it is the first part.
         /// HTTP: GET /api/v1/blocks/{height}
         async fn get_block(
@@ -7506,9 +7448,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetBlockResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Server streaming response type for the StreamBlocks method.
         type StreamBlocksStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::StreamBlocksResponse, tonic::Status>,
@@ -7532,9 +7472,7 @@ pub mod ledger_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetMapProofResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// Submits entries, and returns what was recorded with proofs.
     #[derive(Debug)]
@@ -8703,9 +8641,7 @@ pub mod index_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListLeavesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
         /// HTTP: POST /api/v1/leaves/entries
         async fn batch_get_entries(
@@ -8714,9 +8650,7 @@ pub mod index_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetEntriesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// Searches of accepted entries, in an index that each member builds for itself.
     #[derive(Debug)]
@@ -9358,9 +9292,7 @@ pub mod kv_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetValueResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the versions under a name, from the latest one back, with the proof that none is missing.
         /// HTTP: GET /api/v1/kv/{author}/versions
         async fn list_versions(
@@ -9369,9 +9301,7 @@ pub mod kv_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListVersionsResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns proofs of the latest KvState of many names under one checkpoint, without the values.
         /// HTTP: POST /api/v1/kv
         async fn batch_get_versions(
@@ -9380,9 +9310,7 @@ pub mod kv_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetVersionsResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the latest versions of many names with their values, and their proofs under one checkpoint.
         /// HTTP: POST /api/v1/values
         async fn batch_get_values(
@@ -9391,9 +9319,7 @@ pub mod kv_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetValuesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the bodies of an author's own versions, also restricted ones. Only over TLS, or on the node's machine.
         /// HTTP: POST /api/v1/values/own
         async fn batch_get_own_bodies(
@@ -9402,9 +9328,7 @@ pub mod kv_service_server {
         ) -> std::result::Result<
             tonic::Response<super::BatchGetOwnBodiesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// The registers of authors, with proofs. To write to one, submit a NamedValue.
     #[derive(Debug)]
@@ -11132,9 +11056,7 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetLotteryResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns all lotteries, oldest first.
         /// HTTP: GET /api/v1/lotteries
         async fn list_lotteries(
@@ -11143,9 +11065,7 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListLotteriesResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns the proof of one row's result.
         /// HTTP: GET /api/v1/lotteries/{lottery_id}/applicants/{serial}
         async fn get_applicant_proof(
@@ -11154,9 +11074,7 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::GetApplicantProofResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
         /// Returns a tier's ranking, from the first rank on.
         /// HTTP: GET /api/v1/lotteries/{lottery_id}/results
         async fn list_results(
@@ -11165,9 +11083,7 @@ pub mod lottery_service_server {
         ) -> std::result::Result<
             tonic::Response<super::ListResultsResponse>,
             tonic::Status,
-        > {
-            Err(tonic::Status::unimplemented("this server does not have this method"))
-        }
+        >;
     }
     /// Lotteries, their results, and proofs for applicants.
     #[derive(Debug)]
