@@ -1,7 +1,4 @@
-//! Identifies a file that is not the PEM that TLS needs, and suggests the command that converts it.
-//!
-//! Certificate authorities and Windows send certificates in several formats. Also checks whether a
-//! certificate chains to a root.
+//! Checks whether clients accept a certificate and its chain, and explains why a file is unusable.
 
 use std::path::Path;
 
@@ -9,153 +6,32 @@ use cairn_net::certificates::Unusable;
 use cairn_net::tls_fault::flaw;
 use tokio_rustls::rustls::client::verify_server_cert_signed_by_trust_anchor;
 use tokio_rustls::rustls::crypto::WebPkiSupportedAlgorithms;
-use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
+use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime, pem};
 use tokio_rustls::rustls::server::ParsedCertificate;
 use tokio_rustls::rustls::{CertificateError, Error, RootCertStore};
 use x509_parser::prelude::{FromDer as _, X509Certificate, X509Name};
 
-/// What a file holds.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Format {
-    Empty,
-    Certificate,
-    Key,
-    EncryptedKey,
-    Request,
-    Pkcs7,
-    CertificateDer,
-    KeyDer,
-    EncryptedKeyDer,
-    Pkcs7Der,
-    Pkcs12,
-    Unknown,
-}
-
-impl Format {
-    fn of(bytes: &[u8]) -> Format {
-        let text = String::from_utf8_lossy(bytes);
-        let labels = [
-            ("-----BEGIN CERTIFICATE-----", Format::Certificate),
-            ("-----BEGIN PKCS7-----", Format::Pkcs7),
-            ("-----BEGIN CERTIFICATE REQUEST-----", Format::Request),
-            ("-----BEGIN NEW CERTIFICATE REQUEST-----", Format::Request),
-            (
-                "-----BEGIN ENCRYPTED PRIVATE KEY-----",
-                Format::EncryptedKey,
-            ),
-            ("Proc-Type: 4,ENCRYPTED", Format::EncryptedKey),
-            ("PRIVATE KEY-----", Format::Key),
-        ];
-        if let Some((_, format)) = labels.iter().find(|(label, _)| text.contains(label)) {
-            return *format;
-        }
-        if text.trim().is_empty() {
-            return Format::Empty;
-        }
-        if X509Certificate::from_der(bytes).is_ok() {
-            return Format::CertificateDer;
-        }
-        // The other formats are distinguished by the start of the outer DER sequence.
-        match inside(bytes) {
-            Some([2, 1, 3, ..]) => Format::Pkcs12,
-            Some([2, 1, 0 | 1, ..]) => Format::KeyDer,
-            // An object identifier: signed data.
-            Some([6, 9, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 7, 2, ..]) => Format::Pkcs7Der,
-            // An algorithm with a password: PKCS #5, or PKCS #12.
-            Some(
-                [
-                    0x30,
-                    _,
-                    6,
-                    _,
-                    0x2a,
-                    0x86,
-                    0x48,
-                    0x86,
-                    0xf7,
-                    0x0d,
-                    1,
-                    5 | 12,
-                    ..,
-                ],
-            ) => Format::EncryptedKeyDer,
-            _ => Format::Unknown,
-        }
-    }
-}
-
-/// The content of a DER sequence.
-fn inside(bytes: &[u8]) -> Option<&[u8]> {
-    let (&[0x30, length], rest) = bytes.split_first_chunk::<2>()? else {
-        return None;
-    };
-    match length {
-        0..=0x7f => Some(rest),
-        // Long form: the low bits count the bytes of the length.
-        _ => rest.get(usize::from(length & 0x7f)..),
-    }
-}
+/// Certificate authorities and Windows send certificates in several formats.
+const CONVERT: &str =
+    "To convert another format, see docs/network.md, Convert a certificate or a key";
 
 /// Why a file has no certificate that can be used, and what to do.
-pub fn unusable(path: &Path, bytes: &[u8], why: Unusable) -> String {
-    let at = path.display();
-    if why != Unusable::NoCertificate {
-        return format!("{at} {why}");
+pub fn unusable(path: &Path, why: Unusable) -> String {
+    let path = path.display();
+    match why {
+        Unusable::NoCertificate => format!("{path} {why}. {CONVERT}"),
+        Unusable::Version1 => format!("{path} {why}"),
     }
-    let reason = match Format::of(bytes) {
-        Format::Empty => "it is empty".to_owned(),
-        Format::Pkcs12 => format!(
-            "it is a PKCS #12 file (PFX). Take certificate and key out of it: openssl pkcs12 -in {at} -nokeys -out \
-             node.pem; openssl pkcs12 -in {at} -nocerts -noenc -out node.key"
-        ),
-        Format::Pkcs7 => {
-            format!("it is a PKCS #7 file (P7B): openssl pkcs7 -in {at} -print_certs -out node.pem")
-        }
-        Format::Pkcs7Der => format!(
-            "it is a PKCS #7 file (P7B): openssl pkcs7 -inform DER -in {at} -print_certs -out node.pem"
-        ),
-        Format::CertificateDer => format!(
-            "it is a certificate in DER, and PEM is needed: openssl x509 -inform DER -in {at} -out node.pem"
-        ),
-        Format::Request => {
-            "it is a request for a certificate: use the certificate that the authority sends back"
-                .to_owned()
-        }
-        Format::Key | Format::EncryptedKey | Format::KeyDer | Format::EncryptedKeyDer => {
-            "it is a private key: name the certificate here, and the key under key".to_owned()
-        }
-        Format::Certificate => "the certificate in it is damaged: copy the file again".to_owned(),
-        Format::Unknown => "it is not PEM".to_owned(),
-    };
-    format!("{at} has no certificate: {reason}")
 }
 
-/// Why there is no private key in a file that can be used, and what to do.
-pub fn no_key(path: &Path, bytes: &[u8]) -> String {
-    let at = path.display();
-    let reason = match Format::of(bytes) {
-        Format::Empty => "it is empty".to_owned(),
-        Format::EncryptedKey => format!(
-            "the key is encrypted, and the node cannot ask for a password: openssl pkey -in {at} -out node.key"
-        ),
-        Format::KeyDer => format!(
-            "the key is in DER, and PEM is needed: openssl pkey -inform DER -in {at} -out node.key"
-        ),
-        Format::EncryptedKeyDer => format!(
-            "the key is encrypted and in DER: openssl pkcs8 -inform DER -in {at} -out node.key"
-        ),
-        Format::Pkcs12 => format!(
-            "it is a PKCS #12 file (PFX): openssl pkcs12 -in {at} -nocerts -noenc -out node.key"
-        ),
-        Format::Certificate | Format::CertificateDer | Format::Pkcs7 | Format::Pkcs7Der => {
-            "it is a certificate: name the key here, and the certificate under certificate"
-                .to_owned()
-        }
-        Format::Request => "it is a request for a certificate".to_owned(),
-        Format::Key => "the key in it is damaged: copy the file again".to_owned(),
-        Format::Unknown => "it is not PEM".to_owned(),
+/// Why a file has no private key that can be used, and what to do.
+pub fn no_key(path: &Path, error: &pem::Error) -> String {
+    // The parser's own messages quote the file, and may contain the whole key.
+    let reason = match error {
+        pem::Error::NoItemsFound => "contains no unencrypted private key in PEM format",
+        _ => "contains a PEM section that is damaged or encrypted",
     };
-    format!("{at} has no private key that can be used: {reason}")
+    format!("{} {reason}. {CONVERT}", path.display())
 }
 
 /// Checks that the certificate chains to a root. `Err`: it does not. `Ok(Some)`: only clients that trust
@@ -359,34 +235,5 @@ pub(super) mod tests {
         refused("server auth", |it| {
             it.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ClientAuth]
         });
-    }
-
-    #[test]
-    fn each_format_is_named_with_the_command_that_converts_it() {
-        let (certificate, key) = issue("node", None);
-        let path = Path::new("x");
-        let no_certificate = |path, bytes: &[u8]| unusable(path, bytes, Unusable::NoCertificate);
-        let message = no_certificate(path, certificate.der());
-        assert!(
-            message.contains("openssl x509 -inform DER -in x"),
-            "{message}"
-        );
-        let message = no_key(path, key.serialized_der());
-        assert!(
-            message.contains("openssl pkey -inform DER -in x"),
-            "{message}"
-        );
-        let locked = b"-----BEGIN ENCRYPTED PRIVATE KEY-----\nMII";
-        assert!(no_key(path, locked).contains("openssl pkey -in x"));
-        assert!(no_certificate(path, locked).contains("it is a private key"));
-        assert!(no_key(path, certificate.pem().as_bytes()).contains("it is a certificate"));
-        // The beginnings of what openssl writes.
-        let pfx = [0x30, 0x82, 4, 0x4f, 2, 1, 3, 0x30];
-        assert!(no_certificate(path, &pfx).contains("openssl pkcs12"));
-        let p7b = [
-            0x30, 0x82, 3, 1, 6, 9, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 7, 2, 0xa0,
-        ];
-        assert!(no_certificate(path, &p7b).contains("openssl pkcs7 -inform DER"));
-        assert!(no_certificate(path, b"").contains("has no certificate: it is empty"));
     }
 }

@@ -53,14 +53,10 @@ impl TlsFiles {
     fn parse(&self, contents: &Contents) -> anyhow::Result<CertifiedKey> {
         let [certificate, key] = contents;
         let (certificate_at, key_at) = (self.certificate.display(), self.key.display());
-        let chain = certificates::read(certificate).map_err(|why| {
-            anyhow!(
-                "tls: {}",
-                files::unusable(&self.certificate, certificate, why)
-            )
-        })?;
+        let chain = certificates::read(certificate)
+            .map_err(|why| anyhow!("tls: {}", files::unusable(&self.certificate, why)))?;
         let read = PrivateKeyDer::from_pem_slice(key);
-        let key = read.map_err(|_| anyhow!("tls: {}", files::no_key(&self.key, key)))?;
+        let key = read.map_err(|error| anyhow!("tls: {}", files::no_key(&self.key, &error)))?;
         CertifiedKey::from_der(chain, key, &provider()).map_err(|error| match error {
             Error::InconsistentKeys(_) => {
                 anyhow!("tls: {key_at} is not the key of {certificate_at}: {error}")
@@ -135,7 +131,7 @@ impl ClientCertificates {
         let read = |(name, path): (&String, &PathBuf)| {
             let pem = read_pem(path)
                 .map_err(|error| anyhow!("{key}: {error}; it is the certificate of {name}"))?;
-            let fault = |why| format!("{key}: {}", files::unusable(path, &pem, why));
+            let fault = |why| format!("{key}: {}", files::unusable(path, why));
             let certificate = match certificates::read(&pem) {
                 Ok(mut chain) => Ok(chain.swap_remove(0)),
                 // Such a certificate only locks out its holder. It must not stop a node that ran with it
@@ -337,6 +333,46 @@ mod tests {
     }
 
     #[test]
+    fn an_unusable_file_is_named_and_never_quoted() {
+        let directory = tempfile::tempdir().unwrap();
+        let files = TlsFiles {
+            certificate: directory.path().join("node.pem"),
+            key: directory.path().join("node.key"),
+        };
+        let (certificate, key) = files::tests::issue("node", None);
+        let refusal = |certificate: &[u8], key: &[u8]| {
+            let error = files.parse(&[certificate.to_vec(), key.to_vec()]);
+            let message = format!("{:#}", error.err().unwrap());
+            message.replace(&format!("tls: {}/", directory.path().display()), "")
+        };
+        let convert =
+            "To convert another format, see docs/network.md, Convert a certificate or a key";
+        let missing = "contains no unencrypted private key in PEM format";
+        let damaged = "contains a PEM section that is damaged or encrypted";
+        let pem = key.serialize_pem();
+        for (content, reason) in [
+            (key.serialize_der(), missing),
+            (certificate.pem().into(), missing),
+            (pem.replace("PRIVATE", "ENCRYPTED PRIVATE").into(), missing),
+            // The parser's error for a key on one line contains that line.
+            (pem.replace('\n', " ").into(), damaged),
+            (pem.replace('\n', "").into(), damaged),
+            (pem[..100].into(), damaged),
+        ] {
+            assert_eq!(
+                refusal(certificate.pem().as_bytes(), &content),
+                format!("node.key {reason}. {convert}")
+            );
+        }
+        for content in [certificate.der().to_vec(), pem.replace('\n', " ").into()] {
+            assert_eq!(
+                refusal(&content, pem.as_bytes()),
+                format!("node.pem {}. {convert}", Unusable::NoCertificate)
+            );
+        }
+    }
+
+    #[test]
     fn a_chain_is_read_with_a_byte_order_mark_and_in_any_order() {
         let folder = tempfile::tempdir().unwrap();
         let files = TlsFiles {
@@ -404,6 +440,6 @@ mod tests {
         assert!(error.contains("is not the key of"), "{error}");
         fs::write(&files.certificate, "").unwrap();
         let error = format!("{:#}", Tls::load(files).err().unwrap());
-        assert!(error.contains("has no certificate"), "{error}");
+        assert!(error.contains("contains no certificate"), "{error}");
     }
 }
