@@ -4,7 +4,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Result, Write as _};
 use std::path::{Path, PathBuf};
 
-use cairn_platform::volume;
+use cairn_platform::atomic_file::{self, Mode};
 pub use cairn_platform::{Locked, own_file, text_file};
 
 use crate::failure::Failure;
@@ -87,14 +87,15 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
         // A file that may not be written is not replaced either.
         OpenOptions::new().write(true).open(&target)?;
     }
-    let partial = partial_name(&target);
-    let written = write_synced(&partial, &target, bytes)
-        .and_then(|()| volume::rename_file(&partial, &target));
-    let Err(error) = written else {
-        return sync_folder(&target);
+    let options = atomic_file::Options {
+        temporary: &partial_name(&target),
+        mode: Mode::Unchanged,
+        owner_of: Some(&target),
+        sync: true,
     };
-    // It may not even exist. The first error is the one to report.
-    let _ = fs::remove_file(&partial);
+    let Err(error) = atomic_file::write(&target, options, |file| file.write_all(bytes)) else {
+        return Ok(());
+    };
     match error.kind() {
         ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem if target.exists() => {
             fs::write(&target, bytes)
@@ -120,20 +121,6 @@ pub fn create(path: &Path, bytes: &[u8]) -> Result<()> {
         let _ = fs::remove_file(path);
     }
     written
-}
-
-fn write_synced(path: &Path, old: &Path, bytes: &[u8]) -> Result<()> {
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "implements the writes that others use"
-    )]
-    let mut file = File::options().write(true).create_new(true).open(path)?;
-    if let Ok(found) = old.metadata() {
-        file.set_permissions(found.permissions())?;
-        cairn_platform::owner::keep(&file, old)?;
-    }
-    file.write_all(bytes)?;
-    file.sync_all()
 }
 
 /// A name that no other run uses at the same time.

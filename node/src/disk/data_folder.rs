@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::file;
 use cairn_ledger::hash::Hash;
+use cairn_platform::atomic_file::{self, Mode};
 use cairn_platform::folder_format::{self, FormatError};
 use cairn_platform::{own_file, volume};
 use cairn_proto::v1;
@@ -342,15 +343,15 @@ pub fn stamp(file: &Path) -> Option<(u64, i64, i64)> {
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
     // Commands write some of these files beside a running node, and share the temporary name.
-    let (identity, folder) = (folder.join("identity"), own_file::open(folder)?);
-    folder.lock()?;
-    let part = path.with_extension("part");
-    let mut file = File::create(&part)?;
-    cairn_platform::owner::keep(&file, &identity)?;
-    writeln!(file, "{line}")?;
-    file.sync_all()?;
-    fs::rename(&part, path)?;
-    folder.sync_all()
+    let lock = own_file::open(folder)?;
+    lock.lock()?;
+    let options = atomic_file::Options {
+        temporary: &path.with_extension("part"),
+        mode: Mode::Default,
+        owner_of: Some(&folder.join("identity")),
+        sync: true,
+    };
+    atomic_file::write(path, options, |file| writeln!(file, "{line}"))
 }
 
 #[cfg(test)]

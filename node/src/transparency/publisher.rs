@@ -7,7 +7,6 @@
 //! it by some seconds. Formats are in `cairn_ledger::tlog`, the requests to a witness in `witness`, and
 //! the HTTP interface is in `api::http::tiles`.
 
-use std::fs::File;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -18,6 +17,7 @@ use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::policy;
 use cairn_ledger::tlog::{self, TreeHead};
+use cairn_platform::atomic_file::{self, Mode};
 use cairn_platform::own_file;
 use cairn_storage::View;
 use tokio::sync::watch;
@@ -200,19 +200,19 @@ impl Publisher {
     async fn store_and_announce(&self, published: Arc<Published>) -> anyhow::Result<()> {
         self.newest.send_replace(Some(published.clone()));
         let (file, note) = (self.file.clone(), published.note.clone());
-        let kept = tokio::task::spawn_blocking(move || write_atomically(&file, &note)).await?;
+        let kept = tokio::task::spawn_blocking(move || store_note(&file, &note)).await?;
         kept.with_context(|| format!("cannot write {}", self.file.display()))
     }
 }
 
 /// Replaces `file`, so that a crash leaves the old or the new note.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
-fn write_atomically(file: &Path, note: &str) -> std::io::Result<()> {
-    let new = file.with_extension("new");
-    let mut written = File::create(&new)?;
-    written.write_all(note.as_bytes())?;
-    written.sync_all()?;
-    std::fs::rename(&new, file)?;
-    file.parent()
-        .map_or(Ok(()), |folder| own_file::open(folder)?.sync_all())
+fn store_note(file: &Path, note: &str) -> std::io::Result<()> {
+    let options = atomic_file::Options {
+        temporary: &file.with_extension("new"),
+        mode: Mode::Default,
+        owner_of: None,
+        sync: true,
+    };
+    atomic_file::write(file, options, |out| out.write_all(note.as_bytes()))
 }

@@ -3,9 +3,11 @@
 //! A program that met newer data without it might misread them, or write older data between them. The file is
 //! not part of snapshots or backups, whose formats released programs read.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
+
+use crate::atomic_file::{self, Mode};
 
 /// The format that this program writes. Folders of the formats 1 to 3 have no such file. In format 5, a crashed node's
 /// database lacks pages of the map.
@@ -75,12 +77,13 @@ pub fn check(folder: &Path) -> Result<bool, FormatError> {
 /// Writes the file as a whole or not at all.
 fn record(folder: &Path, path: &Path) -> io::Result<()> {
     let _lock = crate::lock_folder(folder)?;
-    let part = path.with_extension("part");
-    let mut file = File::create(&part)?;
-    writeln!(file, "{FORMAT}")?;
-    file.sync_all()?;
-    crate::volume::rename_file(&part, path)?;
-    crate::sync_folder(folder)
+    let options = atomic_file::Options {
+        temporary: &path.with_extension("part"),
+        mode: Mode::Default,
+        owner_of: None,
+        sync: true,
+    };
+    atomic_file::write(path, options, |file| writeln!(file, "{FORMAT}"))
 }
 
 #[cfg(test)]

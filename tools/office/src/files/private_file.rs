@@ -8,31 +8,33 @@ use std::fs::{self, File};
 use std::io::{BufWriter, Result, Write as _};
 use std::path::{Path, PathBuf};
 
-use cairn_client::file::{Locked, folder_of, sync_folder};
+use cairn_client::file::{Locked, folder_of};
 use cairn_client::irreplaceable::{self, Irreplaceable};
 use cairn_client::system;
-use cairn_platform::{own_file, volume};
-
-/// Write buffer in bytes.
-const BUFFER: usize = 1 << 20;
+use cairn_platform::atomic_file::{self, Mode};
+use cairn_platform::own_file;
 
 /// Writes a file with the content that `fill` produces, replaces an existing one, and syncs it to
 /// disk. If the content depends on what the file contained, use [`update`].
 pub fn write(path: &Path, fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>) -> Result<()> {
-    write_synced(path, &own_partial_name(path), fill)
+    let options = atomic_file::Options {
+        temporary: &own_partial_name(path),
+        mode: Mode::Private,
+        owner_of: None,
+        sync: true,
+    };
+    replace(path, options, fill)
 }
 
 /// Like [`write()`], for a file that was locked before it was read. It keeps its owner.
 pub fn update(file: &Locked, fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>) -> Result<()> {
-    let partial = partial_name(file.path());
-    // With the lock held, this can only be a leftover of an interrupted run.
-    if partial.exists() {
-        fs::remove_file(&partial)?;
-    }
-    write_synced(file.path(), &partial, |buffer| {
-        fill(buffer)?;
-        cairn_platform::owner::keep(buffer.get_ref(), file.path())
-    })
+    let options = atomic_file::Options {
+        temporary: &partial_name(file.path()),
+        mode: Mode::Private,
+        owner_of: Some(file.path()),
+        sync: true,
+    };
+    replace(file.path(), options, fill)
 }
 
 /// Like [`write()`], but without syncing: for large numbers of files that can be created again.
@@ -40,45 +42,37 @@ pub fn write_lazily(
     path: &Path,
     fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>,
 ) -> Result<()> {
-    write_as(path, &own_partial_name(path), fill)
-}
-
-fn write_synced(
-    path: &Path,
-    partial: &Path,
-    fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>,
-) -> Result<()> {
-    remove_leftovers(path);
-    write_as(path, partial, |buffer| {
-        // Tells `remove_leftovers` that this run lives. Without locks, it removes nothing.
-        let _ = buffer.get_ref().try_lock();
-        fill(buffer)?;
-        buffer.flush()?;
-        buffer.get_ref().sync_all()
-    })?;
-    sync_folder(path)
+    let options = atomic_file::Options {
+        temporary: &own_partial_name(path),
+        mode: Mode::Private,
+        owner_of: None,
+        sync: false,
+    };
+    replace(path, options, fill)
 }
 
 #[expect(
     clippy::disallowed_methods,
     reason = "implements the writes that others use"
 )]
-fn write_as(
+fn replace(
     path: &Path,
-    partial: &Path,
+    options: atomic_file::Options<'_>,
     fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>,
 ) -> Result<()> {
-    let file = cairn_platform::private_file().open(partial)?;
-    let mut buffer = BufWriter::with_capacity(BUFFER, file);
-    let filled = fill(&mut buffer).and_then(|()| buffer.flush());
-    let checked = filled.and_then(|()| irreplaceable::check(path, || Irreplaceable::at(partial)));
-    let written = checked.and_then(|()| volume::rename_file(partial, path));
-    drop(buffer);
-    if written.is_err() {
-        // The first error is the one to report.
-        let _ = fs::remove_file(partial);
+    // Files without a sync are many, and listing the directory for each one would take too long.
+    if options.sync {
+        remove_leftovers(path);
     }
-    written
+    atomic_file::write(path, options, |buffer| {
+        if options.sync {
+            // Tells `remove_leftovers` that this run lives. Without locks, it removes nothing.
+            let _ = buffer.get_ref().try_lock();
+        }
+        fill(buffer)?;
+        buffer.flush()?;
+        irreplaceable::check(path, || Irreplaceable::at(options.temporary))
+    })
 }
 
 /// Removes the temporary files of killed runs, which may contain personal data. A failure does not

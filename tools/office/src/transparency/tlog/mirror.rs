@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -21,6 +22,7 @@ use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeId;
 use cairn_ledger::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
+use cairn_platform::atomic_file::{self, Mode};
 use cairn_platform::{own_file, volume};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
@@ -373,9 +375,13 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let written = || {
         let folder = path.parent().unwrap_or(Path::new("."));
         fs::create_dir_all(folder)?;
-        let new = path.with_extension("new");
-        fs::write(&new, bytes)?;
-        volume::rename_file(&new, path)
+        let options = atomic_file::Options {
+            temporary: &path.with_extension("new"),
+            mode: Mode::Default,
+            owner_of: None,
+            sync: false,
+        };
+        atomic_file::write(path, options, |file| file.write_all(bytes))
     };
     written().map_err(|error| write_error(path, &error))
 }
