@@ -34,7 +34,7 @@
 //! | | `files` | people's lists, scanned text, files that only their owner reads |
 //! | | `print` | sheets and QR codes |
 //! | base | `text` | texts in Chinese and English |
-//! | | [`cores`], `wait` | parallel work; waiting |
+//! | | `wait` | waiting |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
@@ -43,7 +43,6 @@ mod admin;
 pub mod approvals;
 pub mod audit;
 pub mod code;
-pub mod cores;
 #[doc(hidden)]
 pub mod draft_state;
 pub mod entries;

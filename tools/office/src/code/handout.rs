@@ -16,9 +16,9 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::link::HolderLink;
 use cairn_proto::v1;
 use csv::StringRecord;
+use rayon::prelude::*;
 
 use super::{codes_file, states};
-use crate::cores;
 use crate::files::csv_writer::CsvWriter;
 use crate::files::spreadsheet::unmarked;
 use crate::files::table::{ListSource, Table, TableError};
@@ -162,10 +162,9 @@ impl Handout {
         let holders = self.holders.get(part).unwrap_or_default();
         let codes: Vec<[u8; 32]> = holders.iter().map(|holder| holder.link.code.0).collect();
         let states = states::proven(session, &codes, 0).await?;
-        let sheets = cores::map(holders.len(), |at| {
-            self.sheet(&holders[at], states[at].as_ref()?)
-        });
-        let sheets: Option<Vec<String>> = sheets.into_iter().collect();
+        let sheets: Option<Vec<String>> = (holders.par_iter().enumerate())
+            .map(|(at, holder)| self.sheet(holder, states[at].as_ref()?))
+            .collect();
         let sheets = sheets.ok_or_else(|| {
             let message = "not all codes are on the ledger yet; finish issuing them, or try again";
             Failure::Failed(message.to_owned())

@@ -7,15 +7,16 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::sync::mpsc;
 
 use cairn_client::cause::Cause;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::roster::TagKey;
 use cairn_ledger::spelling::name;
 use csv::StringRecord;
+use rayon::prelude::*;
 
 use super::applicant_row::{Columns, Row, is_number, number};
-use crate::cores;
 use crate::files::entered::Instead;
 use crate::files::problems::Problems;
 use crate::files::spreadsheet;
@@ -105,7 +106,7 @@ impl Cohort {
             all.map(|identity| registrar_tag_key.inner_tag(identity.as_bytes()))
                 .collect()
         };
-        let read = |emit: &mut dyn FnMut(Identities)| -> Result<(), TableError> {
+        let mut read = |emit: &mut dyn FnMut(Identities)| -> Result<(), TableError> {
             let mut emitted = 0;
             while let Some(line) = rows.next_row(&mut record)? {
                 let is_total = totals::is_total(&record, columns.identity);
@@ -138,10 +139,20 @@ impl Cohort {
             emit(cohort.identities.from(emitted));
             Ok(())
         };
-        let (read, tags) = cores::behind(tags, read);
-        read?;
+        // The other cores compute the tags of each batch while this thread reads on.
+        let mut batches = Vec::new();
+        rayon::in_place_scope(|scope| {
+            read(&mut |identities| {
+                let (sender, receiver) = mpsc::sync_channel(1);
+                batches.push(receiver);
+                scope.spawn(move |_| {
+                    // The receiver outlives the scope.
+                    let _ = sender.send(tags(identities));
+                });
+            })
+        })?;
         cohort.empty_rows = rows.empty();
-        cohort.inner_tags = tags.concat();
+        cohort.inner_tags = Vec::from_iter(batches.into_iter().flatten()).concat();
         cohort.note_rounded(problems);
         cohort.note_duplicates(problems);
         has_numbers |= note_positions(&positions, &rules.tiers, problems);
@@ -248,8 +259,9 @@ impl Cohort {
     /// A hash of each identity, read as a name: equal if only marks, blanks or case differ.
     fn names(&self) -> Vec<[u8; 32]> {
         let mut hashes = vec![[0; 32]; self.len()];
-        cores::portions(&mut hashes, BATCH_SIZE, |first, hashes| {
-            for (serial, hash) in (first..).zip(hashes) {
+        let batches = hashes.par_chunks_mut(BATCH_SIZE).enumerate();
+        batches.for_each(|(batch, hashes)| {
+            for (serial, hash) in (batch * BATCH_SIZE..).zip(hashes) {
                 *hash = *blake3::hash(name::name(self.identity(serial)).as_bytes()).as_bytes();
             }
         });
@@ -392,12 +404,11 @@ pub fn repeats(tags: &[[u8; 32]]) -> Vec<(usize, usize)> {
     // Tags are uniformly distributed: those that begin with the same two bits are a quarter of all,
     // which one core sorts.
     const PREFIX_BITS: u32 = 2;
-    let mut parts = [(); 1 << PREFIX_BITS];
     let front = |tag: &[u8; 32]| u64::from_be_bytes(std::array::from_fn(|at| tag[at]));
-    let repeats_in = |part: usize, _: &mut [()]| {
+    let repeats_in = |part: u64| {
         let fronts = tags.iter().map(front).zip(0..);
         let mut order: Vec<(u64, usize)> = fronts
-            .filter(|(front, _)| front >> (u64::BITS - PREFIX_BITS) == part as u64)
+            .filter(|(front, _)| front >> (u64::BITS - PREFIX_BITS) == part)
             .collect();
         order.sort_unstable();
         let mut found = Vec::new();
@@ -410,7 +421,8 @@ pub fn repeats(tags: &[[u8; 32]]) -> Vec<(usize, usize)> {
         }
         found
     };
-    cores::portions(&mut parts, 1, repeats_in).concat()
+    let parts = (0..1_u64 << PREFIX_BITS).into_par_iter();
+    parts.flat_map_iter(repeats_in).collect()
 }
 
 /// Reports numbers in the tier column that can mean something else than the tiers' numbers from 0:

@@ -6,8 +6,7 @@
 
 use cairn_client::system;
 use ed25519_dalek::SigningKey;
-
-use crate::cores;
+use rayon::prelude::*;
 
 /// Context for deriving the secrets in rehearsals, so that they differ from the salts.
 const REHEARSAL: &str = "cairn rehearsal, holder secrets";
@@ -25,7 +24,8 @@ pub struct Made {
 /// the rest of a row. With a `seed`, the keys are always the same, for rehearsals.
 pub fn make(serials: &[u64], seed: Option<&[u8; 32]>) -> Vec<Made> {
     let seed = seed.map(|seed| blake3::derive_key(REHEARSAL, seed));
-    cores::map(serials.len(), |at| one(serials[at], seed.as_ref()))
+    let serials = serials.par_iter();
+    serials.map(|serial| one(*serial, seed.as_ref())).collect()
 }
 
 fn one(serial: u64, seed: Option<&[u8; 32]>) -> Made {

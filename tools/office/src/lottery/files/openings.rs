@@ -16,12 +16,12 @@ use std::thread;
 use cairn_client::file::Locked;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
+use rayon::prelude::*;
 use zeroize::Zeroizing;
 
 use super::cohort::Cohort;
 use super::holder_keys;
 use super::receipts::{About, Lines, Receipt, ReceiptsError, Writer, io};
-use crate::cores;
 use crate::files::private_file;
 
 /// The source of new salts. The salt of serial n is bytes 32n to 32n + 31 of BLAKE3's extended
@@ -155,9 +155,10 @@ fn make_salts(rows: usize, source: &SaltSource) -> Vec<[u8; 32]> {
     });
     let output = blake3::Hasher::new_keyed(&secret).finalize_xof();
     let mut salts = vec![[0; 32]; rows];
-    cores::portions(&mut salts, SALTS_AT_ONCE, |first, salts| {
+    let batches = salts.par_chunks_mut(SALTS_AT_ONCE).enumerate();
+    batches.for_each(|(batch, salts)| {
         let mut output = output.clone();
-        output.set_position(32 * first as u64);
+        output.set_position((32 * batch * SALTS_AT_ONCE) as u64);
         output.fill(salts.as_flattened_mut());
     });
     salts

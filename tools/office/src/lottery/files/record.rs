@@ -27,8 +27,8 @@ use cairn_ledger::lottery::recorded::{Act, Recorded};
 use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key};
 use cairn_ledger::{canonical, verify};
 use cairn_proto::v1::{self, EntryKind};
+use rayon::prelude::*;
 
-use crate::cores;
 use crate::lottery::state::{Proven, found_draws, name_in};
 
 /// The first bytes of a record file.
@@ -277,7 +277,8 @@ struct Reader<'a> {
 impl Reader<'_> {
     /// Verifies all entries of a page, on all cores.
     fn all(&self, entries: Vec<v1::RecordedEntry>) -> Result<Vec<Recorded>, Failure> {
-        let read = cores::map(entries.len(), |at| self.one(&entries[at]));
+        let read: Vec<_> = entries.par_iter().map(|entry| self.one(entry)).collect();
+        // Collected in two steps, so that the error is always that of the first invalid entry.
         read.into_iter().collect()
     }
 

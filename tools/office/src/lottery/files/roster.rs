@@ -10,11 +10,11 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeHash;
 use cairn_ledger::lottery::roster::{self, Columns, MAX_CHUNK_ROWS, Row};
 use cairn_proto::v1;
+use rayon::prelude::*;
 
 use super::cohort::Cohort;
 use super::openings::Openings;
 use super::record::Record;
-use crate::cores;
 
 /// All rows in the record of a lottery, by serial, also those that corrections removed.
 pub fn recorded(record: &Record) -> Result<Vec<Row>, Failure> {
@@ -45,7 +45,9 @@ impl<'a> Roster<'a> {
     /// Creates the rows of `cohort`. `tags` and `openings` have one entry per row.
     pub fn new(cohort: &'a Cohort, tags: Vec<[u8; 32]>, openings: &Openings) -> Roster<'a> {
         let mut commitments = vec![[0; 32]; cohort.len()];
-        let roots = cores::portions(&mut commitments, ROOTED_ROWS, |first, portion| {
+        let batches = commitments.par_chunks_mut(ROOTED_ROWS).enumerate();
+        let roots = batches.map(|(batch, portion)| {
+            let first = batch * ROOTED_ROWS;
             let hash = |(serial, commitment): (usize, &mut [u8; 32])| {
                 let (salt, holder_key) = (&openings.salts[serial], openings.holder_key(serial));
                 *commitment =
@@ -55,6 +57,7 @@ impl<'a> Roster<'a> {
             let leaves: Vec<Hash> = (first..).zip(portion).map(hash).collect();
             TreeHash::Blake3.root_of(&leaves)
         });
+        let roots = roots.collect();
         Roster {
             cohort,
             tags,

@@ -20,9 +20,9 @@ use cairn_ledger::lottery::roster::TagKey;
 use cairn_platform::own_file;
 use cairn_platform::text_file::{self, Charset};
 use cairn_proto::v1;
+use rayon::prelude::*;
 
 use super::cohort::repeats;
-use crate::cores;
 use crate::files::private_file;
 
 const INNER: &str = "cairn-inner-tags-v1";
@@ -78,7 +78,8 @@ impl TagFileError {
 
 /// Applies the notary's tag key to inner tags, which gives the tags in the rows.
 pub fn blind(notary_tag_key: &TagKey, inner_tags: &[[u8; 32]]) -> Vec<[u8; 32]> {
-    cores::fill(inner_tags.len(), |at| notary_tag_key.tag(&inner_tags[at]))
+    let inner_tags = inner_tags.par_iter();
+    inner_tags.map(|inner| notary_tag_key.tag(inner)).collect()
 }
 
 /// Writes the registrar's file.
