@@ -4,7 +4,8 @@
 //! escaped.
 
 use cairn_client::text::timestamp;
-use cairn_ledger::visible;
+use cairn_ledger::visible::escape;
+use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use crate::print::qr::Qr;
 use crate::text::language;
@@ -74,44 +75,42 @@ impl Sheet<'_> {
 
     /// Renders the sheet without the document around it.
     pub fn content(&self) -> String {
-        let title = both(self.title);
-        let facts = self.facts.iter();
-        let facts = facts.map(|(name, value)| {
-            let (name, value) = (both(*name), escaped(value));
-            format!("<tr><th>{name}</th><td>{value}</td></tr>\n")
-        });
-        let steps = self.steps.iter();
-        let steps = steps.map(|step| format!("<li>{}</li>\n", both(*step)));
-        let (begin, end) = match self.facts.len() > USUAL_FACTS {
-            true => (FULL, "</div>\n"),
-            false => ("", ""),
+        let content = html! {
+            h1 { (both(self.title)) } "\n"
+            div class="code" {
+                (PreEscaped(self.qr.svg()))
+                div class="beside" { (PreEscaped(self.shape)) (both(self.beside)) }
+            } "\n"
+            table { "\n"
+                @for (name, value) in &self.facts { tr { th { (both(*name)) } td { (escape(value)) } } "\n" }
+            } "\n"
+            ol { "\n"
+                @for step in self.steps { li { (both(*step)) } "\n" }
+            } "\n"
         };
-        format!(
-            "{begin}<h1>{title}</h1>\n\
-             <div class=\"code\">{}<div class=\"beside\">{}{}</div></div>\n\
-             <table>\n{}</table>\n<ol>\n{}</ol>\n{end}",
-            self.qr.svg(),
-            self.shape,
-            both(self.beside),
-            facts.collect::<String>(),
-            steps.collect::<String>(),
-        )
+        if self.facts.len() > USUAL_FACTS {
+            html! { div class="full" { "\n" (content) } "\n" }.into_string()
+        } else {
+            content.into_string()
+        }
     }
 }
 
 /// The HTML document with these sheets, as [`Sheet::content`] renders them, each on its own page.
 pub fn document(title: Both<'_>, sheets: &[String]) -> String {
-    let full = match sheets.iter().any(|sheet| sheet.starts_with(FULL)) {
-        true => FULL_STYLE,
-        false => "",
+    let has_full_sheet = sheets.iter().any(|sheet| sheet.starts_with(FULL));
+    let document = html! {
+        (DOCTYPE) "\n"
+        html lang="zh-Hans" { "\n"
+            head { "\n"
+                meta charset="utf-8"; "\n"
+                title { (escape(title.0)) " " (escape(title.1)) } "\n"
+                style { (PreEscaped(STYLE)) @if has_full_sheet { (PreEscaped(FULL_STYLE)) } } "\n"
+            } "\n"
+            body { "\n" (PreEscaped(sheets.join(NEXT_PAGE))) } "\n"
+        } "\n"
     };
-    format!(
-        "<!DOCTYPE html>\n<html lang=\"zh-Hans\">\n<head>\n<meta charset=\"utf-8\">\n<title>{} {}</title>\n\
-         <style>{STYLE}{full}</style>\n</head>\n<body>\n{}</body>\n</html>\n",
-        escaped(title.0),
-        escaped(title.1),
-        sheets.join(NEXT_PAGE),
-    )
+    document.into_string()
 }
 
 /// Formats a time in Beijing and in UTC, to the minute.
@@ -130,14 +129,8 @@ pub(crate) fn minute(ms: u64) -> language::Both {
     language::Both::of(format!("北京时间 {beijing}"), format!("{} UTC", minute(ms)))
 }
 
-fn both((zh, en): Both<'_>) -> String {
-    let (zh, en) = (escaped(zh), escaped(en));
-    format!("{zh} <span class=\"en\" lang=\"en\">{en}</span>")
-}
-
-pub(super) fn escaped(text: &str) -> String {
-    let text = visible::escape(text);
-    text.replace('&', "&amp;").replace('<', "&lt;")
+fn both((zh, en): Both<'_>) -> Markup {
+    html! { (escape(zh)) " " span class="en" lang="en" { (escape(en)) } }
 }
 
 #[cfg(test)]
@@ -159,7 +152,7 @@ mod tests {
         };
         let page = sheet.html();
         assert!(!page.contains("<script"), "{page}");
-        assert_eq!(page.matches("&lt;script>&amp;[U+202E]").count(), 11);
+        assert_eq!(page.matches("&lt;script&gt;&amp;[U+202E]").count(), 11);
         assert!(page.contains(&qr.svg()));
     }
 

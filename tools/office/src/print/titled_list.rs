@@ -3,14 +3,12 @@
 //! Text is written as text, so no spreadsheet program runs a name as a formula or rounds a long number. Hidden
 //! characters are made visible.
 
-use std::fmt::Write as _;
-
 use cairn_ledger::visible;
+use maud::{DOCTYPE, PreEscaped, html};
 use rust_xlsxwriter::{
     Format, FormatAlign, FormatBorder, IgnoreError, Workbook, Worksheet, XlsxError,
 };
 
-use super::paper::escaped;
 use crate::text::language::Language;
 
 /// Rows of a list on one sheet. Spreadsheet programs have 1,048,576, with those of titles and notes.
@@ -83,28 +81,31 @@ impl TitledList {
             Language::Chinese => "zh-Hans",
             Language::English => "en",
         };
-        let [title, subtitle] = [&self.title, &self.subtitle].map(|text| escaped(text));
-        let cells = |tag: &str, texts: &mut dyn Iterator<Item = String>| -> String {
-            let cells = texts.map(|text| format!("<{tag}>{}</{tag}>", escaped(&text)));
-            format!("<tr>{}</tr>\n", cells.collect::<String>())
+        let title = visible::escape(&self.title);
+        let page = html! {
+            (DOCTYPE)
+            html lang=(lang) {
+                head {
+                    meta charset="utf-8";
+                    title { (title) }
+                    style { (PreEscaped(STYLE)) }
+                }
+                body {
+                    table {
+                        // Browsers print the head of a table on every page.
+                        thead {
+                            tr {
+                                td colspan=(self.header.len()) { h1 { (title) } p { (visible::escape(&self.subtitle)) } }
+                            }
+                            tr { @for name in &self.header { th { (visible::escape(name)) } } }
+                        } "\n"
+                        @for row in &self.rows { tr { @for value in row { td { (value.shown()) } } } "\n" }
+                    }
+                    @for note in &self.notes { p { (visible::escape(note)) } "\n" }
+                }
+            } "\n"
         };
-        // Browsers print the head of a table on every page.
-        let mut page = format!(
-            "<!DOCTYPE html>\n<html lang=\"{lang}\">\n<head>\n<meta charset=\"utf-8\">\n<title>{title}</title>\n\
-             <style>{STYLE}</style>\n</head>\n<body>\n<table>\n<thead>\n\
-             <tr><td colspan=\"{}\"><h1>{title}</h1><p>{subtitle}</p></td></tr>\n{}</thead>\n",
-            self.header.len(),
-            cells("th", &mut self.header.iter().cloned()),
-        );
-        for row in &self.rows {
-            page.push_str(&cells("td", &mut row.iter().map(Value::shown)));
-        }
-        page.push_str("</table>\n");
-        for note in &self.notes {
-            // Writing to a string does not fail.
-            let _ = writeln!(page, "<p>{}</p>", escaped(note));
-        }
-        page + "</body>\n</html>\n"
+        page.into_string()
     }
 
     /// The list as an `.xlsx` file that is set up for A4 paper.
@@ -269,7 +270,7 @@ mod tests {
         assert_eq!(lines(&list.xlsx().unwrap(), "名单"), expected);
         let page = list.html();
         assert!(!page.contains("<i>") && !page.contains("<b>"), "{page}");
-        assert!(page.contains("<td>&lt;i>[U+202E]</td>"), "{page}");
+        assert!(page.contains("<td>&lt;i&gt;[U+202E]</td>"), "{page}");
     }
 
     #[test]

@@ -106,7 +106,7 @@ fn a_long_report_counts_all_entries_and_says_which_it_lists() {
     let (_, page) = report(&node, "en", &["--office", &id(LATE[1])]);
     assert_has(
         &page,
-        &["&lt;script>", &id(LATE[0]), "The letter", "The reply"],
+        &["&lt;script&gt;", &id(LATE[0]), "The letter", "The reply"],
     );
     assert!(!page.contains("<script"));
 }

@@ -4,7 +4,8 @@
 //! visible, so text from the ledger cannot change what stands around it.
 
 use cairn_client::text::timestamp;
-use cairn_ledger::visible;
+use cairn_ledger::visible::escape;
+use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use crate::text::language::{Language, Text};
 
@@ -127,42 +128,55 @@ impl Page {
     }
 
     pub fn title(&mut self, zh: &str, en: &str) {
-        self.title = escaped(self.pick(zh, en));
-        self.body += &format!("<h1>{}</h1>\n", self.title);
+        self.title = escape(self.pick(zh, en)).into_owned();
+        self.add(html! { h1 { (self.title) } });
     }
 
     pub fn section(&mut self, zh: &str, en: &str) {
-        self.body += &format!("<h2>{}</h2>\n", escaped(self.pick(zh, en)));
+        self.add(html! { h2 { (escape(self.pick(zh, en))) } });
     }
 
     pub fn paragraph(&mut self, zh: &str, en: &str) {
-        self.body += &format!("<p>{}</p>\n", escaped(self.pick(zh, en)));
+        self.add(html! { p { (escape(self.pick(zh, en))) } });
     }
 
     /// The findings, in a frame.
     pub fn boxed(&mut self, sentences: &[String]) {
-        self.body += &format!("<div class=\"box\">\n{}</div>\n", each("p", sentences));
+        self.add(html! {
+            div class="box" { "\n"
+                @for sentence in sentences { p { (escape(sentence)) } "\n" }
+            }
+        });
     }
 
     pub fn list(&mut self, items: &[String]) {
-        self.body += &format!("<ul>\n{}</ul>\n", each("li", items));
+        self.add(html! {
+            ul { "\n"
+                @for item in items { li { (escape(item)) } "\n" }
+            }
+        });
     }
 
     /// An instruction with its commands.
     pub fn step(&mut self, zh: &str, en: &str, commands: &[String]) {
-        let commands: Vec<String> = commands.iter().map(|line| escaped(line)).collect();
-        let (text, commands) = (escaped(self.pick(zh, en)), commands.join("\n"));
-        self.body += &format!("<div class=\"step\"><p>{text}</p>\n<pre>{commands}</pre></div>\n");
+        let commands = Vec::from_iter(commands.iter().map(|line| escape(line)));
+        self.add(html! {
+            div class="step" {
+                p { (escape(self.pick(zh, en))) } "\n"
+                pre { (commands.join("\n")) }
+            }
+        });
     }
 
     /// A table of names, in Chinese and in English, with their values.
     pub fn facts(&mut self, facts: &[(&str, &str, Cell)]) {
-        self.body += "<table class=\"facts\">\n";
-        for (zh, en, value) in facts {
-            let (name, value) = (escaped(self.pick(zh, en)), self.cell(value));
-            self.body += &format!("<tr><th scope=\"row\">{name}</th>{value}</tr>\n");
-        }
-        self.body += "</table>\n";
+        self.add(html! {
+            table class="facts" { "\n"
+                @for (zh, en, value) in facts {
+                    tr { th scope="row" { (escape(self.pick(zh, en))) } (self.cell(value)) } "\n"
+                }
+            }
+        });
     }
 
     /// A table whose header is repeated on each page. Nothing if it has no rows.
@@ -170,64 +184,63 @@ impl Page {
         if rows.is_empty() {
             return;
         }
-        let names = header.iter().map(|(zh, en)| escaped(self.pick(zh, en)));
-        let names: String = names
-            .map(|name| format!("<th scope=\"col\">{name}</th>"))
-            .collect();
-        self.body += &format!("<table class=\"list\">\n<thead><tr>{names}</tr></thead>\n<tbody>\n");
-        for row in rows {
-            let cells: String = row.iter().map(|cell| self.cell(cell)).collect();
-            self.body += &format!("<tr>{cells}</tr>\n");
-        }
-        self.body += "</tbody>\n</table>\n";
+        self.add(html! {
+            table class="list" { "\n"
+                thead {
+                    tr { @for (zh, en) in header { th scope="col" { (escape(self.pick(zh, en))) } } }
+                } "\n"
+                tbody { "\n"
+                    @for row in rows { tr { @for cell in row { (self.cell(cell)) } } "\n" }
+                } "\n"
+            }
+        });
     }
 
-    fn cell(&self, lines: &[Line]) -> String {
-        let line = |line: &Line| {
-            let (class, text) = match line {
-                Line::Text(text) => ("", escaped(text)),
-                Line::Strong(text) => (" class=\"strong\"", escaped(text)),
-                Line::Name(text) => (" class=\"name\"", escaped(text)),
-                Line::Hash(text) => (" class=\"hash\"", escaped(text)),
-                Line::Time(time_ms) => (" class=\"time\"", self.time(*time_ms)),
-            };
-            format!("<div{class}>{text}</div>")
-        };
-        format!("<td>{}</td>", lines.iter().map(line).collect::<String>())
+    fn cell(&self, lines: &[Line]) -> Markup {
+        html! {
+            td {
+                @for line in lines {
+                    @match line {
+                        Line::Text(text) => { div { (escape(text)) } }
+                        Line::Strong(text) => { div class="strong" { (escape(text)) } }
+                        Line::Name(text) => { div class="name" { (escape(text)) } }
+                        Line::Hash(text) => { div class="hash" { (escape(text)) } }
+                        Line::Time(time_ms) => { div class="time" { (self.time(*time_ms)) } }
+                    }
+                }
+            }
+        }
+    }
+
+    /// Each block and each row has its own line, so that two reports can be compared with `diff`.
+    fn add(&mut self, block: Markup) {
+        self.body += &block.into_string();
+        self.body.push('\n');
     }
 
     /// The whole document, which ends with space for the auditor's signature.
     pub fn finish(self) -> String {
-        let mark = match self.is_restricted {
-            true => self.pick(
-                "<p class=\"mark\">本报告含有不公开的内容，请勿对外发布</p>\n",
-                "<p class=\"mark\">This report contains restricted data. Do not publish it.</p>\n",
-            ),
-            false => "",
-        };
+        let mark = self.pick(
+            "本报告含有不公开的内容，请勿对外发布",
+            "This report contains restricted data. Do not publish it.",
+        );
         let sign = self.pick(
             ["核对人", "签名", "日期"],
             ["Checked by", "Signature", "Date"],
         );
-        let sign = each("div", &sign.map(str::to_owned));
-        let (language, title, body) = (self.pick("zh-Hans", "en"), &self.title, &self.body);
-        format!(
-            "<!DOCTYPE html>\n<html lang=\"{language}\">\n<head>\n{HEAD}<title>{title}</title>\n</head>\n\
-             <body>\n{mark}{body}<div class=\"sign\">\n{sign}</div>\n</body>\n</html>\n"
-        )
+        let document = html! {
+            (DOCTYPE) "\n"
+            html lang=(self.pick("zh-Hans", "en")) { "\n"
+                head { "\n" (PreEscaped(HEAD)) title { (self.title) } "\n" } "\n"
+                body { "\n"
+                    @if self.is_restricted { p class="mark" { (mark) } "\n" }
+                    (PreEscaped(&self.body))
+                    div class="sign" { "\n" @for label in sign { div { (label) } "\n" } } "\n"
+                } "\n"
+            } "\n"
+        };
+        document.into_string()
     }
-}
-
-/// One element for each text.
-fn each(tag: &'static str, texts: &[String]) -> String {
-    let element = |text: &String| format!("<{tag}>{}</{tag}>\n", escaped(text));
-    texts.iter().map(element).collect()
-}
-
-/// Text between tags. Attributes contain none.
-fn escaped(text: &str) -> String {
-    let text = visible::escape(text);
-    text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
 #[cfg(test)]
@@ -250,7 +263,11 @@ mod tests {
         page.table(&[("", evil)], &[vec![lines.into()]]);
         let html = page.finish();
         assert!(!html.contains("<script"), "{html}");
-        assert_eq!(html.matches("&lt;/td>&lt;script>&amp;[U+202E]").count(), 15);
+        assert_eq!(
+            html.matches("&lt;/td&gt;&lt;script&gt;&amp;[U+202E]")
+                .count(),
+            15
+        );
     }
 
     #[test]
