@@ -2,8 +2,6 @@
 //!
 //! The code is always dark on light and has the quiet zone that scanners need.
 
-mod png;
-
 use std::fmt::Write as _;
 
 use qrcode::{Color, EcLevel, QrCode};
@@ -88,7 +86,28 @@ impl Qr {
 
     /// Renders a PNG with eight pixels per module.
     pub fn png(&self) -> Vec<u8> {
-        png::eightfold(&self.dark, self.width)
+        self.encode_png()
+            .expect("the pixels fill the image, and writing to memory does not fail")
+    }
+
+    fn encode_png(&self) -> Result<Vec<u8>, png::EncodingError> {
+        // With one bit per pixel, a module is one byte in each of eight lines.
+        let mut pixels = Vec::new();
+        for row in self.dark.chunks(self.width) {
+            let line = Vec::from_iter(row.iter().map(|dark| if *dark { 0 } else { 0xff }));
+            pixels.extend_from_slice(&line.repeat(8));
+        }
+        let side = 8 * self.width as u32;
+        let mut image = Vec::new();
+        let mut encoder = png::Encoder::new(&mut image, side, side);
+        encoder.set_color(png::ColorType::Grayscale);
+        encoder.set_depth(png::BitDepth::One);
+        // Filters take time, and gain nothing with two colours.
+        encoder.set_filter(png::Filter::NoFilter);
+        let mut writer = encoder.write_header()?;
+        writer.write_image_data(&pixels)?;
+        writer.finish()?;
+        Ok(image)
     }
 }
 
@@ -128,5 +147,22 @@ mod tests {
         let dark = qr.dark.iter().filter(|dark| **dark).count();
         assert_eq!(qr.svg().matches("h1v1h-1z").count(), dark);
         assert!(qr.terminal(true).starts_with(INK.0));
+    }
+
+    #[test]
+    fn a_png_has_eight_by_eight_pixels_for_each_module() {
+        let qr = Qr::of("A").unwrap();
+        let mut decoder = png::Decoder::new(std::io::Cursor::new(qr.png()));
+        // One byte per pixel.
+        decoder.set_transformations(png::Transformations::EXPAND);
+        let mut reader = decoder.read_info().unwrap();
+        let side = 8 * qr.width;
+        let mut pixels = vec![0; side * side];
+        let frame = reader.next_frame(&mut pixels).unwrap();
+        assert_eq!([frame.width, frame.height], [side as u32; 2]);
+        for (at, pixel) in pixels.into_iter().enumerate() {
+            let is_dark = qr.dark[at / side / 8 * qr.width + at % side / 8];
+            assert_eq!(pixel, if is_dark { 0 } else { 0xff }, "pixel {at}");
+        }
     }
 }
