@@ -1,7 +1,8 @@
 //! Base45 (RFC 9285): bytes in the 45 characters that QR codes hold most densely.
 //!
 //! Decoding is strict: every text has exactly one meaning, and groups whose number is too large are
-//! rejected.
+//! rejected. The crate `base45` 3.2 accepts such a group at the end of a text, and decodes a pass more slowly than a
+//! gate verifies it.
 
 const ALPHABET: &[u8; 45] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:";
 /// Marks characters outside the alphabet.

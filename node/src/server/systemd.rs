@@ -1,7 +1,7 @@
 //! Tells systemd that the node serves, or why it does not yet (sd_notify(3)).
 //!
 //! So `systemctl start` reports an error at the start, and waits until the node serves. Without systemd,
-//! nothing happens.
+//! nothing happens. The crate `sd-notify` 0.5 cannot reach a socket in the abstract namespace, which the protocol allows.
 
 use std::env;
 use std::io;
