@@ -53,8 +53,8 @@ pub enum Cause {
     Awaited(PathBuf),
     /// The document was recorded before, by the entry at this leaf.
     RecordedAt(u64),
-    /// The encoding of the file is a guess: the one with this name.
-    Guessed(&'static str),
+    /// A list is not valid in its encoding, and another encoding can be specified.
+    Encoding,
     /// It is not clear whether these lines of a list name people.
     Doubtful(Vec<u64>),
     /// The list gives tiers by numbers whose meaning is not clear.

@@ -106,7 +106,7 @@ keys! {
     Cause::Erased => "BODY_ERASED",
     Cause::Awaited(_) => "APPROVAL_MISSING",
     Cause::RecordedAt(_) => "EVIDENCE_EXISTS",
-    Cause::Guessed(_) => "ENCODING_GUESSED",
+    Cause::Encoding => "ENCODING_INVALID",
     Cause::Doubtful(_) => "LINES_DOUBTFUL",
     Cause::TierNumbers => "TIER_NUMBERS",
     Cause::NoTierColumn => "NO_TIER_COLUMN",

@@ -104,7 +104,7 @@ fn mistakes_of_editors_are_named() {
     };
     let error = Config::load(flags).unwrap_err().to_string();
     assert!(
-        error.contains("line 2") && error.contains("GB18030"),
+        error.contains("line 2") && error.contains("save the file as UTF-8"),
         "{error}"
     );
 }

@@ -10,7 +10,7 @@ use std::io::{self, Read as _, Write as _};
 use std::path::Path;
 
 use cairn_platform::Access;
-use cairn_platform::text_file::{self, Charset};
+use cairn_platform::text_file::{self, Encoding};
 use zeroize::Zeroizing;
 
 use super::{Locked, MAX_BYTES, Purpose, Secret, TokenKey, parse, render};
@@ -66,8 +66,8 @@ pub fn open(path: &Path) -> Result<KeyFile, ReadError> {
     let mut text = Zeroizing::new(Vec::with_capacity(MAX_BYTES + 1));
     file.take(MAX_BYTES as u64 + 1).read_to_end(&mut text)?;
     // An editor may have saved the file again.
-    if Charset::marked(&text).is_some() {
-        let decoded = text_file::decode(&text).map_err(|_| Unfit::Format)?;
+    if Encoding::for_bom(&text).is_some() {
+        let decoded = text_file::decode(&text[..], None).map_err(|_| Unfit::Format)?;
         text = Zeroizing::new(decoded.into_bytes());
     }
     if let Some(locked) = Locked::parse(&text) {

@@ -141,10 +141,9 @@ fn advice(cause: &Cause) -> Option<String> {
         Cause::RecordedAt(leaf) => {
             format!("to get a receipt: cairn proof get entry {leaf} --out FILE")
         }
-        Cause::Guessed(encoding) => {
-            let encoding = encoding.to_lowercase();
-            format!("if they are right, run the same command with --encoding {encoding}")
-        }
+        Cause::Encoding => "to read a CSV file as it is, specify its encoding, such as --encoding gb18030, \
+                            windows-1252 or utf-16le"
+            .to_owned(),
         Cause::Doubtful(lines) => {
             let lines: Vec<String> = lines.iter().map(u64::to_string).collect();
             let lines = lines.join(",");

@@ -2,42 +2,23 @@
 
 use std::path::Path;
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::file::text_file::Encoding;
 use cairn_client::text;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_office::encoding;
 use cairn_office::table::{Asked, ListSource, Part, Reading, Table};
 use clap::{Args, ValueEnum};
 
 use crate::{exit, output};
 
-/// A character encoding, as named by --encoding.
-#[derive(Debug, Clone, Copy, ValueEnum)]
-pub enum Encoding {
-    /// UTF-8: "CSV UTF-8" in spreadsheet programs.
-    #[value(name = "utf-8")]
-    Utf8,
-    /// UTF-16: "Unicode text" in spreadsheet programs.
-    #[value(name = "utf-16")]
-    Utf16,
-    /// GB18030, the default of spreadsheet programs in China; includes GB2312 and GBK.
-    #[value(name = "gb18030")]
-    Gb18030,
-}
-
-impl From<Encoding> for encoding::Encoding {
-    fn from(encoding: Encoding) -> encoding::Encoding {
-        match encoding {
-            Encoding::Utf8 => encoding::Encoding::Utf8,
-            Encoding::Utf16 => encoding::Encoding::Utf16,
-            Encoding::Gb18030 => encoding::Encoding::Gb18030,
-        }
-    }
-}
-
 /// How a list in a workbook or a CSV file is read.
 #[derive(Debug, Args)]
 pub struct Workbook {
+    /// Encoding of a CSV file without a byte order mark, such as gb18030, big5, windows-1252 or utf-16le
+    /// (default: utf-8)
+    #[arg(long, value_name = "NAME", value_parser = encoding)]
+    encoding: Option<&'static Encoding>,
     /// Lines of the list that are right as they stand, although they were named as doubtful, separated by
     /// commas
     #[arg(long, value_name = "LINES", value_delimiter = ',')]
@@ -66,7 +47,7 @@ impl Workbook {
         let list = self.of(file);
         let has_flags = !self.confirm_lines.is_empty() || !self.leave_out.is_empty();
         // A pipe can be read only once. The step itself says why a file cannot be read.
-        let table = (has_flags && file.is_file()).then(|| Table::open(&list, None).ok());
+        let table = (has_flags && file.is_file()).then(|| Table::read(&list).ok());
         if let Some(confirmed) = table.flatten().and_then(|table| headed(table).confirmed()) {
             output::note(format_args!(
                 "warning: {}: {}",
@@ -84,7 +65,14 @@ impl Workbook {
         let left_out = all(self.leave_out.clone()).into_iter();
         let reading = left_out.fold(included.fold(reading, Reading::include), Reading::leave_out);
         ListSource::new(file, reading.confirming(self.confirm_lines.clone()))
+            .with_encoding(self.encoding)
     }
+}
+
+fn encoding(label: &str) -> Result<&'static Encoding, &'static str> {
+    Encoding::for_label_no_replacement(label.as_bytes()).ok_or(
+        "use a label of the WHATWG Encoding Standard, such as utf-8, gb18030 or windows-1252",
+    )
 }
 
 fn included(typed: &str) -> Result<List<Part>, String> {
@@ -107,6 +95,10 @@ fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String
 
 /// The failure of a further list, with the `flag` that names its sheet if it asks for one.
 pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
+    // `--encoding` is no remedy here, because it would also change how the main list is read.
+    if failure.cause() == Some(&Cause::Encoding) {
+        return Failure::Failed(failure.to_string());
+    }
     let asked = Asked::by(&failure);
     match exit::flags_for(&asked, flag) {
         // The new failure asks nothing, so that `remedy` does not add `--sheet`.
@@ -205,7 +197,8 @@ mod tests {
             {
                 Some((known, kind)) => {
                     unused.retain(|it| it != known);
-                    let decides = command.get_arguments().any(|it| it.get_id() == "leave_out");
+                    let has = |id: &str| command.get_arguments().any(|arg| arg.get_id() == id);
+                    let decides = has("leave_out") && has("encoding");
                     assert!(decides || *kind != "list", "{known} needs `Workbook`");
                 }
                 None if name.ends_with("-key") => {}

@@ -286,11 +286,11 @@ impl Desk {
         }
     }
 
-    /// Reads a form, or finds the one that it confirms. If a workbook in it hides something, the person is asked
+    /// Reads a form, or finds the one that it confirms. If a list in it needs a decision, the person is asked
     /// first.
     pub async fn form(&self, sent: Sent) -> Result<Form, DeskError> {
         let form = self.checks.settle(Form::read(&self.folder, sent).await?)?;
-        self.questions.settle(form).await
+        self.questions.settle(self, form).await
     }
 
     /// The office's keys.

@@ -102,7 +102,7 @@ fn read(path: &Path) -> std::result::Result<String, TableError> {
         identity: IdentityRule::Text,
         tiers: vec!["all".to_owned()],
     };
-    let table = Table::read(path, None)?.headed(&names.wanted());
+    let table = Table::read(&path.into())?.headed(&names.wanted());
     let (key, mut problems) = (TagKey::new(&[1; 32], &Hash([2; 32])), Problems::default());
     let cohort = Cohort::read(&table, &names, &rules, &key, &mut problems)?;
     cohort.note_doubts(rules.identity, 0, &[], &mut problems);

@@ -7,8 +7,7 @@ use serde_json::json;
 
 fn main() -> std::io::Result<()> {
     for file in std::env::args_os().skip(1) {
-        let (file, reading) = Reading::split(file.as_ref());
-        match cells_as_json(&std::fs::read(file)?, reading) {
+        match cells_as_json(&std::fs::read(file)?, Reading::default()) {
             Ok(sheets) => println!("{}", json!({ "sheets": sheets })),
             Err(error) => println!("{}", json!({ "refusal": error.to_string() })),
         }

@@ -66,7 +66,7 @@ mod wait;
 pub use admin::{genesis, members, rules};
 #[doc(hidden)]
 pub use files::csv_writer::CsvWriter;
-pub use files::{encoding, entered, holders, private_file, problems, scanner, table, totals};
+pub use files::{entered, holders, private_file, problems, scanner, table, totals};
 #[doc(hidden)]
 pub use gate::{gate_needs, running_gate};
 pub use gate::{gate_policy, trust};

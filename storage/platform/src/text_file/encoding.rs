@@ -1,114 +1,47 @@
-//! Decodes text in the encodings that editors and spreadsheet programs write.
+//! Decodes text. No encoding is ever guessed, because a wrong guess could be recorded permanently.
 
-use encoding_rs::{DecoderResult, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
+use std::borrow::Cow;
+
+use encoding_rs::{Encoding, UTF_8};
 
 use super::Flaw;
 
-/// A character encoding.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Charset {
-    /// UTF-8.
-    Utf8,
-    /// UTF-16, with the low byte first: "Unicode" on Windows.
-    Utf16Le,
-    /// UTF-16, with the high byte first.
-    Utf16Be,
-    /// GB18030, which includes GB2312 and GBK: "ANSI" on Windows in China.
-    Gb18030,
-}
-
-impl Charset {
-    /// The usual name.
-    pub fn name(self) -> &'static str {
-        match self {
-            Charset::Utf8 => "UTF-8",
-            Charset::Utf16Le | Charset::Utf16Be => "UTF-16",
-            Charset::Gb18030 => "GB18030",
-        }
-    }
-
-    /// The encoding whose byte order mark begins `bytes`.
-    pub fn marked(bytes: &[u8]) -> Option<Charset> {
-        use Charset::{Gb18030, Utf8, Utf16Be, Utf16Le};
-        let mut all = [Utf8, Utf16Le, Utf16Be, Gb18030].into_iter();
-        all.find(|charset| bytes.starts_with(charset.mark()))
-    }
-
-    /// The kind of UTF-16 that `bytes` have, if they are UTF-16. The first zero byte is the high byte of a
-    /// Latin letter or of a line ending.
-    pub fn utf_16(bytes: &[u8]) -> Charset {
-        match bytes.iter().position(|byte| *byte == 0) {
-            Some(at) if at.is_multiple_of(2) => Charset::Utf16Be,
-            _ => Charset::Utf16Le,
-        }
-    }
-
-    fn mark(self) -> &'static [u8] {
-        match self {
-            Charset::Utf8 => b"\xef\xbb\xbf",
-            Charset::Utf16Le => b"\xff\xfe",
-            Charset::Utf16Be => b"\xfe\xff",
-            Charset::Gb18030 => b"\x84\x31\x95\x33",
-        }
-    }
-
-    pub(super) fn encoding(self) -> &'static Encoding {
-        match self {
-            Charset::Utf8 => UTF_8,
-            Charset::Utf16Le => UTF_16LE,
-            Charset::Utf16Be => UTF_16BE,
-            Charset::Gb18030 => GB18030,
-        }
-    }
-}
-
-/// The encoding that a byte order mark or zero bytes reveal, or else UTF-8.
-pub fn detect(bytes: &[u8]) -> Charset {
-    if let Some(marked) = Charset::marked(bytes) {
-        return marked;
-    }
-    if !bytes.contains(&0) {
-        return Charset::Utf8;
-    }
-    // In UTF-16, each line ending has a zero byte, and each Latin letter. Some programs also fill up
-    // fields with them.
-    let zeros = bytes.iter().filter(|byte| **byte == 0).count();
-    match zeros < bytes.len() / 8 && std::str::from_utf8(bytes).is_ok() {
-        true => Charset::Utf8,
-        false => Charset::utf_16(bytes),
-    }
-}
-
-/// The text in the encoding that [`detect`] finds.
-///
-/// GB18030 without a mark is refused. Text in most other encodings is valid GB18030, too, and a wrong
-/// guess could be recorded for good.
-pub fn decode(bytes: &[u8]) -> Result<String, Flaw> {
-    decode_as(bytes, detect(bytes))
-}
-
 /// The text, without a byte order mark and with `\n` as line ending.
-pub fn decode_as(bytes: &[u8], charset: Charset) -> Result<String, Flaw> {
-    let mut rest = bytes.strip_prefix(charset.mark()).unwrap_or(bytes);
-    let mut decoder = charset.encoding().new_decoder_without_bom_handling();
-    let mut text = String::with_capacity(rest.len() + 4);
-    loop {
-        let (result, read) = decoder.decode_to_string_without_replacement(rest, &mut text, true);
-        rest = &rest[read..];
-        match result {
-            DecoderResult::InputEmpty => return Ok(as_shown(text)),
-            DecoderResult::OutputFull => text.reserve_exact(rest.len() * 3 / 2 + 8),
-            DecoderResult::Malformed(..) => {
-                let line = as_shown(text).matches('\n').count() + 1;
-                return Err(Flaw::Encoding { line, charset });
-            }
-        }
+///
+/// A byte order mark decides the encoding. Without a mark, the encoding is the `specified` one, or else UTF-8.
+pub fn decode<'a>(
+    bytes: impl Into<Cow<'a, [u8]>>,
+    specified: Option<&'static Encoding>,
+) -> Result<String, Flaw> {
+    let bytes = bytes.into();
+    let is_marked = Encoding::for_bom(&bytes).is_some();
+    let (text, encoding, has_errors) = specified.unwrap_or(UTF_8).decode(&bytes);
+    // UTF-16 without a mark is often valid UTF-8, with a zero byte beside each Latin letter.
+    if !is_marked && specified.is_none() && text.contains('\0') {
+        let line = line_of('\0', &text);
+        return Err(Flaw::ZeroByte { line });
     }
+    if has_errors {
+        let line = line_of(char::REPLACEMENT_CHARACTER, &text);
+        return Err(Flaw::Encoding { line, encoding });
+    }
+    let text = match text {
+        Cow::Owned(text) => text,
+        // The bytes are UTF-8 already, so a large list needs no copy.
+        Cow::Borrowed(_) => String::from_utf8(bytes.into_owned()).unwrap_or_default(),
+    };
+    Ok(as_shown(text))
+}
+
+/// The first line with this character, counted from 1.
+fn line_of(character: char, text: &str) -> usize {
+    let before = text.split(character).next().unwrap_or_default();
+    before.matches(['\r', '\n']).count() - before.matches("\r\n").count() + 1
 }
 
 /// A text that is UTF-8 already, without a byte order mark and with `\n` as line ending. It is changed in
 /// place, because a list may take much of the memory.
-pub fn as_shown(mut text: String) -> String {
+fn as_shown(mut text: String) -> String {
     if text.starts_with('\u{feff}') {
         text.remove(0);
     }
@@ -131,32 +64,56 @@ pub fn as_shown(mut text: String) -> String {
 
 #[cfg(test)]
 mod tests {
+    use encoding_rs::{GB18030, UTF_16BE, UTF_16LE, WINDOWS_1252};
+
     use super::*;
 
+    fn utf_16(text: &str, order: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        text.encode_utf16().flat_map(order).collect()
+    }
+
     #[test]
-    fn text_is_read_with_every_mark_and_line_ending() {
+    fn a_mark_decides_and_then_the_specified_encoding() {
         let text = "a = \"摇号\"\n\nb = 1\n";
         for end in ["\n", "\r\n", "\r"] {
             let plain = text.replace('\n', end);
             let marked = format!("\u{feff}{plain}");
-            let mut files = vec![GB18030.encode(&marked).0.into_owned()];
-            for text in [plain, marked] {
-                files.push(text.encode_utf16().flat_map(u16::to_le_bytes).collect());
-                files.push(text.encode_utf16().flat_map(u16::to_be_bytes).collect());
-                files.push(text.into_bytes());
-            }
-            for bytes in files {
-                assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:x?}");
+            for (bytes, specified) in [
+                (plain.clone().into_bytes(), None),
+                (marked.clone().into_bytes(), None),
+                (marked.clone().into_bytes(), Some(GB18030)),
+                (utf_16(&marked, u16::to_le_bytes), None),
+                (utf_16(&marked, u16::to_be_bytes), Some(UTF_16LE)),
+                (utf_16(&plain, u16::to_le_bytes), Some(UTF_16LE)),
+                (utf_16(&plain, u16::to_be_bytes), Some(UTF_16BE)),
+                (GB18030.encode(&plain).0.into_owned(), Some(GB18030)),
+                (GB18030.encode(&marked).0.into_owned(), Some(GB18030)),
+            ] {
+                assert_eq!(decode(&bytes, specified).as_deref(), Ok(text), "{bytes:x?}");
             }
         }
+        let western = decode(&b"caf\xe9\x92s"[..], Some(WINDOWS_1252));
+        assert_eq!(western.as_deref(), Ok("café’s"));
     }
 
     #[test]
-    fn an_encoding_is_never_guessed() {
+    fn invalid_bytes_are_reported_with_their_line() {
         let bytes = GB18030.encode("a\r\nb\r摇号\n").0;
-        let (line, charset) = (3, Charset::Utf8);
-        assert_eq!(decode(&bytes), Err(Flaw::Encoding { line, charset }));
-        let named = decode_as(&bytes, Charset::Gb18030);
-        assert_eq!(named.as_deref(), Ok("a\nb\n摇号\n"));
+        let expected = Flaw::Encoding {
+            line: 3,
+            encoding: UTF_8,
+        };
+        assert_eq!(decode(bytes, None), Err(expected));
+    }
+
+    #[test]
+    fn utf_16_without_a_mark_is_not_taken_for_utf_8() {
+        for order in [u16::to_le_bytes, u16::to_be_bytes] {
+            let bytes = utf_16("name,value\n", order);
+            assert_eq!(decode(bytes, None), Err(Flaw::ZeroByte { line: 1 }));
+        }
+        // Some programs pad fields with zero bytes.
+        let padded = decode(&b"a\0\0\n"[..], Some(UTF_8));
+        assert_eq!(padded.as_deref(), Ok("a\0\0\n"));
     }
 }

@@ -17,7 +17,9 @@ use std::fmt;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-pub use self::encoding::{Charset, as_shown, decode, decode_as, detect};
+pub use encoding_rs::Encoding;
+
+pub use self::encoding::decode;
 #[doc(hidden)]
 pub use self::mistake::{Mistake, parse_toml};
 pub use self::pasted::{pem, toml};
@@ -31,12 +33,17 @@ const MAX_BYTES: u64 = 64 << 20;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The bytes are not valid in the encoding that the file seems to have.
+    /// The bytes are not valid in the encoding.
     Encoding {
         /// The first line with such bytes, counted from 1.
         line: usize,
         /// The encoding.
-        charset: Charset,
+        encoding: &'static Encoding,
+    },
+    /// A text that should be UTF-8 has a zero byte. It is probably UTF-16, or no text.
+    ZeroByte {
+        /// The first line with such a byte, counted from 1.
+        line: usize,
     },
     /// A character stands where TOML needs one that looks like it.
     Lookalike {
@@ -65,8 +72,11 @@ impl Flaw {
     /// The message in Chinese.
     pub fn in_chinese(&self) -> String {
         match self {
-            Flaw::Encoding { line, charset } => {
-                let name = charset.name();
+            Flaw::ZeroByte { line } => {
+                format!("第 {line} 行有零字节，像是没有字节顺序标记的 UTF-16；请把文件另存为 UTF-8")
+            }
+            Flaw::Encoding { line, encoding } => {
+                let name = encoding.name();
                 format!("第 {line} 行不是 {name} 编码；请把文件另存为 UTF-8")
             }
             Flaw::Lookalike { line, found, meant } => {
@@ -84,11 +94,14 @@ impl Flaw {
 impl fmt::Display for Flaw {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Flaw::Encoding { line, charset } => write!(
+            Flaw::ZeroByte { line } => write!(
                 f,
-                "line {line} is not {}: save the file as UTF-8, or convert it, such as with iconv -f \
-                 GB18030 -t UTF-8",
-                charset.name()
+                "line {line} has a zero byte, as in UTF-16 without a byte order mark: save the file as UTF-8"
+            ),
+            Flaw::Encoding { line, encoding } => write!(
+                f,
+                "line {line} is not {}: save the file as UTF-8",
+                encoding.name()
             ),
             Flaw::Lookalike { line, found, meant } => write!(
                 f,
@@ -140,7 +153,7 @@ impl std::error::Error for Error {}
 /// Reads a text, as [`decode`] does.
 pub fn read(path: &Path) -> Result<String, Error> {
     let bytes = bytes(path).map_err(|error| Error::Io(path.to_owned(), error))?;
-    decode(&bytes).map_err(|flaw| Error::Text(path.to_owned(), flaw))
+    decode(bytes, None).map_err(|flaw| Error::Text(path.to_owned(), flaw))
 }
 
 /// Reads a text for a TOML parser, as [`decode`] and [`toml()`] do. Refuses a file with a secret key.

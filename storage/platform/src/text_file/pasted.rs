@@ -1,7 +1,6 @@
 //! Undoes what web pages, word processors and input methods do to a text without showing it.
 
 use super::Flaw;
-use super::encoding::detect;
 
 /// Characters that look like TOML's punctuation, each with the character that it resembles.
 const LOOKALIKES: [(char, char); 21] = [
@@ -113,8 +112,8 @@ fn push_string(text: &str, seen: &mut String) -> Result<usize, Flaw> {
 /// blanks around its lines. A file that is not PEM stays as it is.
 pub fn pem(bytes: &[u8]) -> Vec<u8> {
     // Text around the certificates may be in any encoding.
-    let (text, ..) = detect(bytes).encoding().decode(bytes);
-    let seen = text.chars().filter(|c| !is_invisible(*c));
+    let (text, ..) = encoding_rs::UTF_8.decode(bytes);
+    let seen = text.chars().filter(|c| *c != '\0' && !is_invisible(*c));
     let seen = seen.map(|c| if is_other_blank(c) { ' ' } else { c });
     let seen: String = seen.collect();
     if !seen.contains("-----BEGIN ") {
@@ -176,6 +175,7 @@ mod tests {
             marked.repeat(2).into_bytes(),
             one.trim_end().repeat(2).into_bytes(),
             one.replace(' ', "\u{a0}").repeat(2).into_bytes(),
+            (one.repeat(2).encode_utf16().flat_map(u16::to_le_bytes)).collect(),
             (marked.repeat(2).encode_utf16().flat_map(u16::to_le_bytes)).collect(),
         ] {
             assert_eq!(pem(&bytes), one.repeat(2).into_bytes());

@@ -174,7 +174,7 @@ fn applicants(input: &[u8]) -> Result<String, String> {
 fn code_files(folder: Rc<Folder>, seed: Vec<u8>) -> Box<dyn Target> {
     fn_target("codes", vec![seed], move |input| {
         let path = folder.file("codes.csv", input)?;
-        Ok(match codes_file::List::read(&path) {
+        Ok(match codes_file::List::read(&path.into()) {
             Ok(_) => "read".to_owned(),
             Err(error) => error.to_string(),
         })

@@ -1,4 +1,4 @@
-//! The page on which somebody decides about the hidden parts or the doubtful lines of a list.
+//! The page on which somebody decides about the encoding, the hidden parts or the doubtful lines of a list.
 
 use std::sync::Arc;
 

@@ -27,6 +27,7 @@ use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
 use cairn_office::table::{ListSource, Reading};
 use cairn_platform::folder_format::{self, FormatError};
+use encoding_rs::Encoding;
 use serde::{Deserialize, Serialize};
 
 /// The folders of an office's folder.
@@ -162,7 +163,9 @@ pub struct Upload {
     pub name: String,
     /// Where its content is.
     pub path: PathBuf,
-    /// What was decided about it, if it is a list.
+    /// The encoding that was chosen for it, if it is a list.
+    pub encoding: Option<&'static Encoding>,
+    /// What else was decided about it, if it is a list.
     pub reading: Reading,
     /// Its hash, once it has moved to the documents. A form is read again when it is confirmed.
     pub document: Arc<OnceLock<Hash>>,
@@ -174,6 +177,7 @@ impl Upload {
         Upload {
             name,
             path,
+            encoding: None,
             reading: Reading::default(),
             document: Arc::default(),
         }
@@ -181,7 +185,7 @@ impl Upload {
 
     /// The file as a list.
     pub fn as_decided(&self) -> ListSource {
-        ListSource::new(&self.path, self.reading.clone())
+        ListSource::new(&self.path, self.reading.clone()).with_encoding(self.encoding)
     }
 
     /// Keeps the file at this path, also through a power loss.
@@ -212,6 +216,8 @@ pub struct Settings {
     pub relay: String,
     /// The operator's socket of the office's own node. Empty: where the package puts it.
     pub node_socket: String,
+    /// The encoding that was last chosen for a list, which is proposed for the next one.
+    pub encoding: String,
     /// Telephone numbers of other offices, by name.
     pub telephones: BTreeMap<String, String>,
 }

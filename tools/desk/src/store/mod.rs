@@ -4,11 +4,13 @@
 //! - `keys`: key files, and the authors that they belong to.
 //! - `draft_store`, `documents`, `offices`: drafts, the documents that entries refer to, and other offices'
 //!   cards.
+//! - `list_encoding`: the encoding of a stored list.
 //! - `outbox`: entries that were sent, until it is known what became of them.
 
 pub mod documents;
 pub mod draft_store;
 pub mod folder;
 pub mod keys;
+pub mod list_encoding;
 pub mod offices;
 pub mod outbox;

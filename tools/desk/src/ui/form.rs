@@ -9,7 +9,6 @@ use axum::extract::{FromRequest, Multipart, Request};
 use cairn_client::failure::Failure;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
-use cairn_office::table::Reading;
 use cairn_platform::text_file::{SEARCHED_FOR_KEYS, line_with_key};
 use tokio::fs::File;
 use tokio::io::AsyncWriteExt as _;
@@ -44,7 +43,8 @@ impl<S: Send + Sync> FromRequest<S> for Sent {
     }
 }
 
-/// The fields that take a list. The desk asks about hidden parts and doubtful lines before a step sees them.
+/// The fields that take a list. The desk asks about the encoding, hidden parts and doubtful lines before a step
+/// sees them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ListField {
     /// The applicants of a lottery.
@@ -239,12 +239,9 @@ impl Form {
         self.files(field.name()).first()
     }
 
-    /// Sets how the list in a field is read.
-    pub fn decide(&mut self, field: ListField, reading: Reading) {
-        let files = self.files.get_mut(field.name());
-        if let Some(list) = files.and_then(|files| files.first_mut()) {
-            list.reading = reading;
-        }
+    /// The list in a field, to change how it is read.
+    pub fn list_mut(&mut self, field: ListField) -> Option<&mut Upload> {
+        self.files.get_mut(field.name())?.first_mut()
     }
 }
 

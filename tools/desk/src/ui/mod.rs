@@ -4,10 +4,11 @@
 //! - `widgets`: the frame of a page, and shared pieces of HTML.
 //! - `task`: a step that the inbox lists.
 //! - `form`: the fields and files of a submitted form.
-//! - `questions`: forms that wait for a decision about a workbook.
+//! - `questions`: forms that wait for a decision about a list; `encodings` is the question about its encoding.
 //! - `checks`: forms that wait while the person checks their answers.
 
 pub mod checks;
+pub mod encodings;
 pub mod form;
 pub mod messages;
 pub mod questions;

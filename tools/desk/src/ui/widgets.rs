@@ -15,6 +15,7 @@ use crate::job_runner::Job;
 use crate::store::folder::Settings;
 use crate::store::keys::{Key, Passphrases};
 use crate::store::offices::Office;
+use crate::ui::encodings;
 use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
 
@@ -331,7 +332,10 @@ pub fn file(msg: Messages, name: &str, label: &str, hint: &str, need: Need) -> M
 
 /// A field for a list.
 pub fn list(msg: Messages, field: ListField, label: &str, hint: &str, need: Need) -> Markup {
-    drop_area(msg, field.name(), label, hint, need, Some(SHEETS))
+    html! {
+        (drop_area(msg, field.name(), label, hint, need, Some(SHEETS)))
+        label.box { input type="checkbox" name=(encodings::CHOOSE) value="yes"; span { (msg.choose_encoding()) } }
+    }
 }
 
 fn drop_area(

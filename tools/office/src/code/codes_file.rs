@@ -57,14 +57,8 @@ pub struct List {
 
 impl List {
     /// Reads a file. Invalid lines and duplicates fail, with their line numbers.
-    pub fn read(path: &Path) -> Result<List, Failure> {
-        List::of(&ListSource::named(path))
-    }
-
-    /// Like [`List::read`].
-    #[doc(hidden)]
-    pub fn of(list: &ListSource) -> Result<List, Failure> {
-        read_strictly(&list.path, |problems| List::noting(list, problems))
+    pub fn read(list: &ListSource) -> Result<List, Failure> {
+        read_strictly(&list.path, |problems| List::read_noting(list, problems))
     }
 
     /// The table below the row that names the column of the codes.
@@ -74,14 +68,7 @@ impl List {
     }
 
     /// Reads the valid codes of a file, and adds the other lines to `problems`.
-    #[doc(alias = "read_with_problems")]
-    pub fn read_noting(path: &Path, problems: &mut Problems) -> Result<List, Failure> {
-        List::noting(&ListSource::named(path), problems)
-    }
-
-    /// Like [`List::read_noting`].
-    #[doc(hidden)]
-    pub fn noting(list: &ListSource, problems: &mut Problems) -> Result<List, Failure> {
+    pub fn read_noting(list: &ListSource, problems: &mut Problems) -> Result<List, Failure> {
         Ok(List {
             file: list.path.clone(),
             codes: listed(&list.path, &table(list, CODE)?, problems)?,
@@ -132,9 +119,7 @@ pub fn read_new(path: &Path) -> Result<Vec<NewCode>, Failure> {
 
 /// Like [`read_new`]. Fails if the file says that its codes are for others than these `holders`.
 pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<NewCode>, Failure> {
-    let list = ListSource::named(path);
-    let path = &list.path;
-    let table = table(&list, CODE)?.of_any_length();
+    let table = issued_table(&path.into())?;
     let codes = read_strictly(path, |problems| unique(path, &table, CODE, problems, code))?;
     let salts = match table.has(SALT) {
         false => vec![None; codes.len()],
@@ -210,7 +195,7 @@ pub fn lines_of(
     path: &Path,
     is_wanted: impl Fn(&[u8; 32]) -> bool,
 ) -> Result<Vec<Listed>, Failure> {
-    let table = table(&ListSource::named(path).unchecked(), CODE)?.of_any_length();
+    let table = issued_table(&ListSource::from(path).unchecked())?;
     let read = || -> Result<Vec<Listed>, TableError> {
         let (code, line) = (table.column(CODE)?, table.column(beside::COLUMNS[0])?);
         let (mut rows, mut row, mut found) = (table.body()?, StringRecord::new(), Vec::new());
@@ -227,22 +212,9 @@ pub fn lines_of(
     read().map_err(|error| error.failure(path))
 }
 
-/// Reads the holders' document numbers in normalised spelling, in the file's order. They are in the
-/// column with this name.
-pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
-    let people = read_holders(path, column)?.into_iter();
-    Ok(people.map(|(_, number)| number).collect())
-}
-
 /// The column with the numbers of identity documents: [`ID_CARD`], or the only one whose name says so.
 /// Fails with the names of all columns if there is none, or more than one.
-pub fn identity_column(path: &Path) -> Result<String, Failure> {
-    column_of_identities(&ListSource::named(path))
-}
-
-/// Like [`identity_column`].
-#[doc(hidden)]
-pub fn column_of_identities(list: &ListSource) -> Result<String, Failure> {
+pub fn identity_column(list: &ListSource) -> Result<String, Failure> {
     let table = table(list, ID_CARD)?;
     heading_of_identities(&table).ok_or_else(|| unclear_identities(&list.path, &table))
 }
@@ -273,13 +245,7 @@ pub(super) fn unclear_identities(path: &Path, table: &Table) -> Failure {
     ))
 }
 
-/// Like [`read_id_cards`]: each number with its line.
-pub fn read_holders(path: &Path, column: &str) -> Result<Vec<Person>, Failure> {
-    holders(&ListSource::named(path), column)
-}
-
-/// Like [`read_holders`].
-#[doc(hidden)]
+/// Reads the holders' document numbers from `column`, in normalised spelling and each with its line.
 pub fn holders(list: &ListSource, column: &str) -> Result<Vec<Person>, Failure> {
     let (path, table) = (&list.path, table(list, column)?);
     let read = |problems: &mut Problems| unique(path, &table, column, problems, entered::holder);
@@ -362,8 +328,14 @@ pub(super) fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
 
 /// The list in a file, with the header that names `column`.
 pub(super) fn table(list: &ListSource, column: &str) -> Result<Table, Failure> {
-    let table = Table::open(list, None).map_err(|error| error.failure(&list.path))?;
+    let table = Table::read(list).map_err(|error| error.failure(&list.path))?;
     Ok(table.headed(&[column]))
+}
+
+/// A file that an issue has written.
+pub(super) fn issued_table(file: &ListSource) -> Result<Table, Failure> {
+    let table = Table::read_lossy(file).map_err(|error| error.failure(&file.path))?;
+    Ok(table.headed(&[CODE]).of_any_length())
 }
 
 /// Reads one column with line numbers, and reports duplicates.
@@ -441,7 +413,26 @@ mod tests {
     use crate::files::spreadsheet;
 
     fn read(path: &Path) -> Result<Vec<Listed>, Failure> {
-        List::read(path).map(|list| list.codes)
+        List::read(&path.into()).map(|list| list.codes)
+    }
+
+    fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
+        let people = holders(&path.into(), column)?.into_iter();
+        Ok(people.map(|(_, number)| number).collect())
+    }
+
+    #[test]
+    fn issued_codes_are_read_beside_names_in_any_encoding() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let [code, salt] = [[1; 32], [2; 32]];
+        let text = format!(
+            "姓名,code,salt\n𠮷甲,{},{}\n",
+            hex::encode(code),
+            hex::encode(salt)
+        );
+        std::fs::write(&file, encoding_rs::GB18030.encode(&text).0).unwrap();
+        let salt = Some(salt);
+        assert_eq!(read_new(file.path()).unwrap(), [NewCode { code, salt }]);
     }
 
     #[test]
@@ -477,7 +468,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let [list, path] = ["people.csv", "codes.csv"].map(|name| folder.path().join(name));
         std::fs::write(&list, "id_card,name\nE12345678,A\n,\nE87654321,B\n").unwrap();
-        let people = read_holders(&list, ID_CARD).unwrap();
+        let people = holders(&list.into(), ID_CARD).unwrap();
         let codes = [1, 2].map(|n| NewCode {
             code: [n; 32],
             salt: Some([n + 2; 32]),
@@ -577,7 +568,11 @@ mod tests {
             ("name,number\nA,11X\n", None),
         ] {
             std::fs::write(&path, list).unwrap();
-            assert_eq!(identity_column(&path).ok().as_deref(), expected, "{list}");
+            assert_eq!(
+                identity_column(&(&path).into()).ok().as_deref(),
+                expected,
+                "{list}"
+            );
         }
     }
 

@@ -106,13 +106,7 @@ impl Handout {
     }
 
     /// Puts names on the sheets, if the list from which the codes were issued has a column of them.
-    pub fn add_names(&mut self, list: &Path, identity_column: &str) -> Result<(), Failure> {
-        self.add_names_of(&ListSource::named(list), identity_column)
-    }
-
-    /// Like [`Handout::add_names`].
-    #[doc(hidden)]
-    pub fn add_names_of(&mut self, list: &ListSource, column: &str) -> Result<(), Failure> {
+    pub fn add_names(&mut self, list: &ListSource, column: &str) -> Result<(), Failure> {
         self.names = read_names(list, column).map_err(|error| error.failure(&list.path))?;
         Ok(())
     }
@@ -228,8 +222,8 @@ impl Handout {
 /// What stands beside each code. Files of earlier releases lack these columns.
 fn read_beside(codes: &Path) -> Result<Vec<[String; 2]>, TableError> {
     // The file was checked when its codes were read.
-    let codes = ListSource::named(codes).unchecked();
-    let table = Table::open(&codes, None)?.headed(&[codes_file::CODE]);
+    let codes = ListSource::from(codes).unchecked();
+    let table = Table::read_lossy(&codes)?.headed(&[codes_file::CODE]);
     let table = table.of_any_length();
     let columns = beside::COLUMNS.map(|name| table.column(name).ok());
     let (mut rows, mut row, mut all) = (table.body()?, StringRecord::new(), Vec::new());
@@ -244,7 +238,7 @@ fn read_names(
     list: &ListSource,
     identity_column: &str,
 ) -> Result<HashMap<u64, String>, TableError> {
-    let table = Table::open(list, None)?.headed(&[identity_column]);
+    let table = Table::read(list)?.headed(&[identity_column]);
     let is_names = |name: &String| Personal::of(name, std::iter::empty()) == Some(Personal::Names);
     let mut names = HashMap::new();
     if let Some(column) = table.header().iter().position(is_names) {

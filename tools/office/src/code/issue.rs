@@ -67,7 +67,7 @@ pub enum People {
     /// This number of people; the codes are bound to nobody.
     Unnamed(u64),
     /// The holders of documents, each with a line in a list and the document's number
-    /// ([`codes_file::read_holders`]). Each code is bound to one of them.
+    /// ([`codes_file::holders`]). Each code is bound to one of them.
     Holders(Vec<Person>),
 }
 

@@ -67,7 +67,7 @@ impl Index {
     /// Adds the rows of a file. Fails with the lines that may belong to one of the people and cannot be read.
     pub fn read<'a>(&'a self, file: &'a Path, found: &mut Rows<'a>) -> Result<(), Failure> {
         let failed = |error: TableError| error.failure(file);
-        let table = codes_file::table(&ListSource::named(file).unchecked(), CODE)?.of_any_length();
+        let table = codes_file::issued_table(&ListSource::from(file).unchecked())?;
         let code_column = table.column(CODE).map_err(failed)?;
         let [line_column, masked_column] = beside::COLUMNS.map(|name| table.column(name).ok());
         let check_column = table.column(IDENTITY_CHECK).ok();

@@ -286,7 +286,7 @@ pub fn described(list: &ListSource, lines: &[u64]) -> BTreeMap<u64, String> {
 
 fn cells(list: &ListSource, lines: &[u64], with_identity: bool) -> Option<BTreeMap<u64, String>> {
     let last = *lines.last()?;
-    let table = headed(Table::open(&list.clone().unchecked(), None).ok()?, "");
+    let table = headed(Table::read(&list.clone().unchecked()).ok()?, "");
     let is_names = |column: &String| Personal::of_column(column) == Some(Personal::Names);
     let name = table.header().iter().position(is_names);
     let identity = identities(&table, "").filter(|_| with_identity);

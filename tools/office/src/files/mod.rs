@@ -1,7 +1,6 @@
 //! Reading and writing people's files, whatever they are for. Nothing here asks a node.
 //!
-//! - Lists: [`table`] reads them, with [`encoding`] for text, `workbook` for workbooks, and `reading` (what a
-//!   person has decided).
+//! - Lists: [`table`] reads them, with `workbook` for workbooks, and `reading` (what a person has decided).
 //! - Their values: [`entered`] decides what can be an identity or a unit, with `spreadsheet` (what such programs
 //!   do to values), `shape` (several values in one) and [`totals`] (rows that name nobody); [`holders`] (numbers
 //!   of identity documents).
@@ -13,7 +12,6 @@
 
 pub(super) mod beside;
 pub(super) mod csv_writer;
-pub mod encoding;
 pub mod entered;
 pub mod holders;
 pub(super) mod identity_problem;

@@ -10,7 +10,6 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::text::many;
 
-use crate::files::reading::ListSource;
 use crate::text::language::Both;
 
 /// Maximum number of lines that are shown.
@@ -190,7 +189,6 @@ impl Problems {
 
     /// The failure that lists the invalid lines of `file` and says that nothing was submitted.
     pub fn into_failure(self, file: &Path) -> Failure {
-        let file = ListSource::named(file).path;
         let failure = self.listed().into_failure(Failure::Failed);
         let failure = failure.during(&file.display().to_string());
         self.causes.into_iter().fold(failure, Failure::because)

@@ -1,18 +1,14 @@
-//! What a person has decided about a list: which sheet of a workbook it is, whether what that hides counts,
-//! and which lines are skipped or confirmed.
-//!
-//! Cairn passes a [`ListSource`]. Released functions and `Applicants` name a list by a path only, so for them
-//! the decisions can be appended to it, as a last component that no file has. They take it apart on entry.
+//! What a person has decided about a list: its encoding, which sheet of a workbook it is, whether what that hides
+//! counts, and which lines are skipped or confirmed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::str::FromStr;
 
+use encoding_rs::Encoding;
 use serde::{Deserialize, Serialize};
 
-/// How the last component of a path with decisions begins.
-const PREFIX: &str = "#read,";
 const CONFIRM: &str = "confirm";
 const INCLUDE: &str = "include";
 const LEAVE_OUT: &str = "leave-out";
@@ -96,31 +92,41 @@ impl Part {
 pub struct ListSource {
     /// The file, or `-` for standard input.
     pub path: PathBuf,
-    /// The decisions.
+    /// The encoding of a text without a byte order mark. None: UTF-8.
+    pub encoding: Option<&'static Encoding>,
+    /// The other decisions.
     pub reading: Reading,
 }
 
 impl ListSource {
     /// The list in a file.
     pub fn new(path: impl Into<PathBuf>, reading: Reading) -> ListSource {
-        let path = path.into();
-        ListSource { path, reading }
+        ListSource {
+            path: path.into(),
+            encoding: None,
+            reading,
+        }
     }
 
-    /// The list that a released function was given, whose path may be from [`Reading::of`].
-    pub(crate) fn named(path: &Path) -> ListSource {
-        let last = path.file_name().and_then(|name| name.to_str());
-        let reading = last.and_then(|last| last.strip_prefix(PREFIX)?.parse().ok());
-        match (path.parent(), reading) {
-            (Some(file), Some(reading)) => ListSource::new(file, reading),
-            _ => ListSource::new(path, Reading::default()),
-        }
+    /// The same list in this encoding.
+    #[must_use]
+    pub fn with_encoding(mut self, encoding: Option<&'static Encoding>) -> ListSource {
+        self.encoding = encoding;
+        self
     }
 
     /// The same list with every line confirmed: to show a part of it, or after it has passed its check.
     #[must_use]
-    pub fn unchecked(self) -> ListSource {
-        ListSource::new(self.path, self.reading.leave_out(Part::LineChecks))
+    pub fn unchecked(mut self) -> ListSource {
+        self.reading = self.reading.leave_out(Part::LineChecks);
+        self
+    }
+}
+
+/// A list about which nothing is decided.
+impl<P: Into<PathBuf>> From<P> for ListSource {
+    fn from(path: P) -> ListSource {
+        ListSource::new(path, Reading::default())
     }
 }
 
@@ -179,21 +185,6 @@ impl Reading {
         self
     }
 
-    /// The path under which functions read the list in `file` in this way.
-    pub fn of(&self, file: &Path) -> PathBuf {
-        let file = ListSource::named(file).path;
-        match *self == Reading::default() {
-            true => file,
-            false => file.join(format!("{PREFIX}{self}")),
-        }
-    }
-
-    /// The file and the decisions in the path of a list.
-    pub fn split(path: &Path) -> (PathBuf, Reading) {
-        let ListSource { path, reading } = ListSource::named(path);
-        (path, reading)
-    }
-
     pub(crate) fn confirmed(&self) -> &BTreeSet<u64> {
         &self.confirmed
     }
@@ -211,7 +202,8 @@ impl Reading {
     }
 }
 
-/// Such as `leave-out=hidden-rows,sheet=e5908de58d95`. A sheet's name may have any character, so it is in hex.
+/// The form that desks store, such as `leave-out=hidden-rows,sheet=e5908de58d95`. A sheet's name may
+/// have any character, so it is in hex.
 impl fmt::Display for Reading {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = self.parts.iter().map(|(part, is_included)| {
@@ -270,18 +262,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn decisions_come_back_from_a_path() {
+    fn decisions_come_back_from_their_stored_form() {
         let decided = Reading::default()
             .include(Part::StruckRows)
             .skipping([7, 9])
             .confirming([3, 8]);
         let decided = decided.leave_out(Part::Formulas).sheet("名单, a/b=#");
-        for file in ["list.xlsx", "/a/#read,b.xlsx", "-"].map(Path::new) {
-            for reading in [Reading::default(), decided.clone()] {
-                let path = reading.of(&decided.of(file));
-                assert_eq!(Reading::split(&path), (file.to_owned(), reading));
-            }
-        }
+        let stored = "include=struck-rows,leave-out=formulas,sheet=e5908de58d952c20612f623d23,skip=7,skip=9,\
+                      confirm=3,confirm=8";
+        assert_eq!(decided.to_string(), stored);
+        assert_eq!(stored.parse(), Ok(decided));
+        assert_eq!("".parse(), Ok(Reading::default()));
         assert_eq!(
             Reading::default().include(Part::Formulas),
             Reading::default()

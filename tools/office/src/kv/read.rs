@@ -7,12 +7,12 @@ use cairn_client::cause::{Cause, Intent};
 use cairn_client::failure::Failure;
 use cairn_client::kv::{Basis, Outcome, Put, Row, Write};
 use cairn_ledger::kv::check_name;
+use cairn_ledger::visible::is_hidden;
 use csv::StringRecord;
 
 use super::columns::{Columns, Headings, IF_VERSION, LISTED_VERSION, RESTRICTED_VALUE};
 use super::{doubts, headings};
 use crate::code::codes_file;
-use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Part, Reading, Rows, Table, TableError};
 use crate::lottery::receipts;
@@ -39,16 +39,10 @@ pub struct List {
 
 impl List {
     /// Reads the list. Fails with the lines that are invalid, or doubtful and not confirmed.
-    pub fn read(
-        list: &ListSource,
-        encoding: Option<Encoding>,
-        headings: &Headings,
-        is_public: bool,
-    ) -> Result<List, Failure> {
+    pub fn read(list: &ListSource, headings: &Headings, is_public: bool) -> Result<List, Failure> {
         let file = list.path.display();
         let unread = |error: TableError| error.failure(&list.path);
-        let (table, columns) = open(list, encoding, headings)?;
-        table.main_column(headings.name()).map_err(unread)?;
+        let (table, columns) = open(list, headings)?;
         let left_out = left_out(&table, &columns, is_public);
         let left_out = left_out.map_err(|why| Failure::Failed(format!("{file}: {why}")))?;
 
@@ -118,12 +112,12 @@ pub struct Previous {
 }
 
 impl Previous {
-    /// Reads the list without a question about its lines or its encoding. Nothing of it is put: where it is misread,
+    /// Reads the list without a question about its lines. Nothing of it is put: where it is misread,
     /// it differs from the ledger, and the row of the new list is held back.
     pub fn read(list: ListSource, headings: &Headings) -> Result<Previous, Failure> {
         let list = list.unchecked();
         let unread = |error: TableError| error.failure(&list.path);
-        let (table, columns) = open(&list, None, headings)?;
+        let (table, columns) = open(&list, headings)?;
         let mut rows = table.body().map_err(unread)?;
         let mut row = StringRecord::new();
         let mut previous = Previous::default();
@@ -149,12 +143,8 @@ impl Previous {
     }
 }
 
-fn open(
-    list: &ListSource,
-    encoding: Option<Encoding>,
-    headings: &Headings,
-) -> Result<(Table, Columns), Failure> {
-    let table = Table::open(list, encoding).map_err(|error| error.failure(&list.path))?;
+fn open(list: &ListSource, headings: &Headings) -> Result<(Table, Columns), Failure> {
+    let table = Table::read(list).map_err(|error| error.failure(&list.path))?;
     let first = table.header().first().map_or("", String::as_str);
     let names = table.header().iter().map(String::as_str);
     receipts::refuse(first.as_bytes())
@@ -286,6 +276,13 @@ impl<'a> Reader<'a> {
             let what =
                 "the value is empty; fill it in, or skip the line, for example if it is a title";
             return Err(what.to_owned());
+        }
+        if let Some(hidden) = put.name.chars().find(|character| is_hidden(*character)) {
+            return Err(format!(
+                "the name contains the invisible character U+{:04X}; type the name again, or check the file's \
+                 encoding",
+                u32::from(hidden)
+            ));
         }
         put.check()?;
         let basis = match columns.listed_version {

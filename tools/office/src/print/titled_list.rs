@@ -224,7 +224,7 @@ mod tests {
     use csv::StringRecord;
 
     use super::*;
-    use crate::files::table::{Reading, Table};
+    use crate::files::table::{ListSource, Reading, Table};
 
     fn list(names: &[&str]) -> TitledList {
         let row = |(number, name): (u64, &&str)| {
@@ -246,7 +246,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("list.xlsx");
         std::fs::write(&path, xlsx).unwrap();
-        let table = Table::read(&Reading::default().sheet(sheet).of(&path), None).unwrap();
+        let table = Table::read(&ListSource::new(&path, Reading::default().sheet(sheet))).unwrap();
         let table = table.headed(&["编号", "姓名"]);
         let (mut rows, mut row) = (table.body().unwrap(), StringRecord::new());
         let mut lines = Vec::new();

@@ -92,7 +92,7 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
 /// The codes from the file or the command line. Duplicates are an error.
 fn listed(args: &CheckIn) -> Result<List, Failure> {
     if let Some(path) = &args.from {
-        return List::of(&args.workbook.warning(path, List::headed));
+        return List::read(&args.workbook.warning(path, List::headed));
     }
     let mut seen = BTreeSet::new();
     match args.codes.iter().find(|code| !seen.insert(**code)) {

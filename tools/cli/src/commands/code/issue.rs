@@ -95,7 +95,7 @@ impl Issue {
             return false;
         };
         let has = |column: &str| {
-            let table = Table::open(&self.workbook.of(path), None);
+            let table = Table::read(&self.workbook.of(path));
             table.is_ok_and(|table| table.headed(&[column]).has(column))
         };
         !has(self.identity_column()) && has(codes_file::ID_CARD)
@@ -199,7 +199,7 @@ async fn hand_out(
         return Ok(Vec::new());
     };
     if let Some(list) = &args.holders {
-        handout.add_names_of(&args.workbook.of(list), args.identity_column())?;
+        handout.add_names(&args.workbook.of(list), args.identity_column())?;
     }
     let bar = progress::bar(global, 0, "sheets");
     let files = handout.write_sheets(session, folder, &bar).await?;

@@ -47,7 +47,7 @@ impl Issued {
         problems: &mut Problems,
     ) -> Result<Found, Failure> {
         if self.issued.is_empty() {
-            let list = List::noting(&workbook.warning(from, List::headed), problems)?;
+            let list = List::read_noting(&workbook.warning(from, List::headed), problems)?;
             return Ok(Found {
                 list,
                 not_found: None,

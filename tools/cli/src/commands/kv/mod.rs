@@ -23,6 +23,7 @@ the next version first, the command fails with VERSION_CONFLICT. A name has up t
 can be guessed, so keep personal data out of them.
 
 A row of a list changes an existing value only with --previous, --overwrite, or a column if_version or listed_version.
+At a terminal, the command shows the first rows of a list, and asks before it puts them.
 
 Examples:
   cairn kv put licence/17 valid --public --key office.key

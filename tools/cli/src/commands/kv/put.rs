@@ -15,13 +15,13 @@ use cairn_office::code::codes_file;
 use cairn_office::kv::{Headings, List, Previous};
 use cairn_office::lottery::receipt_file::ReceiptFile;
 use cairn_office::lottery::receipts;
-use cairn_office::{key_file, scanner};
+use cairn_office::{key_file, scanner, table};
 use clap::ArgGroup;
 
 use super::outcomes::{Gone, Outcomes};
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::{Encoding, Workbook, with_sheet_flag};
+use crate::list::{Workbook, with_sheet_flag};
 use crate::output::{self, many};
 use crate::progress::{self, Bar};
 
@@ -63,6 +63,9 @@ pub struct Args {
     /// Show what would change, and put nothing. The exit code is that of the real run
     #[arg(long)]
     dry_run: bool,
+    /// Put a list without the confirmation that a terminal asks for
+    #[arg(long)]
+    yes: bool,
     /// Read your restricted values to compare them, also those of an earlier key. The node needs TLS, or is on this
     /// machine
     #[arg(long)]
@@ -89,9 +92,6 @@ pub struct Args {
     /// Put restricted values even if the ledger has no granters, and so can never erase them
     #[arg(long)]
     allow_unerasable: bool,
-    /// Character encoding of the CSV file (default: detected)
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<Encoding>,
     /// Lines that are not read, such as titles and totals, separated by commas
     #[arg(
         long,
@@ -113,6 +113,9 @@ impl Args {
             None => (self.single()?, None),
         };
         list.notes.iter().for_each(output::note);
+        if self.from.is_some() && !self.dry_run && !self.yes && output::is_interactive() {
+            self.confirm(&list.writes)?;
+        }
         let session = session::connect(&global.settings()?).await?;
         let bar = progress::bar(global, list.writes.len() as u64, "values");
         let decided = self.decide(&session, &list.writes, &key, &bar).await;
@@ -146,6 +149,30 @@ impl Args {
         outcomes.check()
     }
 
+    /// Shows the first rows, and asks whether to put the list. Text in another encoding can be valid UTF-8, and only
+    /// a person sees that it is nonsense.
+    fn confirm(&self, writes: &[Write]) -> Result<(), Failure> {
+        let is_ascii = |write: &&Write| write.put.name.is_ascii() && write.put.value.is_ascii();
+        let rows = table::sample(writes, is_ascii)
+            .into_iter()
+            .map(|write| output::line(&write.put.name, String::from_utf8_lossy(&write.put.value)));
+        output::note_table(&Vec::from_iter(rows));
+        output::note(
+            "If these rows look wrong, answer no, and specify the list's encoding with --encoding.",
+        );
+        let rows = many(writes.len() as u64, "row");
+        let question = if self.public {
+            format!("Publish this list of {rows}? Public values can never be erased.")
+        } else {
+            format!("Put this list of {rows} as restricted values?")
+        };
+        if output::ask(&question) {
+            Ok(())
+        } else {
+            Err(Failure::Failed("nothing was put".to_owned()))
+        }
+    }
+
     /// The author's id, and what becomes of each value.
     async fn decide(
         &self,
@@ -173,8 +200,7 @@ impl Args {
         };
         let mut source = self.workbook.of(path);
         source.reading = source.reading.skipping(self.skip_lines.clone());
-        let encoding = self.encoding.map(Into::into);
-        let mut list = List::read(&source, encoding, &headings, self.public)?;
+        let mut list = List::read(&source, &headings, self.public)?;
         if self.overwrite {
             list.overwrite();
         }

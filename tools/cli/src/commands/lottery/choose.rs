@@ -6,16 +6,16 @@ use std::path::PathBuf;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::RowName;
+use cairn_office::key_file;
 use cairn_office::lottery::choices_file::{self, Choice, Offer};
 use cairn_office::lottery::choose::{Choosing, propose};
-use cairn_office::{encoding, key_file};
 use cairn_proto::v1::ChoiceResult;
 use clap::{ArgGroup, Args};
 
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::{self, Encoding, List, Workbook};
+use crate::list::{self, List, Workbook};
 use crate::progress;
 
 /// Arguments of `cairn lottery choose`.
@@ -42,9 +42,6 @@ pub struct Choose {
     /// If --units is a workbook with several sheets: the sheet to read
     #[arg(long, value_name = "NAME", requires = "units")]
     units_sheet: Option<String>,
-    /// Character encoding of the CSV files (default: detected)
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<Encoding>,
     #[command(flatten)]
     workbook: Workbook,
     /// Number of one winner who chose
@@ -99,18 +96,16 @@ pub async fn run(global: &Global, args: Choose) -> Result<(), Failure> {
 
 impl Choose {
     fn choosing(self) -> Result<Choosing, Failure> {
-        let named = self.encoding.map(encoding::Encoding::from);
         let sheet = self.units_sheet.as_deref();
         let units = self
             .units
             .as_deref()
             .map(|path| self.workbook.of_sheet(path, sheet));
-        let offer = units.map(|list| Offer::of_list(&list, named)).transpose();
+        let offer = units.map(|list| Offer::read(&list)).transpose();
         let offer = offer.map_err(|failure| list::with_sheet_flag(failure, "--units-sheet"))?;
         let choices = match (&self.csv, self.number) {
-            (Some(path), _) => choices_file::of_list(
+            (Some(path), _) => choices_file::read(
                 &self.workbook.warning(path, choices_file::headed),
-                named,
                 offer.as_ref(),
             )?,
             (None, Some(number)) => {

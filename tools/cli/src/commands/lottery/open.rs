@@ -26,7 +26,7 @@ use super::opening::OpeningView;
 use super::preparation::TEST_DRAW;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
-use crate::list::{Encoding, Workbook};
+use crate::list::Workbook;
 use crate::output;
 
 /// Arguments of `cairn lottery open`.
@@ -35,9 +35,6 @@ pub struct Open {
     /// The lottery's rules, as TOML
     #[arg(long, value_name = "FILE", requires = "organiser_key")]
     rules: Option<PathBuf>,
-    /// Character encoding of the list of flats that the rules name (default: detected)
-    #[arg(long, value_name = "NAME", requires = "rules")]
-    encoding: Option<Encoding>,
     #[command(flatten)]
     workbook: Workbook,
     /// The organiser's author key
@@ -186,9 +183,7 @@ async fn compose(
         ));
     };
     let organiser = key_file::author(key)?;
-    let encoding = args.encoding.map(Into::into);
-    let read_offer =
-        |units: &Path| Offer::of_list(&args.workbook.warning(units, Offer::headed), encoding);
+    let read_offer = |units: &Path| Offer::read(&args.workbook.warning(units, Offer::headed));
     let rules = open::read_rules_with(session, path, read_offer).await?;
     open::expect_intended(session, &rules, &args.intents()).await?;
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(&rules));

@@ -14,7 +14,7 @@ use clap::{ArgGroup, Args};
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::{Encoding, Workbook};
+use crate::list::Workbook;
 use crate::{output, progress};
 
 /// The file with the applicants.
@@ -27,9 +27,6 @@ pub struct Applicants {
     /// Column with the identity; it is normalised by the lottery's identity rule and then hashed
     #[arg(long, value_name = "NAME")]
     identity_column: String,
-    /// Character encoding of the file (default: detected)
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<Encoding>,
     /// What a value in the tier column means, such as 1="no home"; can be repeated
     #[arg(long, value_name = "VALUE=TIER", value_parser = parse_tier_value)]
     tier_value: Vec<(String, String)>,
@@ -99,8 +96,7 @@ impl Applicants {
                 tier_values: self.tier_value.iter().cloned().collect(),
                 ..others
             },
-            encoding: self.encoding.map(Into::into),
-            ..applicants::Applicants::of_list(&list, &self.identity_column)
+            ..applicants::Applicants::new(list, &self.identity_column)
         }
     }
 }

@@ -4,6 +4,7 @@ mod beacons;
 mod codes;
 mod counter;
 mod documents;
+mod encodings;
 mod faults;
 mod follow_ups;
 mod governance;

@@ -67,7 +67,7 @@ fn mistakes_with_files_rules_and_callers() {
         &b"%PDF-1.7\n%\xe2\xe3\xcf\xd3\n\x00\xff"[..],
     )];
     let refused = desk.post_bytes(&format!("{page}/list"), &[], &pdf);
-    says(&refused.unwrap_err(), "这是 PDF 文件");
+    says(&refused.unwrap_err(), "名单须是 CSV 文件");
     let damaged = desk.post("/", &[], &[("files", "a.draft", "no draft")]);
     says(&damaged.unwrap_err(), "草稿");
     for (digits, callers, words) in [

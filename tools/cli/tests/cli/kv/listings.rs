@@ -241,7 +241,7 @@ proptest! {
         let source = ListSource::new(folder.path().join("list"), Reading::default());
         for saved in saved_again(&file).into_iter().chain([file]) {
             fs::write(&source.path, saved).unwrap();
-            let list = List::read(&source, None, &Headings::default(), true).unwrap();
+            let list = List::read(&source, &Headings::default(), true).unwrap();
             let read = list.writes.into_iter().map(|write| {
                 (write.put.name, String::from_utf8(write.put.value.into()).unwrap())
             });

@@ -199,12 +199,85 @@ fn a_heading_that_chooses_readers_stops_a_list_unless_a_flag_names_it() {
 }
 
 #[test]
-fn the_question_about_an_encoding_shows_values_that_depend_on_it() {
-    let list = b"name,value\na,1\nb,2\nc,3\nd,4\ne,\xd3\xd0\xd0\xa7\n";
-    has_all(
-        &put_list(&live(), list, "--public", 1).1,
-        &["有效", "--encoding gb18030"],
-    );
+fn a_list_in_another_encoding_is_refused_with_advice_that_works() {
+    let live = live();
+    let western = b"name,value\na,1\nfee,5 \x80\n";
+    let unmarked = "name,value\nfee,5 €\n".encode_utf16();
+    let unmarked = Vec::from_iter(unmarked.flat_map(u16::to_le_bytes));
+    for (list, line, encoding) in [
+        (&western[..], "line 3 is not UTF-8", "windows-1252"),
+        (&unmarked, "line 1 has a zero byte", "utf-16le"),
+    ] {
+        let refusal = put_list(&live, list, "--public", 1).1;
+        has_all(
+            &refusal,
+            &[line, "--encoding", encoding, "ENCODING_INVALID"],
+        );
+        let flags = format!("--public --dry-run --encoding {encoding}");
+        has_all(&table(&live, &list_line(&live, list, &flags), 0), &["5 €"]);
+    }
+    put_list(&live, western, "--public --encoding western", 2);
+
+    // The flag would also change how the new list is read.
+    let flags = format!("--public --previous {}", live.write("previous", western));
+    let refusal = put_list(&live, "name,value\nfee,6 €\n", &flags, 1).1;
+    has_all(&refusal, &["previous: line 3", "save the file as UTF-8"]);
+    assert!(!refusal.contains("--encoding"), "{refusal}");
+    assert!(live.node.submitted().is_empty());
+}
+
+#[test]
+fn an_invisible_character_in_a_name_is_named_by_its_number() {
+    let list = "name,value\na,1\nBaker\u{92}s Guild,2\n";
+    let refusal = put_list(&live(), list, "--public", 1).1;
+    has_all(&refusal, &["line 3", "U+0092"]);
+}
+
+/// Runs a command at a terminal, and types the answer. Returns the exit code, and what the terminal shows.
+#[cfg(target_os = "linux")]
+fn at_terminal(live: &Live, line: &str, answer: &str) -> (i32, String) {
+    let words = words(line);
+    let arguments = live.args(&words).join("' '");
+    let command = format!("'{}' '{arguments}'", env!("CARGO_BIN_EXE_cairn"));
+    // `script` is part of util-linux.
+    let output = assert_cmd::Command::new("script")
+        .args(["--quiet", "--return", "--command", &command, "/dev/null"])
+        .env("CAIRN_MAX_AGE", "any")
+        .write_stdin(answer)
+        .timeout(std::time::Duration::from_secs(120))
+        .output()
+        .unwrap();
+    let shown = String::from_utf8_lossy(&output.stdout).into_owned();
+    (output.status.code().unwrap(), shown)
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_terminal_shows_the_first_rows_and_asks_before_a_list_is_put() {
+    const QUESTION: &str = "Publish this list of 5 rows?";
+    let live = live();
+    // These bytes are also valid UTF-8.
+    let list = encoding_rs::GB18030
+        .encode("name,value\na,1\nb,2\nc,3\nd,4\ne,停业\n")
+        .0;
+    let run = |flags: &str, answer: &str| {
+        let line = list_line(&live, &list, &format!("--public {flags}"));
+        at_terminal(&live, line.trim(), answer)
+    };
+    let (code, shown) = run("--dry-run", "");
+    assert!(code == 0 && !shown.contains(QUESTION), "{shown}");
+
+    let (code, shown) = run("--quiet", "n\n");
+    let nonsense = std::str::from_utf8(&list).unwrap().rsplit(',').next();
+    has_all(&shown, &[nonsense.unwrap().trim(), "--encoding", QUESTION]);
+    assert!(code == 1 && live.node.submitted().is_empty(), "{shown}");
+
+    let (code, shown) = run("--encoding gb18030", "y\n");
+    has_all(&shown, &["停业", QUESTION]);
+    assert!(code == 0 && !live.node.submitted().is_empty(), "{shown}");
+
+    let (code, shown) = run("--encoding gb18030 --yes", "");
+    assert!(code == 0 && !shown.contains(QUESTION), "{shown}");
 }
 
 #[test]

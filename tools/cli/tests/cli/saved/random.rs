@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use cairn_office::table::{Part, Reading, Table, TableError};
+use cairn_office::table::{ListSource, Part, Reading, Table, TableError};
 use csv::StringRecord;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -67,11 +67,9 @@ fn sheet() -> impl Strategy<Value = Sheet> {
 
 type Lines = BTreeMap<u64, Vec<String>>;
 
-fn read(path: &Path) -> Result<Lines, TableError> {
+fn read(path: &Path, reading: Reading) -> Result<Lines, TableError> {
     // Random texts have separators and quotation marks.
-    let (file, reading) = Reading::split(path);
-    let path = reading.leave_out(Part::LineChecks).of(&file);
-    let table = Table::read(&path, None)?.headed(&["a"]);
+    let table = Table::read(&ListSource::new(path, reading).unchecked())?.headed(&["a"]);
     let (mut rows, mut row, mut lines) = (table.body()?, StringRecord::new(), Lines::new());
     while let Some(line) = rows.next_row(&mut row)? {
         lines.insert(line, row.iter().map(str::to_owned).collect());
@@ -169,7 +167,7 @@ proptest! {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, save(std::slice::from_ref(&sheet))).unwrap();
 
-        let (hidden, undecided) = (hidden(&sheet, extension), read(file.path()));
+        let (hidden, undecided) = (hidden(&sheet, extension), read(file.path(), Reading::default()));
         if hidden.is_empty() {
             prop_assert_eq!(undecided.unwrap(), shown(&sheet, |_| true));
         } else {
@@ -187,7 +185,7 @@ proptest! {
         for part in parts {
             reading = if included(part) { reading.include(part) } else { reading.leave_out(part) };
         }
-        prop_assert_eq!(read(&reading.of(file.path())).unwrap(), shown(&sheet, included));
+        prop_assert_eq!(read(file.path(), reading).unwrap(), shown(&sheet, included));
     }
 
     #[test]

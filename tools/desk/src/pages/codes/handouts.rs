@@ -67,7 +67,7 @@ pub async fn sheets(
         let task = Task::read(&desk.folder, &id)?;
         let mut handout = handout(&desk, &task)?;
         if let Some((list, column)) = task.people(&desk.folder) {
-            handout.add_names_of(&list, column)?;
+            handout.add_names(&list, column)?;
         }
         let part = handout.parts().into_iter().nth(at);
         let part = part.ok_or_else(DeskError::unknown_step)?;
@@ -129,7 +129,7 @@ fn read_table(
     column: &str,
     left_out: &BTreeSet<u64>,
 ) -> Option<Vec<StringRecord>> {
-    let table = Table::open(list, None).ok()?.headed(&[column]);
+    let table = Table::read(list).ok()?.headed(&[column]);
     let mut all = vec![StringRecord::from(table.header().to_vec())];
     let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
     while let Some(line) = rows.next_row(&mut row).ok()? {

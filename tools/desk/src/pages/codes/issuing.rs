@@ -204,9 +204,9 @@ impl Holders {
 /// The column that was typed, if the list has it; otherwise the one that the list suggests.
 fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
     if typed.is_empty() {
-        return Ok(codes_file::column_of_identities(&people.as_decided())?);
+        return Ok(codes_file::identity_column(&people.as_decided())?);
     }
-    let table = Table::open(&people.as_decided(), None);
+    let table = Table::read(&people.as_decided());
     let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
     let table = table.headed(&[typed]);
     if table.has(typed) {

@@ -99,7 +99,7 @@ pub async fn for_cases(
         region,
         new: &new,
         list: file.as_decided(),
-        codes: List::of(&file.as_decided())?,
+        codes: List::read(&file.as_decided())?,
         chosen: None,
         may_ease: !new.corrects.is_empty(),
     };

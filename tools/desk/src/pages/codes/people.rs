@@ -51,7 +51,7 @@ pub fn confirmed(
     if list.reading == Reading::default() {
         return None;
     }
-    let told = headed(Table::open(list, None).ok()?).confirmed()?;
+    let told = headed(Table::read(list).ok()?).confirmed()?;
     let lines = html! { @for line in told.told(msg.0).lines() { strong.red { (untrusted(line.trim())) } br; } };
     Some((msg.remarks(), fact("confirmed_lines", "", &lines)))
 }

@@ -326,7 +326,7 @@ pub fn waiting_codes<'a>(
     for (until_ms, task) in ends {
         let file = task.held_back_file(folder);
         if file.exists() {
-            let listed = List::read(&file)?.codes.into_iter();
+            let listed = List::read(&file.into())?.codes.into_iter();
             codes.extend(listed.map(|it| (it.code, (until_ms, task))));
         }
     }

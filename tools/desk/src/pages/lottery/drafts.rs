@@ -22,7 +22,7 @@ use crate::desk::{Desk, parse_id};
 use crate::error::DeskError;
 use crate::exchange;
 use crate::pages::lottery_files::files::Files;
-use crate::pages::lottery_files::list::{List, in_its_encoding};
+use crate::pages::lottery_files::list::List;
 use crate::pages::review::{self, Proposal};
 use crate::store::documents::{self, Document};
 use crate::store::draft_store;
@@ -203,7 +203,7 @@ async fn unsigned(
         DraftStep::Choose => {
             let sheet = form.list(ListField::Choices);
             let sheet = sheet.ok_or_else(DeskError::no_file)?.as_decided();
-            let read = in_its_encoding(|encoding| choices_file::of_list(&sheet, encoding, None))?;
+            let read = choices_file::read(&sheet, None)?;
             choices(desk, session, lottery, &read, required()?, false).await?
         }
         DraftStep::Choice => {

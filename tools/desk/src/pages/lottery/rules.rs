@@ -29,7 +29,6 @@ use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange;
 use crate::pages::content::summary::identity_rules;
-use crate::pages::lottery_files::list::in_its_encoding;
 use crate::pages::review::{Proposal, confirmed, send_draft};
 use crate::store::draft_store::StoredDraft;
 use crate::store::keys::Author;
@@ -376,11 +375,7 @@ impl Rules {
         let is_described = before.identity_rule.split(':').next() == Some(identity);
         let dice = before.with_dice && before.representatives == 0;
         let units = match form.list(ListField::Units) {
-            Some(list) => {
-                let offer =
-                    in_its_encoding(|encoding| Offer::of_list(&list.as_decided(), encoding))?;
-                offer.units().to_vec()
-            }
+            Some(list) => Offer::read(&list.as_decided())?.units().to_vec(),
             None if form.is_set("same-units") => before.units.clone(),
             None => Vec::new(),
         };

@@ -3,12 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_office::CsvWriter;
-use cairn_office::encoding::Encoding;
 use cairn_office::language::Both;
 use cairn_office::lottery::applicants::{Applicants, means_tickets};
 use cairn_office::lottery::cohort::ColumnNames;
@@ -28,6 +26,7 @@ use super::files::{Files, INNER, RECEIPTS, RETURNED};
 use super::households;
 use crate::error::DeskError;
 use crate::store::folder::{self, Upload, file_error};
+use crate::store::list_encoding::StoredEncoding;
 use crate::ui::form::Form;
 use crate::ui::messages::{Messages, messages};
 use crate::ui::widgets::{fact, notice, untrusted};
@@ -105,8 +104,8 @@ pub struct List {
     pub tier_values: BTreeMap<String, String>,
     /// Lines that are right, although they do not look like it.
     pub confirmed: Vec<u64>,
-    /// Whether the file is in GB18030, which somebody confirmed.
-    pub is_gb18030: bool,
+    /// The encoding of the file.
+    encoding: StoredEncoding,
     /// The number of people. 0 while the list was not checked, or has invalid lines.
     pub people: u64,
     /// How many there are in each tier.
@@ -176,12 +175,8 @@ impl List {
     /// Takes a new list, with the columns of the one before where it has them.
     pub fn replace(files: &Files, upload: &Upload, tiers: usize) -> Result<(), Failure> {
         let before = List::read(files).unwrap_or_default();
-        let table = Table::open(&upload.as_decided().unchecked(), None);
+        let table = Table::read(&upload.as_decided().unchecked());
         let table = table.map_err(|error| error.failure(Path::new(&upload.name)))?;
-        // Whoever chooses the columns reads their first values, and so confirms a guessed encoding.
-        let is_guessed =
-            |name: &String| matches!(table.main_column(name), Err(TableError::Guessed { .. }));
-        let is_gb18030 = table.header().iter().any(is_guessed);
         let left_out = table.notes().into_iter().map(|note| (note.zh, note.en));
         let left_out = left_out.collect();
         let is_named = |table: &Table, name: &String| !name.is_empty() && table.has(name);
@@ -207,7 +202,7 @@ impl List {
             name: upload.name.clone(),
             reading: upload.reading.clone(),
             left_out,
-            is_gb18030,
+            encoding: StoredEncoding::new(upload.encoding),
             identity: guess(&before.identity, &IDENTITIES),
             tier: match tiers {
                 0 | 1 => String::new(),
@@ -359,8 +354,7 @@ impl List {
 
     /// The list below its header, for the form. [`List::check`] names its doubtful lines.
     fn table(&self, files: &Files) -> Option<Table> {
-        let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
-        let table = Table::open(&self.source(files).unchecked(), encoding).ok()?;
+        let table = Table::read(&self.source(files).unchecked()).ok()?;
         let wanted = [&self.identity, &self.tier].into_iter();
         let wanted: Vec<&str> = wanted
             .filter(|it| !it.is_empty())
@@ -371,7 +365,10 @@ impl List {
 
     /// The file, and what was decided about it.
     fn source(&self, files: &Files) -> ListSource {
-        let list = ListSource::new(files.path(LIST), self.reading.clone());
+        let path = files.path(LIST);
+        let encoding = self.encoding.for_file(&path);
+        let reading = self.reading.clone().confirming(self.confirmed.clone());
+        let list = ListSource::new(path, reading).with_encoding(encoding);
         // What passed the check of an earlier release may be registered, and must stay readable.
         match self.people {
             0 => list,
@@ -413,10 +410,8 @@ impl List {
                 weight: named(&self.tickets),
                 holder_key: None,
             },
-            encoding: self.is_gb18030.then_some(Encoding::Gb18030),
-            confirmed_lines: self.confirmed.clone(),
             columns_are_confirmed: true,
-            ..Applicants::of_list(&self.source(files), &self.identity)
+            list: self.source(files),
         }
     }
 
@@ -429,15 +424,7 @@ impl List {
     ) -> Result<Both, DeskError> {
         let tiers = lottery.rules()?.tiers.len();
         self.people = 0;
-        let checked = self.applicants(files).examine(lottery, MAX_PROBLEMS);
-        let (cohort, mut problems) = match checked {
-            Ok(checked) => checked,
-            Err(failure) if matches!(failure.cause(), Some(Cause::Guessed(_))) => {
-                self.is_gb18030 = true;
-                self.applicants(files).examine(lottery, MAX_PROBLEMS)?
-            }
-            Err(failure) => return Err(failure.into()),
-        };
+        let (cohort, mut problems) = self.applicants(files).examine(lottery, MAX_PROBLEMS)?;
         self.contradicted.clear();
         self.checked_after = lottery.state.corrections.len();
         if problems.is_empty() && lottery.state.rows > 0 && files.has(RECEIPTS) {
@@ -498,19 +485,6 @@ impl List {
             lines.row([line.to_string().as_str(), what, remedy, en.as_str()])?;
         }
         lines.finish()
-    }
-}
-
-/// Reads a short list, in GB18030 if it seems to be so. People confirm that when they read its values in the
-/// draft.
-pub fn in_its_encoding<T>(
-    read: impl Fn(Option<Encoding>) -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    match read(None) {
-        Err(failure) if matches!(failure.cause(), Some(Cause::Guessed(_))) => {
-            read(Some(Encoding::Gb18030))
-        }
-        read => read,
     }
 }
 

@@ -59,7 +59,7 @@ fn identities(receipts: &Path, lottery: &Proven, serials: &[u64]) -> Option<Rows
 fn find_lines(files: &Files, lottery: &Proven, rows: &mut Rows) -> Option<()> {
     let (list, rule) = (List::read(files)?, lottery.identity_rule().ok()?);
     let applicants = list.applicants(files);
-    let table = Table::open(&applicants.source().unchecked(), applicants.encoding).ok()?;
+    let table = Table::read(&applicants.list.unchecked()).ok()?;
     let table = table.headed(&[&list.identity]);
     let column = table.column(&list.identity).ok()?;
     let name = list

@@ -6,9 +6,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_platform::text_file::Flaw;
 
-use crate::files::encoding::{Encoding, NoText};
-use crate::files::reading::ListSource;
-use crate::files::workbook::WorkbookError;
+use crate::files::workbook::{FORMATS, WorkbookError};
 use crate::text::language::Both;
 
 /// Why a file cannot be read. Invalid rows are reported separately.
@@ -17,33 +15,25 @@ pub enum TableError {
     /// The file does not exist or cannot be read.
     #[error(transparent)]
     Io(#[from] std::io::Error),
-    /// The file is not text.
-    #[error(transparent)]
-    NoText(#[from] NoText),
+    /// The file is not text in its encoding.
+    #[error("{flaw} ({})", FORMATS.en)]
+    Encoding {
+        /// What is wrong, and in which line.
+        flaw: Flaw,
+        /// Whether the file has a byte order mark, so that specifying an encoding has no effect.
+        is_marked: bool,
+    },
     /// The file is a workbook whose list cannot be read, or a person has to decide something.
     #[error(transparent)]
     Workbook(#[from] WorkbookError),
-    /// The file is not UTF-8. GB18030 is possible, but many other files are also valid GB18030.
-    #[error(
-        "this is not UTF-8; read as GB18030, the column \"{column}\" has {values}. If these \
-         are wrong, save the file as \"CSV UTF-8\""
-    )]
-    Guessed {
-        /// A column whose values show whether the guess is right.
-        column: String,
-        /// The first values of that column that are not ASCII.
-        values: String,
-    },
     /// The file has no header.
     #[error("the file is empty; a line above the list must name the columns")]
     Empty,
     /// The header lacks a required column.
-    #[error("there is no column \"{wanted}\"; the file{read_as} has: {present}")]
+    #[error("there is no column \"{wanted}\"; the file has: {present}")]
     ColumnMissing {
         /// The name of the required column.
         wanted: String,
-        /// The assumed encoding, if it is a guess.
-        read_as: &'static str,
         /// The column names in the header.
         present: String,
     },
@@ -69,7 +59,7 @@ struct LongLine(usize);
 struct WrongFile(Both);
 
 impl TableError {
-    /// The error for a file with a secret key.
+    /// The error for a flaw that only another file can correct, such as a secret key.
     pub(super) fn flawed(flaw: Flaw) -> TableError {
         std::io::Error::other(WrongFile(Both::of(flaw.in_chinese(), flaw.to_string()))).into()
     }
@@ -113,28 +103,16 @@ impl TableError {
                 Some(WrongFile(told)) => told.zh.clone(),
                 None => format!("无法读取这个文件（{error}）"),
             },
-            TableError::NoText(NoText::WebPage) => {
-                "这个文件其实是网页；请用表格软件打开，把各列设为“文本”，再另存为“CSV UTF-8”"
-                    .to_owned()
-            }
-            TableError::NoText(NoText::Pdf) => {
-                "这是 PDF 文件；请使用制作它所用的原始名单".to_owned()
-            }
-            TableError::NoText(NoText::Invalid(name)) => {
-                format!("这不是有效的 {name} 文本；请另存为“CSV UTF-8”")
-            }
+            TableError::Encoding { flaw, .. } => format!("{}（{}）", flaw.in_chinese(), FORMATS.zh),
             TableError::Workbook(error) => error.in_chinese(),
-            TableError::Guessed { column, values } => format!(
-                "文件不是 UTF-8 编码；按 GB18030 读取时，“{column}”一列有 {values}。如果不对，请另存为“CSV UTF-8”"
-            ),
             TableError::Empty => "文件是空的；名单上方应有一行写明各列的名称".to_owned(),
             // Flats may be in a column of either name.
-            TableError::ColumnMissing {
-                wanted, present, ..
-            } if wanted == "unit" => format!("没有“房号”这一列；文件中有：{present}"),
-            TableError::ColumnMissing {
-                wanted, present, ..
-            } => format!("没有“{wanted}”这一列；文件中有：{present}"),
+            TableError::ColumnMissing { wanted, present } if wanted == "unit" => {
+                format!("没有“房号”这一列；文件中有：{present}")
+            }
+            TableError::ColumnMissing { wanted, present } => {
+                format!("没有“{wanted}”这一列；文件中有：{present}")
+            }
             TableError::ColumnTwice(name) => format!("“{name}”这一列出现了两次；请给其中一列改名"),
             TableError::NotClosed(line) => format!("第 {line} 行的引号没有闭合；请更正"),
             TableError::Csv(error) => format!("无法读取这个 CSV 文件（{error}）"),
@@ -144,11 +122,12 @@ impl TableError {
 
     /// The failure for the list with this path, which it names.
     pub fn failure(&self, path: &Path) -> Failure {
-        let file = ListSource::named(path).path;
         let failure = self.told().into_failure(Failure::Failed);
-        let failure = failure.during(&file.display().to_string());
+        let failure = failure.during(&path.display().to_string());
         match self {
-            TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
+            TableError::Encoding {
+                is_marked: false, ..
+            } => failure.because(Cause::Encoding),
             TableError::Workbook(WorkbookError::Doubtful(_, lines)) => {
                 failure.because(Cause::Doubtful(lines.clone()))
             }

@@ -8,6 +8,7 @@
 //!
 //! - Sources: `text`, and `sheet` with `hidden`, which asks the questions.
 //! - For both: `header`, `rows`, `error`, and `doubts`, whose lines `confirming` lets people confirm.
+//! - For people who check the encoding: `sample`.
 //! - For secret files that were named by mistake: `secrets`.
 //! - For comparisons with other programs: `cells`.
 
@@ -18,6 +19,7 @@ mod error;
 mod header;
 mod hidden;
 mod rows;
+mod sample;
 mod secrets;
 mod sheet;
 #[cfg(test)]
@@ -25,16 +27,17 @@ mod sheet;
 mod tests;
 mod text;
 
+use std::borrow::Cow;
 use std::path::Path;
 
 use cairn_client::progress::Progress;
 use csv::StringRecord;
+use encoding_rs::{Encoding, UTF_8};
 
 use self::header::{First, Header};
 use self::rows::Origin;
 use self::sheet::Workbook;
 use self::text::{DELIMITERS, Text};
-use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::workbook::{self, Mode, Numbers, WorkbookError};
 use crate::text::language::Both;
@@ -44,18 +47,15 @@ pub use self::cells::cells_as_json;
 pub use self::error::TableError;
 pub use self::hidden::{Asked, Question};
 pub use self::rows::Rows;
+pub use self::sample::sample;
 #[doc(hidden)]
 pub use self::secrets::may_be_secret;
-#[doc(hidden)]
-pub use crate::files::reading::ListSource;
-pub use crate::files::reading::{Part, Reading};
+pub use crate::files::reading::{ListSource, Part, Reading};
 
 /// Maximum number of rows below the header.
 pub const MAX_ROWS: usize = 4_000_000;
 /// Number of rows among which the header is searched.
 const HEADER_ROWS: usize = 20;
-/// Number of values to show if the encoding is a guess.
-const SHOWN: usize = 3;
 
 /// A list, and its header.
 #[derive(Debug)]
@@ -92,30 +92,43 @@ enum Source {
 }
 
 impl Table {
-    /// Reads a file, or standard input (`-`), in the encoding `named`, or detects the encoding. The path
-    /// may have decisions about a workbook ([`Reading::of`]).
-    pub fn read(path: &Path, named: Option<Encoding>) -> Result<Table, TableError> {
-        Table::open(&ListSource::named(path), named)
+    /// Reads a file, or standard input (`-`).
+    pub fn read(list: &ListSource) -> Result<Table, TableError> {
+        Table::new(text::read(&list.path)?, list.encoding, list.reading.clone())
     }
 
-    /// Like [`Table::read`].
-    #[doc(hidden)]
-    pub fn open(list: &ListSource, named: Option<Encoding>) -> Result<Table, TableError> {
-        Table::new(text::read(&list.path)?, named, list.reading.clone())
-    }
-
-    /// Decodes the content of a file, like [`Table::read`].
-    pub fn from_bytes(bytes: &[u8], named: Option<Encoding>) -> Result<Table, TableError> {
-        Table::new(bytes.to_vec(), named, Reading::default())
-    }
-
-    fn new(bytes: Vec<u8>, named: Option<Encoding>, reading: Reading) -> Result<Table, TableError> {
-        if let Some(other) = workbook::by_beginning(&bytes) {
-            return Err(other.into());
+    /// Reads a file of which only ASCII columns are used, such as issued codes. People add names to such a file and
+    /// save it in any encoding, so invalid bytes are replaced rather than refused.
+    pub(crate) fn read_lossy(list: &ListSource) -> Result<Table, TableError> {
+        let mut bytes = text::read(&list.path)?;
+        if !workbook::is_workbook(&bytes)
+            && let (Cow::Owned(text), ..) = UTF_8.decode(&bytes)
+        {
+            bytes = text.into_bytes();
         }
+        Table::new(bytes, None, list.reading.clone()).map_err(|error| match error {
+            // No encoding can be specified for such a file.
+            TableError::Encoding { flaw, .. } => TableError::flawed(flaw),
+            error => error,
+        })
+    }
+
+    /// Decodes the content of a file. `encoding` is that of a text without a byte order mark.
+    pub fn from_bytes(
+        bytes: &[u8],
+        encoding: Option<&'static Encoding>,
+    ) -> Result<Table, TableError> {
+        Table::new(bytes.to_vec(), encoding, Reading::default())
+    }
+
+    fn new(
+        bytes: Vec<u8>,
+        encoding: Option<&'static Encoding>,
+        reading: Reading,
+    ) -> Result<Table, TableError> {
         let source = match workbook::is_workbook(&bytes) {
             true => Source::Sheet(Box::new(open(&bytes, reading.clone())?)),
-            false => Source::Text(Text::new(bytes, named)?),
+            false => Source::Text(Text::new(bytes, encoding)?),
         };
         let mut table = Table {
             source,
@@ -168,12 +181,6 @@ impl Table {
             if let Some(header) = Header::naming(&rows, wanted) {
                 self.wanted = wanted.iter().flat_map(|it| header.places(it)).collect();
                 self.header = header;
-                // A Chinese name confirms a guessed encoding: in any other one, its bytes would be other
-                // characters.
-                if let Source::Text(text) = &mut self.source {
-                    let is_ascii = |name: &&str| cairn_ledger::spelling::plain(name).is_ascii();
-                    text.is_guessed &= wanted.iter().all(is_ascii);
-                }
                 return self;
             }
         }
@@ -311,8 +318,9 @@ impl Table {
         self.header.has_all(&[column])
     }
 
-    fn is_guessed(&self) -> bool {
-        matches!(&self.source, Source::Text(text) if text.is_guessed)
+    /// Whether the list is a text without a byte order mark, so that a person may have to specify its encoding.
+    pub fn is_unmarked_text(&self) -> bool {
+        matches!(&self.source, Source::Text(text) if !text.is_marked)
     }
 
     /// The index of the column `wanted`.
@@ -326,46 +334,8 @@ impl Table {
             true => TableError::ColumnTwice(wanted.to_owned()),
             false => TableError::ColumnMissing {
                 wanted: wanted.to_owned(),
-                read_as: if self.is_guessed() {
-                    ", read as GB18030,"
-                } else {
-                    ""
-                },
                 present: self.headings()?,
             },
-        })
-    }
-
-    /// The index of the main column. If the encoding is a guess, fails and shows the first values of a column
-    /// that are not ASCII, so that the user can confirm it. That is the main column, if it has any.
-    pub fn main_column(&self, wanted: &str) -> Result<usize, TableError> {
-        let place = self.column(wanted)?;
-        if !self.is_guessed() {
-            return Ok(place);
-        }
-        let mut rows = self.unchecked_body()?;
-        let mut row = StringRecord::new();
-        let mut found = vec![Vec::new(); self.width()];
-        let mut collect = |row: &StringRecord| {
-            for (values, field) in found.iter_mut().zip(row) {
-                if values.len() < SHOWN && !field.is_ascii() {
-                    values.push(format!("\"{field}\""));
-                }
-            }
-            found[place].len() == SHOWN
-        };
-        while rows.next_row(&mut row)?.is_some() && !collect(&row) {}
-        let mut columns = [place].into_iter().chain(0..self.width());
-        let shown = columns.find(|at| !found[*at].is_empty());
-        let shown = shown.or_else(|| self.header().iter().position(|name| !name.is_ascii()));
-        let shown = shown.unwrap_or(place);
-        let values = &mut found[shown];
-        if values.is_empty() {
-            values.push("only values that are the same in every encoding".to_owned());
-        }
-        Err(TableError::Guessed {
-            column: self.header().get(shown).cloned().unwrap_or_default(),
-            values: values.join(", "),
         })
     }
 

@@ -34,7 +34,7 @@ impl Table {
             if rows.len() == 1
                 || firsts.any(|field| is_setting(field))
                 || is_setting(first)
-                || may_be_secret(first)
+                || self.header().iter().any(|name| may_be_secret(name))
             {
                 return Err(TableError::no_list());
             }

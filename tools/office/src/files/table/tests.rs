@@ -1,6 +1,7 @@
 //! Lists in text files. Workbooks are tested with the command `cairn`, whose tests write them.
 
-use encoding_rs::GB18030;
+use cairn_client::cause::Cause;
+use encoding_rs::{GB18030, UTF_16BE};
 use proptest::prelude::*;
 
 use super::text::unclosed_quote;
@@ -33,37 +34,35 @@ fn a_table_is_read_in_whatever_a_spreadsheet_writes() {
         (marked.clone().into_bytes(), None),
         (utf_16_bytes(&marked, u16::to_le_bytes), None),
         (utf_16_bytes(&marked, u16::to_be_bytes), None),
-        (utf_16_bytes(PEOPLE, u16::to_le_bytes), None),
-        (
-            utf_16_bytes(PEOPLE, u16::to_be_bytes),
-            Some(Encoding::Utf16),
-        ),
-        (gb18030.clone(), Some(Encoding::Gb18030)),
+        (utf_16_bytes(PEOPLE, u16::to_be_bytes), Some(UTF_16BE)),
+        (gb18030, Some(GB18030)),
     ] {
         let table = Table::from_bytes(&bytes, named).unwrap();
-        assert_eq!(table.main_column("姓名").unwrap(), 0);
+        assert_eq!(table.column("姓名").unwrap(), 0);
         let expected = [(2, "甲一".to_owned()), (3, "乙二".to_owned())];
         assert_eq!(rows(&table), expected, "{bytes:x?}");
     }
-    let guessed = Table::from_bytes(&gb18030, None).unwrap();
-    let error = guessed.main_column("姓名").unwrap_err().to_string();
-    assert!(error.contains("has \"甲一\", \"乙二\""), "{error}");
-    let error = guessed.main_column("id").unwrap_err().to_string();
-    assert!(error.contains("read as GB18030, has: 姓名, 号"), "{error}");
 }
 
 #[test]
-fn a_guessed_encoding_is_confirmed_by_a_chinese_name_or_asked_about_with_chinese_values() {
-    let list = GB18030.encode("登记表\nid,组别,姓名\n1,无房,甲一\n2,其他,乙二\n");
-    let read = |wanted: &[&str]| {
-        let table = Table::from_bytes(&list.0, None).unwrap();
-        table.headed(wanted).main_column("id")
-    };
-    assert_eq!(read(&["id", "组别"]).unwrap(), 0);
-    let error = read(&["id"]).unwrap_err().to_string();
-    let shown = "the column \"组别\" has \"无房\", \"其他\"";
-    assert!(error.contains(shown), "{error}");
-    assert!(read(&["id", "住房"]).is_err());
+fn an_encoding_is_asked_for_only_where_it_would_help() {
+    let asks = |error: TableError| error.failure(Path::new("a")).cause() == Some(&Cause::Encoding);
+    let unmarked = utf_16_bytes("id\n1\n", u16::to_le_bytes);
+    assert!(asks(Table::from_bytes(b"id\n\xe9\n", None).unwrap_err()));
+    assert!(asks(Table::from_bytes(&unmarked, None).unwrap_err()));
+    let marked = Table::from_bytes(b"\xef\xbb\xbfid\n\xe9\n", None);
+    assert!(!asks(marked.unwrap_err()));
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, unmarked).unwrap();
+    assert!(!asks(Table::read_lossy(&file.path().into()).unwrap_err()));
+}
+
+#[test]
+fn a_sample_shows_no_secret() {
+    let sample = |text: &str| Table::from_bytes(text.as_bytes(), None)?.sample();
+    let codes = sample(&format!("姓名,code\n甲,{}\n", "5c".repeat(32)));
+    assert_eq!(codes.unwrap(), [["姓名", "code"], ["甲", "…"]]);
+    assert!(sample("a.key = 口令\nb.key = 口令\n").is_err());
 }
 
 #[test]
@@ -85,19 +84,9 @@ fn column_names_may_separate_words_in_another_way() {
 fn what_is_no_text_is_rejected_with_what_to_do() {
     for (bytes, named, what) in [
         (&b"PK\x03\x04..."[..], None, "workbook cannot be read"),
-        (b"%PDF-1.7", None, "PDF"),
-        (b"\xef\xbb\xbf\n<HTML><table>", None, "web page"),
-        (b"a,b\n\xff\xff\n", None, "not valid UTF-8 text"),
-        (
-            b"a,b\n\xc4\xe3\n",
-            Some(Encoding::Utf8),
-            "not valid UTF-8 text",
-        ),
-        (
-            b"a,b\n\xff\n",
-            Some(Encoding::Gb18030),
-            "not valid GB18030 text",
-        ),
+        (b"a,b\n\xff\xff\n", None, "line 2 is not UTF-8"),
+        (b"a,b\n\xc4\xe3\n", Some(UTF_8), "line 2 is not UTF-8"),
+        (b"a,b\n\xff\n", Some(GB18030), "line 2 is not gb18030"),
         (b"", None, "empty"),
         (b"\r\n\r\n", None, "empty"),
         (
@@ -179,7 +168,7 @@ proptest! {
     #[test]
     fn no_bytes_make_it_panic(bytes: Vec<u8>) {
         if let Ok(table) = Table::from_bytes(&bytes, None) {
-            let _ = (table.main_column("a"), table.body());
+            let _ = (table.column("a"), table.body());
             rows(&table);
         }
     }

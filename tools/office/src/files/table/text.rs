@@ -3,11 +3,10 @@
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use cairn_platform::text_file::Flaw;
+use cairn_platform::text_file::{self, Encoding, Flaw};
 use csv::StringRecord;
 
 use super::error::TableError;
-use crate::files::encoding::{Encoding, decode};
 use crate::files::scanner;
 
 /// Possible field delimiters. The one that occurs most often in the header is used.
@@ -35,12 +34,12 @@ pub(super) struct Text {
     pub delimiter: u8,
     /// Whether the first line states the delimiter, and is no row.
     is_stated: bool,
-    /// Whether the encoding is a guess.
-    pub is_guessed: bool,
+    /// Whether the file has a byte order mark.
+    pub is_marked: bool,
 }
 
 impl Text {
-    pub fn new(bytes: Vec<u8>, named: Option<Encoding>) -> Result<Text, TableError> {
+    pub fn new(bytes: Vec<u8>, encoding: Option<&'static Encoding>) -> Result<Text, TableError> {
         // Converting takes memory for both forms.
         if bytes.len() > MAX_BYTES / 2
             && (bytes.contains(&0) || std::str::from_utf8(&bytes).is_err())
@@ -48,7 +47,9 @@ impl Text {
             return Err(TableError::too_large());
         }
         Flaw::refuse_key(&bytes).map_err(TableError::flawed)?;
-        let (text, is_guessed) = decode(bytes, named)?;
+        let is_marked = Encoding::for_bom(&bytes).is_some();
+        let text = text_file::decode(bytes, encoding);
+        let text = text.map_err(|flaw| TableError::Encoding { flaw, is_marked })?;
         let first_line = text.trim_start_matches('\n').lines().next();
         let first_line = first_line.ok_or(TableError::Empty)?;
         let stated = stated_delimiter(first_line);
@@ -60,7 +61,7 @@ impl Text {
             delimiter: stated.or(usual).unwrap_or(b','),
             is_stated: stated.is_some(),
             text,
-            is_guessed,
+            is_marked,
         })
     }
 

@@ -4,6 +4,12 @@ use std::fmt::Display;
 
 use crate::text::language::{Both, Text};
 
+/// The formats that a list can have.
+pub(crate) const FORMATS: Text = Text {
+    zh: "名单须是 CSV 文件，或 .xlsx、.xlsm、.xlsb、.xls（Excel 97 及以后）、.ods 格式的工作簿",
+    en: "a list is a CSV file, or a workbook saved as .xlsx, .xlsm, .xlsb, .xls (Excel 97 or later) or .ods",
+};
+
 /// Why a workbook cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum WorkbookError {
@@ -20,19 +26,9 @@ pub enum WorkbookError {
          the sheet as \"CSV UTF-8\""
     )]
     Password,
-    /// The file is a list in a format that is not read.
-    #[error(
-        "this is {}, whatever the file is called; open it in a spreadsheet program, and save it as .xlsx",
-        .0.en
-    )]
-    OtherFormat(Text),
-    /// The file is something else than a list.
-    #[error(
-        "this is {}, whatever the file is called; take the list out of it, or ask for the list as a \
-         workbook or a CSV file",
-        .0.en
-    )]
-    NoWorkbook(Text),
+    /// The file has a format that is not read.
+    #[error("this file has another format, whatever it is called; {}", FORMATS.en)]
+    OtherFormat,
     /// The file unpacks to more than any list needs.
     #[error(
         "this workbook is too large: it unpacks to more than the largest list, of 4,000,000 rows, needs; \
@@ -57,13 +53,7 @@ impl WorkbookError {
             WorkbookError::Password => {
                 "这个工作簿已加密：设有密码；如果不用密码就能打开，则是设置了“保护工作簿”。请取消密码或保护（审阅、保护工作簿），或另存为“CSV UTF-8”"
             }
-            WorkbookError::OtherFormat(what) => {
-                &format!("这个文件其实是{}；请用表格软件打开，另存为 .xlsx", what.zh)
-            }
-            WorkbookError::NoWorkbook(what) => &format!(
-                "这个文件其实是{}；请从中取出名单，或索取工作簿或 CSV 格式的名单",
-                what.zh
-            ),
+            WorkbookError::OtherFormat => &format!("无法读取这种格式的文件；{}", FORMATS.zh),
             WorkbookError::TooLarge => {
                 "这个工作簿太大，超过了最大名单（400 万行）所需；请删掉不需要的工作表和列，或另存为“CSV UTF-8”"
             }

@@ -6,7 +6,7 @@
 //! Containers, XML and calendars are left to libraries. `tools/office/libreoffice` compares the result with
 //! what LibreOffice shows.
 //!
-//! - The result: `book`, with `look` (fonts) and `number_format`; `error`, with `other_files`.
+//! - The result: `book`, with `look` (fonts) and `number_format`; `error`.
 //! - Containers: `package` (ZIP and XML), `binary` (fields of records).
 //! - File formats: `xlsx` with `xlsx_styles`, `xlsb`, `xls` with `xls_text`, `ods`.
 
@@ -16,7 +16,6 @@ mod error;
 mod look;
 mod number_format;
 mod ods;
-mod other_files;
 mod package;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
@@ -28,9 +27,9 @@ mod xlsx;
 mod xlsx_styles;
 
 pub(crate) use book::{Book, Cell, Marks, Sheet, column_name};
+pub(crate) use error::FORMATS;
 pub use error::WorkbookError;
 pub(crate) use number_format::{Mode, Numbers};
-pub(crate) use other_files::{by_beginning, markup};
 
 use package::Package;
 
@@ -58,7 +57,7 @@ pub(crate) fn read(bytes: &[u8], mode: Mode) -> Result<Book, WorkbookError> {
         .iter()
         .any(|it| parts.workbook.starts_with(it));
     if is_other || !package.has(&parts.workbook) && !package.has("xl/styles.xml") {
-        return Err(other_files::by_parts(|name| package.has(name)));
+        return Err(WorkbookError::OtherFormat);
     }
     match parts.workbook.ends_with(".bin") {
         true => xlsb::read(&mut package, &parts, mode),

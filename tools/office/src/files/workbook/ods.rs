@@ -5,7 +5,6 @@ use std::collections::HashMap;
 use super::book::{Book, ITEM, Marks, Stored};
 use super::error::{Result, WorkbookError};
 use super::number_format::{Mode, Numbers, general, is_rounded};
-use super::other_files;
 use super::package::{MAX_PIECE, Node, Package, Tag, append};
 
 /// The part with the sheets.
@@ -36,7 +35,7 @@ pub(super) fn read(package: &mut Package<'_>, mode: Mode) -> Result<Book> {
     package.walk(CONTENT, |node| reader.take(node))?;
     match reader.body.as_deref() {
         Some("spreadsheet") => Ok(reader.book),
-        other => Err(other_files::by_body(other.unwrap_or_default())),
+        _ => Err(WorkbookError::OtherFormat),
     }
 }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use csv::StringRecord;
 
-use crate::files::table::{Asked, Part, Reading, Table, TableError};
+use crate::files::table::{Asked, ListSource, Part, Reading, Table, TableError};
 
 const PEOPLE: [[&str; 2]; 10] = [
     ["测试甲", "690101196001011076"],
@@ -37,7 +37,7 @@ fn rows(table: Result<Table, TableError>) -> Result<Vec<Vec<String>>, String> {
 }
 
 fn read(name: &str, reading: &Reading) -> Result<Vec<Vec<String>>, String> {
-    rows(Table::read(&reading.of(&saved(name)), None))
+    rows(Table::read(&ListSource::new(saved(name), reading.clone())))
 }
 
 fn zip(parts: &[(&str, &str)]) -> Vec<u8> {
@@ -60,7 +60,7 @@ fn compound(stream: &str, content: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn each_format_that_libreoffice_writes_is_read_or_named() {
+fn each_format_that_libreoffice_writes_is_read_or_refused() {
     let undecided = Reading::default();
     for extension in [
         "xlsx", "iso.xlsx", "xlsm", "xltx", "xls", "xlt", "ods", "ots", "csv",
@@ -68,18 +68,14 @@ fn each_format_that_libreoffice_writes_is_read_or_named() {
         let people = read(&format!("list.{extension}"), &undecided);
         assert_eq!(people.unwrap(), PEOPLE, "{extension}");
     }
-    for (name, what) in [
-        ("list.fods", "flat OpenDocument"),
-        ("list.html", "web page"),
-        ("list.xhtml", "web page"),
-        ("list.xml", "Excel 2003"),
-        ("list.uos", "Uniform Office Format"),
-        ("list.dif", "Data Interchange Format"),
-        ("list.slk", "SYLK"),
-        ("list.dbf", "dBASE"),
-    ] {
-        let refusal = read(name, &undecided).unwrap_err();
-        assert!(refusal.contains(what), "{name}: {refusal}");
+    for extension in ["fods", "html", "xhtml", "xml", "uos", "dif", "slk", "dbf"] {
+        let people = || {
+            let table = Table::read(&saved(&format!("list.{extension}")).into())?;
+            let table = table.headed(&["id"]);
+            table.column("id")?;
+            table.body().map(drop)
+        };
+        assert!(people().is_err(), "{extension}");
     }
 }
 
@@ -128,32 +124,22 @@ fn without_the_corrections_a_list_has_the_values_that_the_last_release_registere
 }
 
 #[test]
-fn a_file_that_is_no_workbook_is_called_what_it_is() {
+fn a_file_that_is_no_workbook_gets_the_accepted_formats() {
     let slides = "<document><text/><body><presentation/></body></document>";
     let single_sheet = b"\x09\x08\x08\0\0\0\x10\0\0\0\0\0\x0a\0\0\0";
-    for (bytes, what) in [
-        (zip(&[("word/document.xml", "")]), "word processor"),
-        (zip(&[("content.xml", slides)]), "presentation"),
-        (zip(&[("list.xlsx", "")]), "archive"),
-        (compound("/WordDocument", b""), "word processor"),
-        (compound("/Book", single_sheet), "Excel 4"),
-        (single_sheet.into(), "Excel 4"),
-        (b"<?xml version=\"1.0\"?><people/>".into(), "XML document"),
-        (b"<div>\n<table><tr><td>id</td>".into(), "web page"),
-        (b"[\n {\"id\": 1}]".into(), "JSON"),
-        (b"\x89PNG\r\n\x1a\n".into(), "picture"),
+    for bytes in [
+        zip(&[("word/document.xml", "")]),
+        zip(&[("content.xml", slides)]),
+        zip(&[("list.xlsx", "")]),
+        compound("/WordDocument", b""),
+        compound("/Book", single_sheet),
+        single_sheet.into(),
+        b"%PDF-1.7\n%\xe2\xe3\xcf\xd3\n".into(),
+        b"\x89PNG\r\n\x1a\n".into(),
     ] {
-        let error = Table::from_bytes(&bytes, None).unwrap_err();
-        assert!(error.to_string().contains(what), "{what}: {error}");
-        assert!(!error.told().zh.is_ascii());
-    }
-    for list in [
-        "ID;Phone\nM1;1\n",
-        "table\n1\n",
-        "<list>\nid\nM1\n",
-        "[id]\nM1\n",
-    ] {
-        assert!(Table::from_bytes(list.as_bytes(), None).is_ok(), "{list}");
+        let told = Table::from_bytes(&bytes, None).unwrap_err().told();
+        assert!(told.en.contains(super::FORMATS.en), "{}", told.en);
+        assert!(told.zh.contains(super::FORMATS.zh), "{}", told.zh);
     }
 }
 

@@ -9,7 +9,6 @@ use super::book::{Book, ITEM, Marks, range_name};
 use super::error::{Result, WorkbookError, damaged};
 use super::look::{Formulas, Looks, Value};
 use super::number_format::{Calendar, Mode};
-use super::other_files::{self, OLD_EXCEL};
 use super::xls_text::{CodePage, Record};
 
 const FORMULA: u16 = 0x0006;
@@ -60,7 +59,7 @@ pub(super) fn read(bytes: &[u8], mode: Mode) -> Result<Book> {
         "/Book"
     };
     if !file.exists(name) {
-        return Err(other_files::by_streams(|name| file.exists(name)));
+        return Err(WorkbookError::OtherFormat);
     }
     let mut stream = Vec::new();
     let opened = file.open_stream(name).map_err(damaged)?;
@@ -122,7 +121,7 @@ impl Globals {
         let mut record = Record::first(stream)?;
         match record.kind {
             BEGIN if record.fields.after(2)?.u16()? == WORKBOOK || !mode.is_corrected => {}
-            BEGIN | 0x0009 | 0x0209 | 0x0409 => return Err(OLD_EXCEL),
+            BEGIN | 0x0009 | 0x0209 | 0x0409 => return Err(WorkbookError::OtherFormat),
             _ => return Err(damaged("it has an unknown format")),
         }
         let is_old = record.fields.u16()? < UNICODE_VERSION;
@@ -268,7 +267,9 @@ impl Globals {
                         .take()
                         .map_or(Ok(()), |range| book.add_conditional(range))?;
                 }
-                kind if is_corrected && OLD_CELLS.contains(&kind) => return Err(OLD_EXCEL),
+                kind if is_corrected && OLD_CELLS.contains(&kind) => {
+                    return Err(WorkbookError::OtherFormat);
+                }
                 FORMULA_TEXT => {
                     let len = record.fields.u16()?;
                     let (text, _) = record.text(len, self.code_page)?;

@@ -3,8 +3,7 @@
 use encoding_rs::Encoding;
 
 use super::binary::{Fields, units};
-use super::error::Result;
-use super::other_files::NO_CODE_PAGE;
+use super::error::{Result, WorkbookError};
 
 /// The kind of record that continues the one before it.
 const CONTINUE: u16 = 0x003c;
@@ -71,7 +70,7 @@ impl<'a> Record<'a> {
         if let Some(page) = code_page {
             let bytes = self.fields.bytes(len)?;
             if page.is_doubted && !bytes.is_ascii() {
-                return Err(NO_CODE_PAGE);
+                return Err(WorkbookError::OtherFormat);
             }
             let (text, _) = page.encoding.decode_without_bom_handling(bytes);
             return Ok((text.into_owned(), Vec::new()));

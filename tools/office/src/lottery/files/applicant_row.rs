@@ -90,7 +90,7 @@ impl Columns {
             tier: names.tier.as_ref().map(place).transpose()?,
             weight: names.weight.as_ref().map(place).transpose()?,
             holder_key: names.holder_key.as_ref().map(place).transpose()?,
-            identity: table.main_column(&names.identity)?,
+            identity: table.column(&names.identity)?,
             tier_values: names.tier_values.clone(),
         })
     }

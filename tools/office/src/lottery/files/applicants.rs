@@ -1,7 +1,6 @@
 //! Reads the list of applicants for a lottery, by its rules.
 
 use std::fmt::Display;
-use std::path::PathBuf;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
@@ -15,7 +14,6 @@ use cairn_ledger::spelling::plain;
 use cairn_proto::v1;
 
 use super::cohort::{Cohort, ColumnNames, RowRules};
-use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Table, TableError};
 use crate::lottery::state::Proven;
@@ -53,15 +51,10 @@ pub fn means_tickets(heading: &str) -> bool {
 /// A workbook or a CSV file with applicants. A line above them names the columns.
 #[derive(Debug, Clone)]
 pub struct Applicants {
-    /// The file; for a workbook, with what a person has decided about it
-    /// ([`Reading::of`](crate::table::Reading::of)).
-    pub csv: PathBuf,
+    /// The file, and what a person has decided about it.
+    pub list: ListSource,
     /// The columns to read.
     pub columns: ColumnNames,
-    /// Its character encoding. None: detected.
-    pub encoding: Option<Encoding>,
-    /// Lines that are right as they stand, although they look like a total, like another person's, or damaged.
-    pub confirmed_lines: Vec<u64>,
     /// Whether a person has seen the list's headings and chosen `columns` in a form. Only such a choice may omit the
     /// column with the tiers or the tickets.
     pub columns_are_confirmed: bool,
@@ -69,37 +62,15 @@ pub struct Applicants {
 
 impl Applicants {
     /// A file in which only the column with the identities matters.
-    pub fn new(csv: impl Into<PathBuf>, identity_column: &str) -> Applicants {
+    pub fn new(list: impl Into<ListSource>, identity_column: &str) -> Applicants {
         Applicants {
-            csv: csv.into(),
+            list: list.into(),
             columns: ColumnNames {
                 identity: identity_column.to_owned(),
                 ..Default::default()
             },
-            encoding: None,
-            confirmed_lines: Vec::new(),
             columns_are_confirmed: false,
         }
-    }
-
-    /// Like [`Applicants::new`], with what a person has decided about the list.
-    #[doc(hidden)]
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "this released struct has no field for them"
-    )]
-    pub fn of_list(list: &ListSource, identity_column: &str) -> Applicants {
-        Applicants {
-            confirmed_lines: list.reading.confirmed().iter().copied().collect(),
-            ..Applicants::new(list.reading.of(&list.path), identity_column)
-        }
-    }
-
-    /// The file, and all that a person has decided about it.
-    #[doc(hidden)]
-    pub fn source(&self) -> ListSource {
-        let ListSource { path, reading } = ListSource::named(&self.csv);
-        ListSource::new(path, reading.confirming(self.confirmed_lines.clone()))
     }
 
     /// Reads the file. Fails if a row is invalid, or if the rules allow fewer rows.
@@ -135,7 +106,7 @@ impl Applicants {
         let cohort =
             self.read_with_problems(table, lottery, registrar_tag_key, &mut problems, progress)?;
         if !problems.is_empty() {
-            return Err(problems.into_failure(&self.source().path));
+            return Err(problems.into_failure(&self.list.path));
         }
         let (rows, most) = (cohort.len(), lottery.rules()?.max_rows);
         if rows == 0 {
@@ -222,8 +193,8 @@ impl Applicants {
         let cohort = Cohort::read(table, columns, &row_rules, registrar_tag_key, problems);
         let cohort = cohort.map_err(|error| self.read_error(&error))?;
         let settled = settled(&lottery.state, cohort.len());
-        let confirmed = &self.confirmed_lines;
-        cohort.note_doubts(row_rules.identity, settled, confirmed, problems);
+        let confirmed = Vec::from_iter(self.list.reading.confirmed().iter().copied());
+        cohort.note_doubts(row_rules.identity, settled, &confirmed, problems);
         let path = self.name();
         if let Some((line, what)) = cohort.first_flawed(settled) {
             let what = what.en;
@@ -240,22 +211,21 @@ impl Applicants {
 
     /// The file, with its header. `progress` is told which parts of a workbook are not read.
     pub(crate) fn table(&self, progress: &dyn Progress) -> Result<Table, Failure> {
-        let list = self.source();
-        let table = Table::open(&list, self.encoding);
+        let table = Table::read(&self.list);
         let table = table.map_err(|error| self.read_error(&error))?;
         Ok(table
             .headed(&self.columns.wanted())
-            .noted(&list.path, progress))
+            .noted(&self.list.path, progress))
     }
 
     /// The failure for a file that cannot be read.
     pub(crate) fn read_error(&self, error: &TableError) -> Failure {
-        error.failure(&self.source().path)
+        error.failure(&self.list.path)
     }
 
     /// The file, as messages name it.
     pub fn name(&self) -> String {
-        self.source().path.display().to_string()
+        self.list.path.display().to_string()
     }
 
     fn failed(&self, what: &dyn Display) -> Failure {

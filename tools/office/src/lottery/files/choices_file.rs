@@ -7,8 +7,6 @@
 //!
 //! A second file can list the units on offer, in a column `unit`. Then other units are rejected.
 
-use std::path::Path;
-
 use cairn_client::failure::Failure;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::spelling::plain;
@@ -17,7 +15,6 @@ use csv::StringRecord;
 
 use super::applicant_row::number;
 use super::offer::{UNITS, name_in, note_days};
-use crate::files::encoding::Encoding;
 use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::corruption;
@@ -104,22 +101,8 @@ impl Offer {
 
 /// Reads the choices in a file, in its order. Invalid lines fail, with their line numbers, and so do
 /// units that are not on offer.
-pub fn read(
-    path: &Path,
-    encoding: Option<Encoding>,
-    offer: Option<&Offer>,
-) -> Result<Vec<Choice>, Failure> {
-    of_list(&ListSource::named(path), encoding, offer)
-}
-
-/// Like [`read`].
-#[doc(hidden)]
-pub fn of_list(
-    list: &ListSource,
-    encoding: Option<Encoding>,
-    offer: Option<&Offer>,
-) -> Result<Vec<Choice>, Failure> {
-    match with_problems(list, encoding, offer)? {
+pub fn read(list: &ListSource, offer: Option<&Offer>) -> Result<Vec<Choice>, Failure> {
+    match examine(list, offer)? {
         (choices, problems) if problems.is_empty() => Ok(choices),
         (_, problems) => Err(problems.into_failure(&list.path)),
     }
@@ -127,20 +110,11 @@ pub fn of_list(
 
 /// Like [`read`], but returns the invalid lines beside the valid choices.
 pub fn examine(
-    path: &Path,
-    encoding: Option<Encoding>,
-    offer: Option<&Offer>,
-) -> Result<(Vec<Choice>, Problems), Failure> {
-    with_problems(&ListSource::named(path), encoding, offer)
-}
-
-fn with_problems(
     list: &ListSource,
-    encoding: Option<Encoding>,
     offer: Option<&Offer>,
 ) -> Result<(Vec<Choice>, Problems), Failure> {
     let mut problems = Problems::default();
-    let table = Table::open(list, encoding);
+    let table = Table::read(list);
     let choices = table.and_then(|table| read_with_problems(table, offer, &mut problems));
     Ok((
         choices.map_err(|error| error.failure(&list.path))?,
@@ -155,7 +129,7 @@ fn read_with_problems(
     problems: &mut Problems,
 ) -> Result<Vec<Choice>, TableError> {
     let table = headed(table);
-    let number = table.main_column(name_in(&table, &NUMBERS))?;
+    let number = table.column(name_in(&table, &NUMBERS))?;
     let unit = table.column(name_in(&table, &UNITS))?;
     let result = name_in(&table, &RESULTS);
     let result = table.has(result).then(|| table.column(result));
@@ -259,7 +233,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("choices.csv");
         fs::write(&path, text).unwrap();
-        read(&path, None, None).map_err(|failure| failure.to_string())
+        read(&path.into(), None).map_err(|failure| failure.to_string())
     }
 
     fn listed(line: u64, number: u64, result: ChoiceResult, unit: &str) -> Choice {
@@ -297,7 +271,7 @@ mod tests {
             "房源表\n房号\n3-1201\n3-1202a\n",
         ] {
             fs::write(&path, text).unwrap();
-            let offer = Offer::read(&path, None).unwrap();
+            let offer = Offer::read(&(&path).into()).unwrap();
             let check = |result: ChoiceResult, unit: &str| {
                 offer.check(&Choice::new(RowName::Number(1), result, unit))
             };
@@ -336,7 +310,7 @@ mod tests {
         let path = folder.path().join("flats.csv");
         let read = |text: &str| {
             fs::write(&path, text).unwrap();
-            Offer::read(&path, None).map_err(|failure| failure.to_string())
+            Offer::read(&(&path).into()).map_err(|failure| failure.to_string())
         };
         let offer = read("unit,area\n3-2,1\n-,\n１-1,2\n").unwrap();
         assert_eq!(offer.units(), ["3-2", "1-1"]);

@@ -1,14 +1,12 @@
 //! Reads the list of the units on offer, such as flats: a column `unit`, or one with a Chinese name for it.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::text::nearest;
 use cairn_ledger::lottery::unit::plain_name;
 use csv::StringRecord;
 
-use crate::files::encoding::Encoding;
 use crate::files::entered::{self, made_a_date};
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Table, TableError};
@@ -47,22 +45,11 @@ impl Offer {
     }
 
     /// Reads the units in a file. Fails with their lines if some are invalid or repeated, and if there are none.
-    pub fn read(path: &Path, encoding: Option<Encoding>) -> Result<Offer, Failure> {
-        Offer::of_list(&ListSource::named(path), encoding)
-    }
-
-    /// Like [`Offer::read`].
-    #[doc(hidden)]
-    pub fn of_list(list: &ListSource, encoding: Option<Encoding>) -> Result<Offer, Failure> {
-        match Offer::with_problems(list, encoding)? {
+    pub fn read(list: &ListSource) -> Result<Offer, Failure> {
+        match Offer::examine(list)? {
             (offer, problems) if problems.is_empty() => Ok(offer),
             (_, problems) => Err(problems.into_failure(&list.path)),
         }
-    }
-
-    /// Like [`Offer::read`], but returns the invalid lines beside the valid units.
-    pub fn examine(path: &Path, encoding: Option<Encoding>) -> Result<(Offer, Problems), Failure> {
-        Offer::with_problems(&ListSource::named(path), encoding)
     }
 
     /// The table below the first row that names the column, in whatever language.
@@ -77,12 +64,10 @@ impl Offer {
         table.with_short_rows()
     }
 
-    fn with_problems(
-        list: &ListSource,
-        encoding: Option<Encoding>,
-    ) -> Result<(Offer, Problems), Failure> {
+    /// Like [`Offer::read`], but returns the invalid lines beside the valid units.
+    pub fn examine(list: &ListSource) -> Result<(Offer, Problems), Failure> {
         let mut problems = Problems::default();
-        let units = Table::open(list, encoding).and_then(|table| units_in(table, &mut problems));
+        let units = Table::read(list).and_then(|table| units_in(table, &mut problems));
         let units = units.map_err(|error| error.failure(&list.path))?;
         let name = list.path.display().to_string();
         if units.is_empty() && problems.is_empty() {
@@ -122,7 +107,7 @@ pub(super) fn name_in(table: &Table, names: &[&'static str]) -> &'static str {
 
 fn units_in(table: Table, problems: &mut Problems) -> Result<Vec<String>, TableError> {
     let table = Offer::headed(table);
-    let column = table.main_column(name_in(&table, &UNITS))?;
+    let column = table.column(name_in(&table, &UNITS))?;
     let (mut units, mut lines) = (Vec::new(), BTreeMap::new());
     let mut rows = table.body_noting(column, problems)?;
     let mut row = StringRecord::new();

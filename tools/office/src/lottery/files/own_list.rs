@@ -67,7 +67,7 @@ pub(crate) fn join<T>(
     rule: IdentityRule,
     mut people: HashMap<String, T>,
 ) -> Result<Joined<T>, TableError> {
-    let column = table.main_column(identity_column)?;
+    let column = table.column(identity_column)?;
     let (mut lines, mut others) = (Vec::new(), Vec::new());
     let mut rows = table.body()?;
     let mut row = StringRecord::new();

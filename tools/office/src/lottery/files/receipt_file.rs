@@ -97,7 +97,7 @@ impl ReceiptFile {
     /// The receipt in the content of its file.
     #[doc(hidden)]
     pub fn parse(text: &[u8]) -> Result<ReceiptFile, String> {
-        let text = text_file::decode(text).map_err(|flaw| flaw.to_string())?;
+        let text = text_file::decode(text, None).map_err(|flaw| flaw.to_string())?;
         let fields: Fields = json_file::parse(text.as_bytes())?;
         if fields.format != FORMAT {
             return Err(format!("its format is {}", fields.format));

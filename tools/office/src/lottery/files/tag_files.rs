@@ -18,7 +18,7 @@ use cairn_client::ids::parse_hash;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::roster::TagKey;
 use cairn_platform::own_file;
-use cairn_platform::text_file::{self, Charset};
+use cairn_platform::text_file::{self, Encoding};
 use cairn_proto::v1;
 
 use super::cohort::repeats;
@@ -241,12 +241,12 @@ impl<'a> Reader<'a> {
         let mut file = BufReader::with_capacity(BUFFER, file);
         let beginning = file.fill_buf().map_err(|cause| io(path, cause))?;
         // An editor may have saved the file again. Other files are not held in memory.
-        let is_saved = Charset::marked(beginning).is_some() || beginning.contains(&0);
+        let is_saved = Encoding::for_bom(beginning).is_some() || beginning.contains(&0);
         let file: Box<dyn BufRead> = if is_saved {
             let mut bytes = Vec::new();
             let read = file.read_to_end(&mut bytes);
             read.map_err(|cause| io(path, cause))?;
-            let text = text_file::decode(&bytes).map_err(|flaw| at(path, 1, flaw))?;
+            let text = text_file::decode(bytes, None).map_err(|flaw| at(path, 1, flaw))?;
             Box::new(std::io::Cursor::new(text))
         } else {
             Box::new(file)

@@ -94,7 +94,7 @@ pub fn audit<'a>(
     let tags = match &with.inner {
         Inner::Key(_) => tag_files::blind(&notary_key, cohort.inner_tags()),
         Inner::File(path) => {
-            let inner = read_inner(path, &of, &cohort, &list.source().path)?;
+            let inner = read_inner(path, &of, &cohort, &list.list.path)?;
             tag_files::blind(&notary_key, &inner)
         }
     };

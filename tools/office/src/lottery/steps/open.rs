@@ -47,7 +47,7 @@ pub struct Review {
 /// Reads rules from a TOML file, and checks them as nodes do, as far as that needs no other state than
 /// the edition of the ledger's rules. A list of units that they name is read from their folder.
 pub async fn read_rules(session: &Session, path: &Path) -> Result<v1::LotteryOpen, Failure> {
-    read_rules_with(session, path, |units| Offer::read(units, None)).await
+    read_rules_with(session, path, |units| Offer::read(&units.into())).await
 }
 
 /// Like [`read_rules`]. `read_offer` reads the list of units, with what a person has decided about it.

@@ -174,7 +174,7 @@ impl Matched {
         let unchanged = matched.unchanged(list, earlier);
         match unchanged.is_empty() {
             true => Ok(matched),
-            false => Err(unchanged.into_failure(&list.applicants.source().path)),
+            false => Err(unchanged.into_failure(&list.applicants.list.path)),
         }
     }
 
@@ -261,7 +261,7 @@ impl Matched {
             let before = removed.get(list.people.identity(*person));
             let before = before.filter(|(_, row)| {
                 (row.tier, row.weight) == list.people.cell(*person)
-                    && !list.applicants.confirmed_lines.contains(&line)
+                    && !list.applicants.list.reading.confirmed().contains(&line)
             });
             if let Some((serial, _)) = before {
                 let row = RowName::of(roster.lottery, *serial as u64);
@@ -427,7 +427,7 @@ mod tests {
                 Cohort::read(&table(csv), &columns, &rules, &key(), &mut problems).unwrap();
             assert!(problems.is_empty());
             let mut applicants = Applicants::new("a.csv", "id");
-            applicants.confirmed_lines = confirmed.to_vec();
+            applicants.list.reading = applicants.list.reading.confirming(confirmed.to_vec());
             let list = Corrected {
                 applicants: &applicants,
                 tags: &tag_files::blind(&notary(), people.inner_tags()),

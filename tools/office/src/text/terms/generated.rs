@@ -11,7 +11,7 @@ pub static CAUSE: Group = Group(&[
     ("certificate-untrusted", Text { zh: "服务器的证书不受信任。请向运维人员索取根证书。", en: "The node's certificate is not trusted. Ask your operator for the certificate of its authority." }),
     ("changes-not-kept", Text { zh: "服务器已不再保留这些变更。只读副本会重新复制全部数据。", en: "The node no longer has these changes. The replica copies all data again." }),
     ("deadline-exceeded", Text { zh: "没有及时得到回答，结果不明。请再试一次。", en: "No answer came in time, so the result is unknown. Try again." }),
-    ("encoding-guessed", Text { zh: "无法确定文件的编码。请另存为 UTF-8 或 Excel 工作簿。", en: "The file's encoding is not certain. Save it as UTF-8, or as a workbook." }),
+    ("encoding-invalid", Text { zh: "文件不是这种编码的有效文本。请另存为 UTF-8 或 Excel 工作簿。", en: "The file is not valid text in this encoding. Save it as UTF-8, or as a workbook." }),
     ("entry-invalid", Text { zh: "各服务器对这条记录的判断不一致。请联系运维人员。", en: "The nodes disagree about this entry. Tell your operator." }),
     ("entry-not-found", Text { zh: "服务器上还没有这条已认证的记录。", en: "The node has no such certified entry, or not yet." }),
     ("entry-too-large", Text { zh: "记录太大。请分成几条。", en: "The entry is too large. Split it." }),

@@ -62,7 +62,7 @@ pub async fn run(global: &Global, args: AuditRoster) -> Result<(), Failure> {
     let both = matches!(registrations.inner, Inner::Key(_));
     let view = AuditView::of(both, &record.lottery, audited);
     output::print(global, &view, AuditView::table);
-    let list = registrations.applicants.source().path;
+    let list = registrations.applicants.list.path.clone();
     let is_csv = (list.extension()).is_some_and(|ending| ending.eq_ignore_ascii_case("csv"));
     if view.to_result().is_err() && !is_csv {
         output::note(

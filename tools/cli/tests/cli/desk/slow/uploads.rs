@@ -125,8 +125,15 @@ impl<'a> Upload<'a> {
     /// a line that is too wide.
     fn lists(&self, csv: &str, check: impl Fn(&str, &str)) {
         self.secrets();
-        for (how, bytes, _) in texts(csv) {
-            let sent = self.send("list.csv", &bytes);
+        for (how, bytes, needs_no_choice) in texts(csv) {
+            let mut sent = self.send("list.csv", &bytes);
+            if !needs_no_choice {
+                let question = sent.unwrap();
+                let page = self.desk.get(&question);
+                shows(&page, "The text is right: use GB18030", how);
+                let first = forms(&page).remove(0);
+                sent = self.desk.post(self.action, &first.values(), &[]);
+            }
             check(how, &sent.unwrap_or_else(|page| panic!("{how}: {page}")));
         }
         let fields = |line: &str| line.split(',').map(str::to_owned).collect();

@@ -169,6 +169,9 @@ impl Walk {
     fn saved_list(&self, flag: &str, line: &str, csv: &str, keys: &[&str]) -> (i32, Value) {
         let expected = self.text(flag, line, csv, keys);
         assert_eq!(expected.0, 0, "{flag}: {expected:?}");
+        self.live.write("input", encoding_rs::GB18030.encode(csv).0);
+        let specified = self.run(line, &["--encoding", "gbk"], keys);
+        assert_eq!(specified, expected, "{flag} with --encoding");
         let fields = |line: &str| line.split(',').map(str::to_owned).collect();
         let sheet = match flag.rsplit(' ').next() {
             Some("--units") => "--units-sheet",
@@ -400,8 +403,9 @@ fn winners_and_their_flats_are_found_however_the_lists_were_saved() {
     );
     for (name, content) in [
         ("minutes", MINUTES.as_ref()),
-        ("choices.csv", choices.as_bytes()),
-        ("flats.csv", flats.as_bytes()),
+        // With a byte order mark, these stay readable when the other list has --encoding.
+        ("choices.csv", format!("\u{feff}{choices}").as_bytes()),
+        ("flats.csv", format!("\u{feff}{flats}").as_bytes()),
     ] {
         walk.live.write(name, content);
     }
@@ -459,7 +463,8 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     walk.live.write("input", values);
     walk.run(line, &[], &[]);
     walk.list("kv put --from", line, values, &["values"]);
-    walk.live.write("next", "name,value\n许可/17,吊销\n");
+    walk.live
+        .write("next", "\u{feff}name,value\n许可/17,吊销\n");
     let line = "kv put --key health.key --public --from next --previous input --dry-run";
     walk.saved_list(
         "kv put --previous",

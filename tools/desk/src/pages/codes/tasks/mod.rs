@@ -30,6 +30,7 @@ use crate::error::DeskError;
 use crate::store::draft_store::{Answers, StoredDraft};
 use crate::store::folder::{self, Folder, Upload, file_error};
 use crate::store::keys::{self, Author};
+use crate::store::list_encoding::StoredEncoding;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets;
@@ -54,7 +55,9 @@ pub struct Task {
     pub at_ms: u64,
     /// Whether a file has the people, or the codes.
     pub has_list: bool,
-    /// What was decided about that file.
+    /// The encoding of that file.
+    encoding: StoredEncoding,
+    /// What else was decided about that file.
     reading: Reading,
     /// For codes that are issued.
     pub issue: Option<NewCodes>,
@@ -126,6 +129,7 @@ impl Task {
             at_ms: system::now_ms(),
             answers: Some(form.answers()),
             has_list: list.is_some(),
+            encoding: StoredEncoding::new(list.and_then(|list| list.encoding)),
             reading: list.map(|list| list.reading.clone()).unwrap_or_default(),
             ..Task::default()
         };
@@ -175,7 +179,11 @@ impl Task {
 
     /// The list. Its lines were checked when it arrived, maybe by an earlier release.
     pub fn list(&self, folder: &Folder) -> ListSource {
-        ListSource::new(self.dir(folder).join(LIST), self.reading.clone()).unchecked()
+        let path = self.dir(folder).join(LIST);
+        let encoding = self.encoding.for_file(&path);
+        ListSource::new(path, self.reading.clone())
+            .with_encoding(encoding)
+            .unchecked()
     }
 
     /// The codes of an order or a renewal, with the lines of their people.
@@ -186,7 +194,7 @@ impl Task {
                 file: list.path,
                 codes,
             }),
-            None => List::of(&list),
+            None => List::read(&list),
         }
     }
 

@@ -1,18 +1,17 @@
 //! Damages valid lists: each is read with the same people, or refused with the line. Untidy lists are read.
 
 use csv::StringRecord;
-use encoding_rs::GB18030;
+use encoding_rs::{Encoding, GB18030};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
-use crate::files::encoding::Encoding;
 use crate::files::table::{Part, Reading, Table, TableError};
 use crate::files::workbook::WorkbookError;
 
 /// The values of the column `id`, or the lines that are refused.
 fn people(
     bytes: &[u8],
-    named: Option<Encoding>,
+    named: Option<&'static Encoding>,
     reading: Reading,
 ) -> Result<Vec<String>, Vec<u64>> {
     let read = || -> Result<Vec<(u64, String)>, TableError> {
@@ -175,7 +174,7 @@ proptest! {
         let (bytes, named) = match saved {
             Saved::Utf8 => (text.clone().into_bytes(), None),
             Saved::Utf16 => (utf_16.encode_utf16().flat_map(u16::to_le_bytes).collect(), None),
-            Saved::Gb18030 => (GB18030.encode(&text).0.into_owned(), Some(Encoding::Gb18030)),
+            Saved::Gb18030 => (GB18030.encode(&text).0.into_owned(), Some(GB18030)),
             Saved::Workbook => (as_workbook(&text, delimiter), None),
         };
         match people(&bytes, named, Reading::default()) {
