@@ -162,9 +162,9 @@ class LedgerTest(LimitedTest):
             flags = ["--node", cls.nodes[0], "--chain-id", cls.chain_id, "-o", "json"]
             return json.loads(subprocess.check_output([PROGRAMS / "cairn", "lottery", "show", lottery, *flags]))
 
-        cls.advance_to(show()["contributions_close_ms"] + 1)
+        cls.advance_to(show()["value"]["contributions_close_ms"] + 1)
         for _ in attempts("the certificate of the close"):
-            if (shown := show())["close_certified"]:
+            if (shown := show())["value"]["close_certified"]:
                 break
         cls.settle()
         return shown

@@ -11,7 +11,7 @@ import json
 import re
 import sys
 import unittest
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from http.client import HTTPConnection
 from pathlib import Path
@@ -37,6 +37,20 @@ AGREED = (
 #: The first needs a ledger whose nodes were all lost, and test_verdicts.py verifies its receipt. The second needs a
 #: later edition, so `RegisterSituations` has it.
 NOT_RECORDED = {"membership-restart", "named-value"}
+#: The keys that a command may add to the facts of a proof, as docs/clients.md lists them.
+ADDED = {
+    "proof verify": {"signers.*.name"},
+    "entry get": {"signers.*.name", "height", "timestamp_ms", "erased_by_leaf"},
+    "code status": set(),
+    "evidence show": {"recorded_by_ms"},
+    "lottery show": {
+        *("lottery_id", "what_comes_next", "beacon", "contributors", "notices"),
+        *("contributions_open_ms", "objections_until_ms"),
+    },
+    "lottery check": {"node", "beacon", "notices", "registered_in", "tickets"},
+}
+#: `cairn lottery show` asks further questions, so these may have more elements than in the lottery's proof.
+QUERIED = {"could_know", "could_choose", "other_lotteries"}
 Rows = Sequence[Situation]
 
 
@@ -48,6 +62,16 @@ def at(value: Any, path: str) -> Any:
     if name == "*":
         return [at(element, rest) for element in value]
     return at(value.get(name, MISSING) if isinstance(value, dict) else MISSING, rest)
+
+
+def shape(value: Any, skipped: Collection[str] = (), prefix: str = "") -> set[str]:
+    """The paths of all keys in JSON, without the `skipped` paths and what is below them."""
+    if isinstance(value, list):
+        return {path for element in value for path in shape(element, skipped, f"{prefix}*.")}
+    if not isinstance(value, dict):
+        return set()
+    fields = {prefix + key: field for key, field in value.items() if prefix + key not in skipped}
+    return set(fields).union(*(shape(field, skipped, f"{path}.") for path, field in fields.items()))
 
 
 def caveats(answer: Facts) -> list[str]:
@@ -130,7 +154,10 @@ class Comparisons:
     def test_javascript(self) -> None:
         online = [["online", row.question, row.about] for row in self.proven]
         files = [["file", str(self.files[row.name])] for row in self.proven]
-        self.compare(self.proven * 2, self.ask_javascript(online + files))
+        answers = self.ask_javascript(online + files)
+        self.compare(self.proven * 2, answers)
+        for row, answer in zip(self.proven * 2, answers):
+            self.assertEqual(shape(answer), shape(self.reference[row.name]), row.name)
 
 
 class Answers(Comparisons, Situations):
@@ -185,6 +212,39 @@ class Answers(Comparisons, Situations):
             )
 
         self.compare_each(self.rows("applicant"), check, "result")
+
+    def test_the_command_and_http_have_the_shape_of_the_libraries(self) -> None:
+        commands = {"code": "code status", "document": "evidence show", "entry": "entry get", "lottery": "lottery show"}
+        paths = {"code": "codes/{}", "document": "map/evidence/{}", "lottery": "map/lottery/{}"}
+        paths["applicant"] = "lotteries/{}/applicants/{}"
+        compared = set()
+
+        def compare(row: Situation, command: str, *arguments: object) -> None:
+            printed = self.asked_command(command, *arguments, codes=(0, 3))
+            # For an absent code or lottery, a command prints only an error.
+            if printed or row.about != (NOTHING,):
+                skipped = QUERIED if command == "lottery show" else set()
+                expected = shape(self.reference[row.name], skipped)
+                self.assertEqual(shape(printed, ADDED[command] | skipped), expected, f"{command}: {row.name}")
+                compared.add(command)
+
+        def compare_all(row: Situation) -> None:
+            compare(row, "proof verify", self.files[row.name])
+            if row.question == "applicant":
+                lottery, serial = row.about
+                receipts = self.command.folder / f"{lottery}.csv"
+                compare(row, "lottery check", lottery, "--serial", serial, "--receipts", receipts)
+            else:
+                compare(row, commands[row.question], *row.about)
+            if row.question in paths:
+                # HTTP also has the fields of the gRPC response, and the ledger only in the proof file.
+                response = self.ask_http(paths[row.question].format(*row.about))
+                missing = shape(self.reference[row.name]) - shape(response)
+                self.assertEqual(missing, {"chain_id", "ledger"}, f"HTTP: {row.name}")
+
+        with ThreadPoolExecutor(4) as pool:
+            list(pool.map(compare_all, self.proven))
+        self.assertEqual(compared, ADDED.keys())
 
     def test_a_proof_file_has_the_status_of_its_own_time(self) -> None:
         file = self.files["red code"]

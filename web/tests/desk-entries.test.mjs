@@ -79,7 +79,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await authority.press("继续", page.locator("form[action='/codes/continue']"));
   await page.getByText("赋码决定已生效，改变了 10 个健康码。").waitFor();
   const code = codes[1].split(",")[0];
-  assert.equal((await world.net.cairn("code", "status", code)).status, "red");
+  assert.equal((await world.net.cairn("code", "status", code)).effective_status, "red");
 
   // Three granters give the region a rule: the health office decides appeals.
   const granter = members[0];
@@ -94,7 +94,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await signedBy(await granter.save("保存草稿"), members.slice(1));
 
   // Anybody appeals for the holder; here the authority itself.
-  const id = (await world.net.cairn("code", "status", code)).order_id;
+  const id = (await world.net.cairn("code", "status", code)).value.order_id;
   await authority.go("/entry/appeal");
   await page.fill("[name='body.order_id']", id);
   await page.fill("[name='body.code']", code);

@@ -206,7 +206,7 @@ test("after the computer stopped during a long registration, the desk continues 
   await exchangeTags();
   await registrar.page.getByRole("button", { name: /^登记/ }).click();
   const id = path.split("/").pop();
-  const rows = async () => (await world.net.cairn("lottery", "show", id)).rows;
+  const rows = async () => (await world.net.cairn("lottery", "show", id)).value.rows;
   await until("some rows are registered", rows);
   await registrar.kill();
   const before = await rows();

@@ -124,8 +124,8 @@ export function explorer(world) {
     await shot(page, "entry-phone-en", true);
     for (const wanted of [String(leaf_index), ` ${entry_id.toUpperCase()}`, hash]) assert.match(await find(page, wanted), isIt);
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the proof").click()]);
-    const { ok, proven } = await net.cairn("proof", "verify", await download.path());
-    assert.ok(ok && proven.some((fact) => fact.includes(`leaf ${leaf_index}`)), proven.join("\n"));
+    const proven = await net.cairn("proof", "verify", await download.path());
+    assert.equal(proven.leaf_index, leaf_index);
 
     // An office that came after the genesis, by its key, and by a link.
     await search(page, public_key);

@@ -97,7 +97,7 @@ test("the hall sees every stage as it happens, also when the node behind the scr
   assert.deepEqual(await barriers(page), []);
   await hall.close();
   await net.done;
-  const standing = async (serial) => (await net.cairn("lottery", "check", await net.receipt(lottery, serial))).verdict;
+  const standing = async (serial) => (await net.cairn("lottery", "check", await net.receipt(lottery, serial))).result.verdict;
   for (let serial = 0; winner === undefined || loser === undefined; serial++) {
     if ((await standing(serial)) === "won") winner ??= serial;
     else loser ??= serial;
@@ -226,8 +226,7 @@ test("a gate reads passes by camera and by scanner, and goes on without a networ
   );
   const pass = async (status) => {
     const proof = net.write(`${status}.proof`, codes[status]);
-    const { proven } = await net.cairn("proof", "verify", proof);
-    const [code] = proven[0].match(/[0-9a-f]{64}/);
+    const { code } = await net.cairn("proof", "verify", proof);
     return (await net.cairn("pass", "show", code)).pass;
   };
   const [green, red] = [await pass("green"), await pass("red")];

@@ -18,7 +18,7 @@ const launcher = join(programs, "cairn-testnet");
 /** When each period ends, from the answer of `cairn lottery show`. */
 const ENDS = {
   notice: (lottery) => lottery.notices.at(-1).until_ms,
-  contributions: (lottery) => lottery.contributions_close_ms,
+  contributions: (lottery) => lottery.value.contributions_close_ms,
   round: (lottery) => Date.parse(lottery.beacon.round_time),
   objections: (lottery) => lottery.objections_until_ms,
 };
@@ -127,7 +127,7 @@ export class Testnet {
   async pass(id, period) {
     const show = () => this.cairn("lottery", "show", id);
     // A round counts only if the close was certified well before it.
-    if (period === "round") await until("the close is certified", async () => (await show()).close_certified);
+    if (period === "round") await until("the close is certified", async () => (await show()).value.close_certified);
     // The ledger postpones a period if the clock moves before a block has confirmed its beginning.
     await until(`the period "${period}" has begun and ended`, async () => {
       const end = ENDS[period](await show());

@@ -72,7 +72,7 @@ async fn waits(scene: &Scene, id: &str) -> anyhow::Result<()> {
         .rejected(scene.commands.publish(id), REJECTED)
         .await?;
     let shown = scene.cairn.run(args!["lottery", "show", id]).await?;
-    let stage = shown["stage"].as_str().context("no stage")?;
+    let stage = shown["value"]["stage"].as_str().context("no stage")?;
     if stage != "contributing" {
         bail!("a closed lottery with an absent contributor is {stage}");
     }

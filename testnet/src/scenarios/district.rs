@@ -97,7 +97,10 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
         bail!("the history of a code that was released: {history:?}");
     }
     let acts = scene.acts("authority").await?;
-    let orders = acts.iter().filter(|act| act["act"] == "ordered").count();
+    let orders = acts
+        .iter()
+        .filter(|act| act["act_kind"] == "ordered")
+        .count();
     if orders != 1 {
         bail!("{orders} orders among the authority's acts, expected one");
     }

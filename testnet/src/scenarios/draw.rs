@@ -57,7 +57,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
         (winners[0], "won"),
         (winners[winners.len() - 1], "won"),
         (scene.find(&id, "waiting", 0).await?, "waiting"),
-        (scene.find(&id, "not won", 0).await?, "not won"),
+        (scene.find(&id, "not-won", 0).await?, "not-won"),
     ] {
         scene.expect_verdict(&id, serial, verdict).await?;
     }
@@ -78,7 +78,7 @@ async fn register_and_be_killed(scene: &mut Scene, id: &str) -> anyhow::Result<V
     let first_rows = async {
         loop {
             let lottery = scene.cairn.run(args!["lottery", "show", id]).await?;
-            let rows = Field(&lottery, "rows").number()?;
+            let rows = Field(&lottery["value"], "rows").number()?;
             if rows > 0 {
                 return anyhow::Ok(rows);
             }

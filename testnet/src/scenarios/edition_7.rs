@@ -8,6 +8,7 @@ use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
+use chrono::DateTime;
 
 use super::edition_6::{finish, frozen, named_by, refused};
 use crate::harness::cairn::{Field, args};
@@ -33,7 +34,7 @@ pub async fn before(scene: &mut Scene) -> anyhow::Result<Left> {
     let voided = frozen(scene, "A draw that all contributors hold back").await?;
     let minutes = scene.document("held-back.txt", "Nobody contributed.\n")?;
     let mut shown = scene.cairn.run(args!["lottery", "show", voided]).await?;
-    while shown["stage"] != "voided" {
+    while shown["value"]["stage"] != "voided" {
         let attempt = Field(&shown, "attempt").number()?;
         fs::write(
             &minutes,
@@ -102,7 +103,9 @@ async fn repeat(scene: &mut Scene, voided: &str, expected: [bool; 3]) -> anyhow:
 /// The command that drafts the erasure of all documents before the newest block, and its draft.
 async fn erase(scene: &Scene) -> anyhow::Result<(Vec<OsString>, PathBuf)> {
     let newest = scene.cairn.run(args!["checkpoint", "show"]).await?;
-    let now = Field(&newest, "ledger_time").text()?;
+    let now_ms = Field(&newest, "timestamp_ms").number()?;
+    let now = DateTime::from_timestamp_millis(now_ms.try_into()?).context("no time")?;
+    let now = now.to_rfc3339();
     let granter = scene.plan.nodes.first().context("no members")?;
     let key = scene.layout.author_key(granter.raft_id);
     let draft = scene.layout.codes("erase.draft");

@@ -77,9 +77,11 @@ async fn audited(scene: &mut Scene, order: &str) -> anyhow::Result<()> {
     let acts = scene.acts("authority").await?;
     let of_order = |kind: &str| {
         let mut acts = acts.iter();
-        acts.any(|act| act["order"] == order && act["act"] == kind && act["codes"] == DEPOSITORS)
+        acts.any(|act| {
+            act["order"] == order && act["act_kind"] == kind && act["codes"] == DEPOSITORS
+        })
     };
-    if !of_order("ordered") || !of_order("took effect") {
+    if !of_order("ordered") || !of_order("took-effect") {
         bail!("the order is not among the {} acts", acts.len());
     }
     let key = scene.public("authority").await?;
@@ -185,7 +187,7 @@ async fn appealed(
     let office = decide(scene.layout.author_key(notary));
     scene.cairn.run(office).await?;
     let shown = scene.shows(victim, "green").await?;
-    Field(&shown, "sequence").is(3)?;
+    Field(&shown["value"], "sequence").is(3)?;
     let auditors = scene.auditors();
     let history = auditors.rows(args!["audit", "code", victim]).await?;
     let statuses = history.iter().map(|change| change["status"].as_str());
@@ -210,7 +212,7 @@ async fn erased(scene: &mut Scene, order: &str, victim: &str) -> anyhow::Result<
     let mut entries = entries
         .iter()
         .skip_while(|entry| entry["entry_id"] != order);
-    let list = entries.find(|entry| entry["kind"] == "status chunk");
+    let list = entries.find(|entry| entry["entry_kind"] == "status-chunk");
     let list = list.context("no status chunk")?;
     let list = Field(list, "entry_id").text()?;
     let bodies = scene.layout.codes("bodies");

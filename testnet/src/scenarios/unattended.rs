@@ -25,8 +25,8 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     scene.advance_to_round(&id).await?;
     scene.advance_by(LATER_MS).await?;
     let after = scene.cairn.run(args!["lottery", "show", id]).await?;
-    Field(&after, "stage").is("contributing")?;
-    Field(&after, "close_certified").is_true()?;
+    Field(&after["value"], "stage").is("contributing")?;
+    Field(&after["value"], "close_certified").is_true()?;
     let what = "by the nodes alone; the beacon's round is public by now";
     scene.steps.done_since("close certified", what, began);
 

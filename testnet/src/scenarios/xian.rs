@@ -145,5 +145,5 @@ async fn caught_up(cluster: &Cluster, replica: u64) -> anyhow::Result<()> {
 
 async fn shows(phone: &Cairn, code: &str, status: &str) -> anyhow::Result<()> {
     let shown = phone.run(args!["code", "status", code]).await?;
-    Field(&shown, "status").is(status)
+    Field(&shown, "effective_status").is(status)
 }

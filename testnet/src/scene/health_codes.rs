@@ -156,7 +156,7 @@ impl Scene {
     /// Fails unless the code shows the status, which is proven.
     pub async fn shows(&self, code: &str, status: &str) -> anyhow::Result<Value> {
         let shown = self.cairn.run(args!["code", "status", code]).await?;
-        Field(&shown, "status").is(status)?;
+        Field(&shown, "effective_status").is(status)?;
         Ok(shown)
     }
 

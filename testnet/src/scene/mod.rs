@@ -371,7 +371,7 @@ impl Scene {
             "--serial",
             serial
         ];
-        Field(&self.cairn.run(check).await?, "verdict").text()
+        Field(&self.cairn.run(check).await?["result"], "verdict").text()
     }
 
     /// Fails unless the row stands there.

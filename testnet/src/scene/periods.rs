@@ -30,8 +30,8 @@ impl Scene {
         let began = Instant::now();
         loop {
             let lottery = self.cairn.run(args!["lottery", "show", id]).await?;
-            let close_ms = Field(&lottery, "contributions_close_ms").number()?;
-            if lottery["close_certified"] == true {
+            let close_ms = Field(&lottery["value"], "contributions_close_ms").number()?;
+            if lottery["value"]["close_certified"] == true {
                 return self
                     .advance_to(close_ms + period_ms(BEACON_MARGIN_MS))
                     .await;

@@ -1,8 +1,10 @@
 //! Shows a certificate: what was certified, by whom, as of when, and what it does not prove.
 
+use cairn_client::json::proof;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
 
 use crate::output::{count, line, timestamp};
 
@@ -14,43 +16,43 @@ const DETECT_ONLY: &str = "this ledger's policy only detects forks: a single ins
 const MEMBERS_DETECT_ONLY: &str = "an earlier policy of this ledger only detected forks: a single \
                                    institution could have chosen all later members";
 
-/// A certificate, as it is printed.
-#[derive(Debug, Serialize)]
+/// A certificate, as it is printed. Its JSON is the same as in HTTP and the client libraries.
+#[derive(Debug)]
 pub struct Certificate {
     /// Height of the certified block.
     pub height: u64,
     /// Number of entries in the log.
     pub tree_size: u64,
     /// The block's time, set by its leader.
-    pub ledger_time: String,
+    timestamp_ms: u64,
     /// Hash of the certified header.
     pub header_hash: String,
     /// Root of the log.
-    pub log_root: String,
+    log_root: String,
     /// Root of the map.
-    pub map_root: String,
-    /// Epoch of the members that certified it.
-    pub epoch: u64,
+    map_root: String,
     /// Time by which this block and all before it existed, according to the cosigners' clocks.
     pub certified_by: String,
-    /// `certified_by` in milliseconds since 1970.
-    pub certified_by_ms: u64,
     /// Latest time at which this was still the newest checkpoint.
     pub latest_as_of: String,
-    /// `latest_as_of` in milliseconds since 1970.
-    pub latest_as_of_ms: u64,
     /// Whether the policy only detects forks, and does not prevent them.
-    pub detect_only: bool,
+    detect_only: bool,
     /// Whether that was so in an earlier epoch, so that one institution could have chosen the
-    /// members. Left out if not.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub members_detect_only: bool,
+    /// members.
+    members_detect_only: bool,
     /// The members that cosigned.
     pub cosigners: Vec<Cosigner>,
+    json: Value,
+}
+
+impl Serialize for Certificate {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.json.serialize(serializer)
+    }
 }
 
 /// One member's cosignature.
-#[derive(Debug, Serialize)]
+#[derive(Debug)]
 pub struct Cosigner {
     /// Name of the institution.
     pub institution: String,
@@ -58,8 +60,6 @@ pub struct Cosigner {
     pub role: &'static str,
     /// Time of the cosignature, by the member's clock.
     pub cosigned_at: String,
-    /// `cosigned_at` in milliseconds since 1970.
-    pub cosigned_at_ms: u64,
 }
 
 impl Certificate {
@@ -69,19 +69,30 @@ impl Certificate {
         Certificate {
             height: header.height,
             tree_size: header.tree_size,
-            ledger_time: timestamp(header.timestamp_ms),
+            timestamp_ms: header.timestamp_ms,
             header_hash: checkpoint.header_hash().to_string(),
             log_root: checkpoint.log_root().to_string(),
             map_root: checkpoint.map_root().to_string(),
-            epoch: header.epoch,
             certified_by: timestamp(checkpoint.certified_by_ms()),
-            certified_by_ms: checkpoint.certified_by_ms(),
             latest_as_of: timestamp(checkpoint.latest_as_of_ms()),
-            latest_as_of_ms: checkpoint.latest_as_of_ms(),
             detect_only: checkpoint.detect_only(),
             members_detect_only: checkpoint.members_detect_only(),
             cosigners: cosigners(checkpoint),
+            json: proof::certificate(checkpoint),
         }
+    }
+
+    /// The JSON for commands whose result is the checkpoint itself. It also has the header's time
+    /// and roots.
+    pub fn checkpoint_json(&self) -> Value {
+        let mut json = self.json.clone();
+        json["timestamp_ms"] = self.timestamp_ms.into();
+        json["log_root"] = self.log_root.as_str().into();
+        json["map_root"] = self.map_root.as_str().into();
+        if self.members_detect_only {
+            json["members_detect_only"] = true.into();
+        }
+        json
     }
 
     /// The whole certificate, as lines of a table.
@@ -89,7 +100,7 @@ impl Certificate {
         let mut lines = vec![
             line("height", count(self.height)),
             line("entries", count(self.tree_size)),
-            line("ledger time", &self.ledger_time),
+            line("ledger time", timestamp(self.timestamp_ms)),
             line("header hash", &self.header_hash),
             line("log root", &self.log_root),
             line("map root", &self.map_root),
@@ -120,7 +131,6 @@ impl Certificate {
                 institution,
                 role,
                 cosigned_at,
-                ..
             } = cosigner;
             format!("{institution} ({role}) at {cosigned_at}")
         });
@@ -136,7 +146,6 @@ fn cosigners(checkpoint: &CertifiedCheckpoint) -> Vec<Cosigner> {
         institution: member.institution.clone(),
         role: role_label(member.role()),
         cosigned_at: timestamp(cosignature.cosigned_at_ms),
-        cosigned_at_ms: cosignature.cosigned_at_ms,
     });
     cosigners.collect()
 }

@@ -3,9 +3,11 @@
 //! Only this module writes to the terminal. It makes control characters in foreign text visible
 //! ([`visible`]), because nodes, files and the ledger may contain misleading text.
 //!
-//! Table and JSON show the same value. Times are RFC 3339 in UTC; a time that only a leader vouches
-//! for is marked ([`ledger_time`]). If the reader closes the pipe (`| head`), the command ends
-//! quietly.
+//! If HTTP and the client libraries return the same result, its JSON comes from `cairn-json`. A command
+//! adds a key only for a value that this JSON lacks.
+//!
+//! Times in tables are RFC 3339 in UTC; a time that only a leader vouches for is marked
+//! ([`ledger_time`]). If the reader closes the pipe (`| head`), the command ends quietly.
 
 use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
@@ -14,7 +16,6 @@ use cairn_ledger::visible;
 use cairn_office::qr::Qr;
 use console::Term;
 use serde::Serialize;
-use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::exit::{self, Failure};
@@ -41,37 +42,6 @@ pub fn print<T: Serialize>(
     match global.output {
         Format::Json => json(value),
         Format::Table => emit(&pairs(&table(value))),
-    }
-}
-
-/// A view, and beside its keys in JSON those that `cairn-json` has for the same question. Where both
-/// have a key, the view's counts, so released keys keep their values.
-#[derive(Debug, Serialize)]
-pub struct WithFacts<T> {
-    #[serde(flatten)]
-    view: T,
-    #[serde(flatten)]
-    facts: serde_json::Map<String, Value>,
-}
-
-impl<T: Serialize> WithFacts<T> {
-    /// Adds the keys of the object `facts` to the view.
-    pub fn new(view: T, facts: Value) -> Self {
-        let own = serde_json::to_value(&view).unwrap_or_default();
-        let mut facts = match facts {
-            Value::Object(facts) => facts,
-            _ => serde_json::Map::new(),
-        };
-        facts.retain(|name, _| own.get(name).is_none());
-        WithFacts { view, facts }
-    }
-}
-
-impl<T> std::ops::Deref for WithFacts<T> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        &self.view
     }
 }
 

@@ -164,7 +164,7 @@ pub async fn ask(demo: &Demo, issued: &Issued) -> anyhow::Result<()> {
             .cairn
             .run(args!["code", "status", code, "--out", out])
             .await?;
-        Field(&answer, "status").is(colour)?;
+        Field(&answer, "effective_status").is(colour)?;
     }
     let out = demo.scene.layout.proof("code-unknown.proof");
     let unknown = args!["code", "status", issued.unknown, "--out", out];

@@ -89,7 +89,7 @@ impl Report {
         let auditors_node = demo.scene.layout.operators_url(auditor.raft_id);
         let options = &demo.options;
         let limit = limit::measure(demo.scene.layout.root(), options)?;
-        let ranking_root = lottery["tiers"][0]["ranking_root"].as_str();
+        let ranking_root = lottery["value"]["results"][0]["ranking_root"].as_str();
         Ok(Report {
             version: env!("CARGO_PKG_VERSION"),
             applicants: demo.options.applicants,

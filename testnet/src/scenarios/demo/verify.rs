@@ -183,22 +183,17 @@ struct ApplicantProof {
 impl ApplicantProof {
     /// Fails unless the answer of `cairn proof verify` states this row and its result.
     fn check_answer(&self, answer: &Value) -> anyhow::Result<()> {
-        // Numbers begin with 1, serials with 0.
-        let (number, id) = (self.serial + 1, &self.lottery_id);
-        let row = format!("number {number} is in the frozen roster of lottery {id}");
-        let result = if self.won {
-            "it won:"
+        Field(answer, "lottery_id").is(self.lottery_id.as_str())?;
+        Field(answer, "serial").is(self.serial)?;
+        let verdict = Field(&answer["result"], "verdict").text()?;
+        let expected: &[&str] = if self.won {
+            &["won"]
         } else {
-            "it did not win:"
+            &["waiting", "not-won"]
         };
-        let proven = &answer["proven"];
-        for expected in [&row, result] {
-            let statements = proven.as_array().into_iter().flatten();
-            let mut statements = statements.filter_map(Value::as_str);
-            if !statements.any(|statement| statement.starts_with(expected)) {
-                let file = self.proof.display();
-                bail!("{file} should prove \"{expected}\", but proves {proven}");
-            }
+        if !expected.contains(&verdict.as_str()) {
+            let file = self.proof.display();
+            bail!("{file} should prove {expected:?}, but proves {verdict}");
         }
         Ok(())
     }
@@ -223,7 +218,8 @@ async fn applicant_proofs(demo: &Demo, id: &str) -> anyhow::Result<Vec<Applicant
             "--serial",
             serial.to_string()
         ];
-        let verdict = Field(&demo.scene.cairn.run(check).await?, "verdict").text()?;
+        let checked = demo.scene.cairn.run(check).await?;
+        let verdict = Field(&checked["result"], "verdict").text()?;
         let won = verdict == "won";
         let (what, name) = match won {
             true => ("an applicant who won", "winner"),
@@ -323,10 +319,11 @@ mod tests {
             proof: "winner.proof".into(),
             slip: "winner-slip.csv".into(),
         };
-        let answer = json!({"proven": [
-            "number 15 is in the frozen roster of lottery 9de3",
-            "it won: rank 66 of the draw, batch 22, published",
-        ]});
+        let answer = json!({
+            "lottery_id": "9de3",
+            "serial": 14,
+            "result": {"verdict": "won", "number": 15, "rank": 65},
+        });
         assert!(applicant(14, true).check_answer(&answer).is_ok());
         assert!(applicant(14, false).check_answer(&answer).is_err());
         assert!(applicant(14, true).check_answer(&json!({})).is_err());

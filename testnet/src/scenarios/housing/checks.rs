@@ -141,21 +141,22 @@ pub async fn results(
         for number in numbers {
             let receipt = receipts.of_number(number);
             let answer = scene.cairn.run(args!["lottery", "check", receipt]).await?;
-            Field(&answer, "verdict").is(verdict)?;
-            Field(&answer, "number").is(number)?;
+            let result = &answer["result"];
+            Field(result, "verdict").is(verdict)?;
+            Field(result, "number").is(number)?;
             // Whoever is drawn in the first round is in no other.
             let rank = |ranking: &[u64]| ranking.iter().position(|other| *other == number);
             let in_first = rank(&first[..FIRST_ROUND]).map(|rank| (0u32, rank));
             let place = in_first.or_else(|| Some((1, rank(&second)?)));
             if let Some((tier, rank)) = place {
-                Field(&answer, "tier").is(tier)?;
-                Field(&answer, "rank").is(rank)?;
+                Field(result, "tier").is(tier)?;
+                Field(result, "rank").is(rank)?;
                 if let Some(category) = lists.first_category(number) {
-                    Field(&answer["rounds"][0], "name").is(category)?;
+                    Field(&answer, "registered_in").is(category)?;
                 }
             }
             if let Some(flat) = flats.get(&number) {
-                Field(&answer["choice"], "unit").is(flat.as_str())?;
+                Field(result, "unit").is(flat.as_str())?;
             }
             asked += 1;
         }

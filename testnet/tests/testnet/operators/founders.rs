@@ -277,7 +277,10 @@ fn hold_a_lottery(rig: &Operator) {
     };
     let verdicts = [0, 1, 2].map(check);
     assert_eq!(
-        verdicts.iter().filter(|it| it["verdict"] == "won").count(),
+        verdicts
+            .iter()
+            .filter(|checked| checked["result"]["verdict"] == "won")
+            .count(),
         1,
         "{verdicts:?}"
     );

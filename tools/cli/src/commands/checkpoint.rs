@@ -98,10 +98,11 @@ async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Resul
     if let Some(path) = out {
         result_file::write(path, &canonical::encode(&checkpoint.to_proto()), false)?;
     }
-    let view = Certificate::of(&checkpoint);
+    let certificate = Certificate::of(&checkpoint);
+    let view = certificate.checkpoint_json();
     output::print(global, &WithHeld { view, held }, |shown| {
         let mut lines: Vec<_> = shown.held.iter().flat_map(Held::lines).collect();
-        lines.extend(shown.view.lines());
+        lines.extend(certificate.lines());
         lines.push(line(
             "it does not show",
             list(&cairn_ledger::facts::not_shown::of_checkpoint()),
@@ -160,7 +161,9 @@ async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {
         match checkpoints.next().await? {
             Event::New(next) => {
                 if is_newer(&session, last.as_ref(), &next).await? {
-                    output::event(global, &Certificate::of(&next), event_line);
+                    let certificate = Certificate::of(&next);
+                    let json = certificate.checkpoint_json();
+                    output::event(global, &json, |_| event_line(&certificate));
                     (last, was_old) = (Some(*next), false);
                     left -= 1;
                 }

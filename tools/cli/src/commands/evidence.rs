@@ -4,13 +4,18 @@ use std::path::PathBuf;
 
 use cairn_client::cause::Cause;
 use cairn_client::session::{self, EntryKey, parse_hash};
+use cairn_client::{json, system};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::evidence::NAMESPACE;
 use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::verify::VerifiedValue;
 use cairn_ledger::{canonical, verify};
 use cairn_office::evidence::{self, document_hash};
 use cairn_office::key_file;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;
+use serde_json::Value;
 
 use crate::certificate::Certificate;
 use crate::commands::proof;
@@ -159,64 +164,40 @@ impl Record {
     }
 }
 
-#[derive(Debug, Serialize)]
-struct FoundView {
-    hash: String,
-    recorded: bool,
-    #[serde(flatten)]
-    on_ledger: Option<OnLedger>,
-    certificate: Certificate,
+/// The facts of the document's value in the map, and the time that its receipt proves.
+fn found_json(chain: &Chain, hash: &Hash, found: &evidence::Found) -> Value {
+    let record = found.record.as_ref();
+    let value = VerifiedValue {
+        namespace: NAMESPACE.to_owned(),
+        key: hash.to_bytes(),
+        value: record.map(|record| canonical::encode(&record.state)),
+        checkpoint: found.checkpoint.clone(),
+    };
+    let mut facts = json::proof::map_value_at(chain, &value, system::now_ms());
+    facts["recorded_by_ms"] = record.map(|record| record.certified_by_ms).into();
+    json::proof::on_ledger(chain, facts)
 }
 
-/// The entry that recorded the document.
-#[derive(Debug, Serialize)]
-struct OnLedger {
-    leaf_index: u64,
-    /// Time by which it was recorded, according to the cosigners of the first certificate that
-    /// covers it.
-    recorded_by: String,
-    ledger_time: String,
-    author: String,
-}
-
-impl FoundView {
-    fn of(hash: &Hash, found: &evidence::Found) -> FoundView {
-        let on_ledger = found.record.as_ref().map(|record| OnLedger {
-            leaf_index: record.state.leaf_index,
-            recorded_by: timestamp(record.certified_by_ms),
-            ledger_time: timestamp(record.state.timestamp_ms),
-            author: hex::encode(&record.state.author),
-        });
-        FoundView {
-            hash: hash.to_string(),
-            recorded: on_ledger.is_some(),
-            on_ledger,
-            certificate: Certificate::of(&found.checkpoint),
-        }
+fn found_table(hash: &Hash, found: &evidence::Found) -> Vec<(String, String)> {
+    let mut lines = vec![line("document", hash)];
+    match &found.record {
+        Some(record) => lines.extend([
+            line("recorded by", timestamp(record.certified_by_ms)),
+            line("ledger time", timestamp(record.state.timestamp_ms)),
+            line("leaf", record.state.leaf_index),
+            line("author", hex::encode(&record.state.author)),
+        ]),
+        None => lines.push(line("recorded", "no: its absence is proven")),
     }
-
-    fn table(&self) -> Vec<(String, String)> {
-        let mut lines = vec![line("document", &self.hash)];
-        match &self.on_ledger {
-            Some(entry) => lines.extend([
-                line("recorded by", &entry.recorded_by),
-                line("ledger time", &entry.ledger_time),
-                line("leaf", entry.leaf_index),
-                line("author", &entry.author),
-            ]),
-            None => {
-                lines.push(line("recorded", "no: its absence is proven"));
-            }
-        }
-        lines.extend(self.certificate.summary());
-        lines
-    }
+    lines.extend(Certificate::of(&found.checkpoint).summary());
+    lines
 }
 
 async fn show(global: &Global, hash: &Hash, is_typed: bool) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let found = evidence::find(&session, hash).await?;
-    output::print(global, &FoundView::of(hash, &found), FoundView::table);
+    let json = found_json(&session.chain, hash, &found);
+    output::print(global, &json, |_| found_table(hash, &found));
     match found.record {
         Some(_) => Ok(()),
         None => {

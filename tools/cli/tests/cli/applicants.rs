@@ -33,7 +33,7 @@ fn an_applicant_reads_the_whole_way_by_number() {
         assert!(table.contains(expected), "{expected}: {table}");
     }
     let value = office.run("check", &check);
-    let names = (&value["serial"], &value["number"]);
+    let names = (&value["serial"], &value["result"]["number"]);
     assert_eq!(names, (&family.into(), &(family + 1).into()));
     assert_eq!(value["notices"].as_array().unwrap().len(), 2);
 
@@ -80,7 +80,7 @@ fn a_removed_row_is_named_as_removed_and_gets_no_receipt_with_the_others() {
     let receipts = office.path("receipts.csv");
     let number = (REMOVED[1] + 1).to_string();
     let removed = office.run("check", &["--receipts", &receipts, "--number", &number]);
-    assert_eq!(removed["verdict"], "removed");
+    assert_eq!(removed["result"]["verdict"], "removed");
 
     let out = office.path("receipts");
     let all = ["--receipts", &receipts, "--all", "--out-dir", &out];

@@ -105,8 +105,8 @@ fn an_order_is_listed_with_its_status_legal_basis_and_approver() {
     let args = node.args(&["audit", "authority", &authority]);
     let lines = stdout_of(&cairn(&args).args(["-o", "json"]).assert().success());
     let act: Value = serde_json::from_str(lines.lines().last().unwrap()).unwrap();
-    let keys = ["act", "act_kind", "status", "legal_basis"];
-    let expected = json!(["took effect", "took-effect", "red", "Order 12/2022"]);
+    let keys = ["act_kind", "status", "legal_basis"];
+    let expected = json!(["took-effect", "red", "Order 12/2022"]);
     assert_eq!(json!(keys.map(|key| &act[key])), expected);
     assert_eq!(act["approvers"][0]["public_key"], id(HEALTH));
     let approver = act["approvers"][0]["name"].as_str().unwrap();

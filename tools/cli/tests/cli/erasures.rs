@@ -66,7 +66,7 @@ fn granters_read_what_a_date_covers_and_then_exactly_that_is_erased() {
     ] {
         let id = hash::plain(&entry.envelope).to_string();
         let shown = json(&auditors.args(&["entry", "get", &id]));
-        assert_eq!(shown["body_shown"], !is_erased, "{shown}");
+        assert_eq!(shown["body"].is_null(), is_erased, "{shown}");
         assert_eq!(shown["erased_by_leaf"] == leaf, is_erased, "{shown}");
     }
     let again = fails(&command("evidence", &before), 1);

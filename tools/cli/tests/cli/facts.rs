@@ -1,7 +1,7 @@
 //! The facts in JSON: what a code shows, what an entry says, and an applicant's result.
 
 use cairn_client::json::proof::verify_at;
-use cairn_ledger::{code, verify};
+use cairn_ledger::{code, evidence, verify};
 use cairn_proto::v1::{self, CodeStatus};
 use serde_json::{Value, json};
 
@@ -10,35 +10,37 @@ use crate::fake::Ledger;
 use crate::fake::genesis::REGION;
 use crate::scene::Scene;
 use crate::scene::codes::{DAY, HOUR, Order, code, issue};
+use crate::scene::document::document;
 use crate::scene::lottery::Lottery;
 use crate::scene::lottery::housing::ORDER;
+use crate::scene::lottery::office::receipts;
 
-/// What `cairn proof verify` prints as JSON and as a table. It must contain all that the packages get.
+/// What `cairn proof verify` prints as JSON and as a table. The JSON must be the client libraries' facts.
 fn verified(scene: &Scene, file: &str, now_ms: u64) -> (Value, String) {
     let (id, now) = (scene.id(), now_ms.to_string());
     let args = ["proof", "verify", file, "--chain-id", &id, "--now-ms", &now];
     let printed = json(&args);
-    let bytes = std::fs::read(file).unwrap();
-    let common = verify_at(&scene.ledger.chain.id, &bytes, None, now_ms).unwrap();
-    assert_contains(&printed, &common, "");
+    assert_eq!(without(&printed, &[]), facts(scene, file, now_ms));
     (printed, stdout_of(&cairn(&args).assert().success()))
 }
 
-fn assert_contains(printed: &Value, common: &Value, path: &str) {
-    match common {
-        Value::Object(fields) => {
-            for (name, value) in fields {
-                assert_contains(&printed[name], value, &format!("{path}.{name}"));
-            }
-        }
-        Value::Array(all) => {
-            assert_eq!(printed.as_array().map(Vec::len), Some(all.len()), "{path}");
-            for (index, value) in all.iter().enumerate() {
-                assert_contains(&printed[index], value, path);
-            }
-        }
-        common => assert_eq!(printed, common, "{path}"),
+/// What the client libraries return for a proof file.
+fn facts(scene: &Scene, file: &str, now_ms: u64) -> Value {
+    let bytes = std::fs::read(file).unwrap();
+    verify_at(&scene.ledger.chain.id, &bytes, None, now_ms).unwrap()
+}
+
+/// The JSON without these keys, which it must have, and without the signers' names.
+fn without(printed: &Value, keys: &[&str]) -> Value {
+    let mut rest = printed.as_object().unwrap().clone();
+    for key in keys {
+        assert!(rest.remove(*key).is_some(), "{key} is not in {printed}");
     }
+    let signers = rest.get_mut("signers").and_then(Value::as_array_mut);
+    for signer in signers.into_iter().flatten() {
+        signer.as_object_mut().unwrap().remove("name").unwrap();
+    }
+    rest.into()
 }
 
 /// Code 1 is red for an hour, and valid for a day. Returns the order's id.
@@ -79,6 +81,113 @@ fn a_lapsed_or_expired_code_has_the_same_facts_online_and_in_its_proof() {
             assert_eq!(table.contains("set by order"), is_in_force, "{table}");
         }
     }
+}
+
+#[test]
+fn a_code_and_an_entry_have_the_facts_of_their_proofs_and_only_the_documented_keys_besides() {
+    let (scene, order) = lapsing();
+    let node = scene.node();
+    let file = scene.path("any.proof");
+    let code = code(1).to_string();
+    let now = scene.start().to_string();
+    let status = json(&node.args(&["code", "status", &code, "--now-ms", &now, "--out", &file]));
+    assert_eq!(status, facts(&scene, &file, scene.start()));
+
+    let file = scene.path("order.proof");
+    json(&node.args(&[
+        "proof",
+        "get",
+        "entry",
+        &order,
+        "--with-body",
+        "--out",
+        &file,
+    ]));
+    let entry = json(&node.args(&["entry", "get", &order]));
+    assert_eq!(
+        without(&entry, &["height", "timestamp_ms"]),
+        facts(&scene, &file, 0)
+    );
+    assert_eq!(entry["signers"][0]["name"], "Health office");
+}
+
+#[test]
+fn a_document_has_the_facts_of_its_proof_and_the_time_of_its_receipt() {
+    let scene = Scene::with_document();
+    let node = scene.node();
+    let hash = document();
+    let file = scene.write(
+        "a.proof",
+        scene.map_proof(evidence::NAMESPACE, hash.as_bytes()),
+    );
+    let shown = json(&node.args(&["evidence", "show", &hash.to_string()]));
+    assert_eq!(
+        without(&shown, &["recorded_by_ms"]),
+        facts(&scene, &file, 0)
+    );
+    let entry = json(&node.args(&["entry", "get", &shown["value"]["leaf_index"].to_string()]));
+    assert_eq!(
+        shown["recorded_by_ms"],
+        entry["certificate"]["certified_by_ms"]
+    );
+}
+
+#[test]
+fn a_lottery_and_an_applicant_have_the_facts_of_their_proofs_and_only_the_documented_keys_besides()
+{
+    let lottery = Lottery::housed();
+    let scene = Scene::of(lottery.ledger.clone());
+    let node = scene.node();
+    let id = lottery.id.to_string();
+    let file = scene.path("lottery.proof");
+    json(&node.args(&["proof", "get", "map", "lottery", &id, "--out", &file]));
+    let added = [
+        "lottery_id",
+        "what_comes_next",
+        "beacon",
+        "contributors",
+        "notices",
+        "contributions_open_ms",
+        "objections_until_ms",
+    ];
+    let proven = facts(&scene, &file, 0);
+    let listed = json(&node.args(&["lottery", "list"]));
+    assert_eq!(without(&listed[0], &added), proven);
+    // It also asks for the offices' names and for the organiser's other draws.
+    let queried = [
+        "could_know",
+        "could_choose",
+        "influence",
+        "one_institution_could_choose",
+        "other_lotteries",
+        "not_shown",
+    ];
+    let shown = without(&json(&node.args(&["lottery", "show", &id])), &added);
+    assert_eq!(without(&shown, &queried), without(&proven, &queried));
+
+    let serial = lottery.ranks(ORDER)[0];
+    let (proven, _) = applicant(&lottery, serial);
+    let receipts = scene.write("receipts.csv", receipts(&id, &lottery.people, &[]));
+    let serial = serial.to_string();
+    let check = [
+        "lottery",
+        "check",
+        &id,
+        "--receipts",
+        &receipts,
+        "--serial",
+        &serial,
+    ];
+    let added = ["node", "beacon", "notices", "registered_in", "tickets"];
+    let mut checked = without(&json(&node.args(&check)), &added);
+    // Only the command has the salt that proves whose row it is.
+    let row_owner = proven["not_shown"].as_array().unwrap().last().unwrap();
+    assert_eq!(row_owner["key"], "row-owner");
+    checked["not_shown"]
+        .as_array_mut()
+        .unwrap()
+        .push(row_owner.clone());
+    assert_eq!(checked, proven);
 }
 
 #[test]

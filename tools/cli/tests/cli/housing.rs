@@ -233,10 +233,11 @@ fn promoting_all_free_prizes_again_shows_who_moved_up() {
 fn a_lottery_is_shown_with_its_correction_and_who_called_the_digits() {
     let office = Office::of(&Lottery::housing());
     let shown = office.run("show", &[]);
-    assert_eq!(shown["corrections"][0]["removed"], 2);
-    assert_eq!(all(&shown["callers"], "number"), json!([1, 10]));
-    assert_eq!(shown["order_of_choice"]["tier"], ORDER);
-    assert_eq!(shown["tiers"].as_array().unwrap().len(), 2);
+    let state = &shown["value"];
+    assert_eq!(state["corrections"][0]["removed"], 2);
+    assert_eq!(state["callers"], json!([0, 9]));
+    assert_eq!(state["results"][ORDER as usize]["winners"], 5);
+    assert_eq!(state["rules"]["tiers"].as_array().unwrap().len(), 2);
     let [table, _] = office.text("show", &[]);
     for expected in [
         "certified: winners choose in the drawn order",

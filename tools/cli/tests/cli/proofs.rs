@@ -1,5 +1,6 @@
 //! Proof files, verified by a process that knows only the chain id.
 
+use cairn_client::text::timestamp;
 use cairn_ledger::evidence::NAMESPACE;
 use serde_json::Value;
 
@@ -33,9 +34,9 @@ fn an_entry_is_proven_offline_and_the_limits_of_that_are_stated() {
     let scene = Scene::with_document();
     let file = scene.write("entry.proof", scene.entry_proof(3));
     let (code, printed) = verify(&file, &scene.id());
-    assert_eq!((code, &printed["ok"]), (0, &Value::Bool(true)), "{printed}");
-    assert_eq!(printed["entry"]["subject"], document().to_string());
-    assert_eq!(printed["entry"]["signers"][0]["purpose"], "author");
+    assert_eq!(code, 0, "{printed}");
+    assert_eq!(printed["envelope"]["subject"], document().to_string());
+    assert_eq!(printed["signers"][0]["purpose"], "author");
     assert_eq!(
         printed["certificate"]["cosigners"]
             .as_array()
@@ -43,10 +44,10 @@ fn an_entry_is_proven_offline_and_the_limits_of_that_are_stated() {
             .len(),
         3
     );
-    let not_proven = printed["not_proven"].to_string();
+    let not_shown = printed["not_shown"].to_string();
     assert!(
-        not_proven.contains("that recorded statements are true"),
-        "{not_proven}"
+        not_shown.contains("that recorded statements are true"),
+        "{not_shown}"
     );
 
     let args = ["proof", "verify", &file, "--chain-id"];
@@ -65,20 +66,18 @@ fn a_proof_says_by_when_cosigners_saw_the_entry_and_never_its_leaders_time_as_a_
     for whole in [scene.entry_proof(3), value] {
         let file = scene.write("a.proof", &whole);
         let (_, printed) = verify(&file, &id);
-        let certificate = &printed["certificate"];
-        let [by, claimed] =
-            ["certified_by", "ledger_time"].map(|time| certificate[time].as_str().unwrap());
-        let proven = printed["proven"].to_string();
-        assert!(
-            proven.contains(&format!(" by {by}, according to the cosigners' clocks")),
-            "{proven}"
-        );
+        let by = timestamp(printed["certificate"]["certified_by_ms"].as_u64().unwrap());
+        let claimed = timestamp(scene.ledger.header().timestamp_ms);
 
         let args = ["proof", "verify", &file, "--chain-id", &id];
-        let output = cairn(&args).output().unwrap().stdout;
-        for line in String::from_utf8(output).unwrap().lines() {
+        let table = stdout_of(&cairn(&args).assert().success());
+        assert!(
+            table.contains(&format!(" by {by}, according to the cosigners' clocks")),
+            "{table}"
+        );
+        for line in table.lines() {
             let named = line.matches("ledger time").count();
-            assert!(line.matches(claimed).count() <= named, "{line}");
+            assert!(line.matches(&claimed).count() <= named, "{line}");
         }
     }
 }
@@ -115,21 +114,11 @@ fn presence_and_absence_are_proven_offline() {
     let there = scene.map_proof(NAMESPACE, document().as_bytes());
     let (code, printed) = verify(&scene.write("there.proof", &there), &id);
     assert_eq!(code, 0);
-    assert!(
-        printed["proven"][0]
-            .as_str()
-            .unwrap()
-            .contains("recorded a document")
-    );
+    assert!(printed["value"]["leaf_index"].is_u64(), "{printed}");
     let absent = scene.map_proof("code", &[9; 32]);
     let (code, printed) = verify(&scene.write("absent.proof", &absent), &id);
     assert_eq!(code, 0);
-    assert!(
-        printed["proven"][0]
-            .as_str()
-            .unwrap()
-            .contains("was never issued")
-    );
+    assert_eq!(printed["effective_status"], "never-issued");
 }
 
 #[test]

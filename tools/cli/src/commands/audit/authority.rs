@@ -30,8 +30,10 @@ pub struct Authority {
 /// One act, as it is printed; with -o json, one per line.
 #[derive(Debug, Serialize)]
 struct Act {
+    #[serde(skip)]
     ledger_time: String,
     timestamp_ms: u64,
+    #[serde(skip)]
     act: String,
     /// The act as HTTP spells it.
     act_kind: String,

@@ -35,6 +35,7 @@ pub struct Code {
 /// One change, as it is printed; with -o json, one per line.
 #[derive(Debug, Serialize)]
 struct Change {
+    #[serde(skip)]
     ledger_time: String,
     timestamp_ms: u64,
     sequence: u64,

@@ -60,7 +60,6 @@ pub async fn run(
         certificates,
         height: blocks.saturating_sub(1),
         tree_size,
-        latest_as_of: timestamp(latest_as_of_ms),
         latest_as_of_ms,
         seconds: (started.elapsed().as_secs_f64() * 1000.0).round() / 1000.0,
     };
@@ -140,7 +139,6 @@ struct Report {
     height: u64,
     tree_size: u64,
     /// Until when the newest checkpoint before the replay was the latest one.
-    latest_as_of: String,
     latest_as_of_ms: u64,
     seconds: f64,
 }
@@ -157,7 +155,7 @@ impl Report {
             line("entries in the log", count(self.tree_size)),
             line("certificates", count(self.certificates)),
             line("height", count(self.height)),
-            line("ledger as of", &self.latest_as_of),
+            line("ledger as of", timestamp(self.latest_as_of_ms)),
             line("seconds", self.seconds),
         ]
     }

@@ -93,8 +93,6 @@ struct DraftView {
     entry_id: String,
     /// To compare the draft by telephone.
     digits: String,
-    kind: String,
-    /// The same, under the key that other commands and the packages have.
     entry_kind: String,
     /// The content in the format of a form.
     form: String,
@@ -182,7 +180,6 @@ impl DraftView {
             public_part: public_part(&disclosure),
             entry_id: entry_id(entry).to_string(),
             digits: drafts::digits(entry),
-            kind: form::kind_word(kind.kind),
             entry_kind: form::kind_word(kind.kind),
             names: entries::mentioned(entry)?.into_iter().map(named).collect(),
             warnings: context.warnings.clone(),
@@ -210,7 +207,7 @@ impl DraftView {
         // Whoever has just drafted a change of members needs to see what it changes, not all their keys.
         let is_summarised = self.is_new && self.review.as_ref().is_some_and(ReviewView::is_known);
         let says = match is_summarised {
-            true => format!("{}; for the keys: cairn member diff DRAFT", self.kind),
+            true => format!("{}; for the keys: cairn member diff DRAFT", self.entry_kind),
             false => self.form.trim_end().to_owned(),
         };
         let mut lines = vec![

@@ -120,6 +120,8 @@ struct Listed {
     /// None if the entry was rejected.
     leaf_index: Option<u64>,
     entry_id: String,
+    /// The kind as a table spells it.
+    #[serde(skip)]
     kind: String,
     /// The kind as forms, HTTP and the packages spell it.
     entry_kind: String,

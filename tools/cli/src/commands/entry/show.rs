@@ -12,51 +12,39 @@ use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_office::audit::values::{ValueNow, Values};
 use cairn_office::missing::Missing;
 use cairn_proto::v1;
-use serde::Serialize;
+use serde_json::Value;
 
 use crate::certificate::Certificate;
 use crate::exit::{self, Failure};
 use crate::global::Global;
-use crate::output::{self, WithFacts, count, line, timestamp};
+use crate::output::{self, count, line, timestamp};
 use crate::{fields, result_file, versions};
 
-/// A verified entry, as it is printed.
-#[derive(Debug, Serialize)]
+/// A verified entry, as a table shows it.
+#[derive(Debug)]
 pub struct EntryView {
-    /// BLAKE3 of the envelope.
-    pub entry_id: String,
-    /// The entry's index in the log.
-    pub leaf_index: u64,
-    /// The kind of the entry.
-    pub kind: String,
-    /// The kind as forms, HTTP and the packages spell it.
-    pub entry_kind: String,
+    entry_id: String,
+    leaf_index: u64,
+    kind: String,
     /// The subject in hex, or an empty string.
-    pub subject: String,
-    /// Who may read the body.
-    pub visibility: &'static str,
-    /// Size of the body in bytes.
-    pub body_len: u64,
-    /// BLAKE3 hash of the body.
-    pub body_hash: String,
-    /// Expiry: a block with a later time would have rejected the entry.
-    pub not_after: String,
+    subject: String,
+    visibility: &'static str,
+    body_len: u64,
+    body_hash: String,
     /// The author and the co-signers.
-    pub signers: Vec<Signer>,
-    /// The fields of the body, for a table. JSON has them under `body`.
-    #[serde(skip)]
+    signers: Vec<Signer>,
+    /// The fields of the body.
     says: Option<String>,
 }
 
 /// A verified signature.
-#[derive(Debug, Serialize)]
-pub struct Signer {
+#[derive(Debug)]
+struct Signer {
     /// "author" or "approval".
-    pub purpose: &'static str,
+    purpose: &'static str,
     /// The signer's registered name, or an empty string.
-    pub name: String,
-    /// The signer's Ed25519 key.
-    pub public_key: String,
+    name: String,
+    public_key: String,
 }
 
 impl EntryView {
@@ -75,7 +63,6 @@ impl EntryView {
             entry_id: entry.id.to_string(),
             leaf_index: entry.leaf_index,
             kind: kind_label(envelope.kind()),
-            entry_kind: json::words::kind_word(envelope.kind()),
             subject: hex::encode(&envelope.subject),
             visibility: match envelope.visibility() {
                 v1::Visibility::Public => "public",
@@ -83,9 +70,15 @@ impl EntryView {
             },
             body_len: envelope.body_len,
             body_hash: hex::encode(&envelope.body_hash),
-            not_after: timestamp(envelope.not_after_ms),
             signers: entry.signers.iter().map(signer).collect(),
             says: fields::of_body(envelope, body),
+        }
+    }
+
+    /// Adds `name` to each of the `signers` in the facts of this entry.
+    pub fn add_signer_names(&self, facts: &mut Value) {
+        for (index, signer) in self.signers.iter().enumerate() {
+            facts["signers"][index]["name"] = signer.name.as_str().into();
         }
     }
 
@@ -115,30 +108,35 @@ pub fn kind_label(kind: v1::EntryKind) -> String {
     json::words::kind_word(kind).replace('-', " ")
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug)]
 struct RecordedEntryView {
-    #[serde(flatten)]
     entry: EntryView,
-    body_shown: bool,
-    /// Leaf index of the entry that erased the body, if it was erased.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    erased_by_leaf: Option<u64>,
-    #[serde(skip)]
     missing: Option<Missing>,
-    #[serde(skip)]
     value: Option<ValueNow>,
     height: u64,
-    ledger_time: String,
+    timestamp_ms: u64,
     certificate: Certificate,
 }
 
 impl RecordedEntryView {
+    /// Adds to the facts of the receipt what the receipt does not contain.
+    fn json(&self, mut facts: Value) -> Value {
+        self.entry.add_signer_names(&mut facts);
+        facts["height"] = self.height.into();
+        facts["timestamp_ms"] = self.timestamp_ms.into();
+        if let Some(leaf_index) = self.missing.and_then(Missing::erased_by) {
+            facts["erased_by_leaf"] = leaf_index.into();
+        }
+        facts
+    }
+
     fn table(&self) -> Vec<(String, String)> {
         let mut lines = Vec::from_iter(self.value.iter().flat_map(versions::standing));
         lines.extend(self.entry.table());
         let missing = self.missing.map(Failure::from);
         lines.extend(missing.map(|missing| line("", exit::message(&missing))));
-        let (height, time) = (count(self.height), &self.ledger_time);
+        let height = count(self.height);
+        let time = timestamp(self.timestamp_ms);
         lines.push(line(
             "block",
             format!("{height} of {time} (ledger time), as the node says"),
@@ -204,21 +202,20 @@ pub async fn get(
     note_unproven(&values);
     let view = RecordedEntryView {
         entry: EntryView::of(&names, &verified, &signed.body),
-        body_shown,
-        erased_by_leaf: missing.and_then(Missing::erased_by),
         missing,
         value,
         height: found.height,
-        ledger_time: timestamp(found.timestamp_ms),
+        timestamp_ms: found.timestamp_ms,
         certificate: Certificate::of(&verified.checkpoint),
     };
     let facts = facts(&verified, &signed.body, view.value.as_ref());
-    output::print(global, &WithFacts::new(view, facts), |view| view.table());
+    let json = view.json(json::proof::on_ledger(&session.chain, facts));
+    output::print(global, &json, |_| view.table());
     Ok(())
 }
 
 /// The facts of the receipt, with what is proven besides about its value.
-fn facts(entry: &VerifiedEntry, body: &Bytes, value: Option<&ValueNow>) -> serde_json::Value {
+fn facts(entry: &VerifiedEntry, body: &Bytes, value: Option<&ValueNow>) -> Value {
     let mut facts = json::proof::entry(entry, body);
     if let Some(value) = value {
         facts[json::kv::KEY] = value.facts(body);

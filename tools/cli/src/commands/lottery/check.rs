@@ -8,11 +8,9 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
-use cairn_client::json;
 use cairn_client::session::{self, Session, parse_hash, read_genesis};
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::lottery::others::may_omit_exposed;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::lottery::check::{self, Asked};
@@ -26,7 +24,7 @@ use super::assurance;
 use super::standing::Standing;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
-use crate::output::{self, WithFacts};
+use crate::output;
 
 /// Arguments of `cairn lottery check`.
 #[derive(Debug, Args)]
@@ -54,16 +52,10 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
     let started = Instant::now();
     let mut session = None;
     let applicant = find_applicant(global, &args, &mut session).await?;
-    let print = |(proven, facts): Verified| {
-        let standing = Standing::of(
-            &applicant,
-            &proven,
-            &facts,
-            started.elapsed(),
-            system::now_ms(),
-        );
-        let standing = WithFacts::new(standing, json::lottery::facts(&facts.lottery));
-        output::print(global, &standing, |standing| standing.table());
+    let print = |standing: Standing| {
+        output::print(global, &standing.json(), |_| {
+            standing.table(started.elapsed())
+        });
     };
     if args.offline || !global.has_nodes {
         if let Some(verified) = verify_receipt(global, &applicant)? {
@@ -93,30 +85,27 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
     }
 }
 
-/// A verified proof with its facts.
-type Verified = (check::Proven, ApplicantFacts);
-
 /// Verifies the present proof from a node. `session` is an existing connection, if there is one.
 async fn ask_node(
     global: &Global,
     applicant: &Asked,
     session: Option<Session>,
-) -> Result<Verified, Failure> {
+) -> Result<Standing, Failure> {
     let session = match session {
         Some(session) => session,
         None => session::connect(&global.settings()?).await?,
     };
     let proof = applicant.fetch(&session).await?;
     let node = session.node().to_owned();
-    let (proven, facts) = verify(applicant, &session.chain, &proof, Some(node))?;
-    if may_omit_exposed(&proven.checked.lottery) {
+    let standing = verify(applicant, &session.chain, &proof, Some(node))?;
+    if may_omit_exposed(standing.lottery()) {
         assurance::warn_of_exposed(&session, &applicant.lottery_id).await;
     }
-    Ok((proven, facts))
+    Ok(standing)
 }
 
 /// Verifies the proof in the receipt. None if the receipt has no proof, or no genesis file is specified.
-fn verify_receipt(global: &Global, applicant: &Asked) -> Result<Option<Verified>, Failure> {
+fn verify_receipt(global: &Global, applicant: &Asked) -> Result<Option<Standing>, Failure> {
     let (Some(proof), Some(path)) = (&applicant.proof, &global.genesis) else {
         return Ok(None);
     };
@@ -128,16 +117,15 @@ fn verify_receipt(global: &Global, applicant: &Asked) -> Result<Option<Verified>
     verify(applicant, &chain, proof, None).map(Some)
 }
 
-/// Verifies a proof, and returns it with its facts.
+/// Verifies a proof, and returns the applicant's result.
 fn verify(
     applicant: &Asked,
     chain: &Chain,
     proof: &v1::ApplicantProof,
     node: Option<String>,
-) -> Result<Verified, Failure> {
+) -> Result<Standing, Failure> {
     let proven = applicant.verify(chain, proof, node)?;
-    let facts = ApplicantFacts::of(chain, proof, &proven.checked);
-    Ok((proven, facts))
+    Ok(Standing::of(chain, proof, proven, system::now_ms()))
 }
 
 /// The applicant to check. Only a number needs a node: `session` is then the connection to it.

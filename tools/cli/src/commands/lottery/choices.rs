@@ -9,13 +9,14 @@ use cairn_office::lottery::state::{Proven, ranking_label};
 use cairn_office::lottery::{list, told};
 use clap::Args;
 use serde::Serialize;
+use serde_json::Value;
 
 use super::assurance;
 use super::preparation::TEST_DRAW;
 use super::rows::RowView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, WithFacts};
+use crate::output;
 use crate::progress;
 
 /// Arguments of `cairn lottery choices`.
@@ -37,8 +38,7 @@ pub async fn run(global: &Global, args: Choices) -> Result<(), Failure> {
     let mut views = Vec::with_capacity(turns.len());
     for ((row, turn), history) in choosers.rows.iter().zip(turns).zip(&histories) {
         let moved_up = Some(row.tier) != choosers.order;
-        let view = ChoiceView::of(&lottery, row, turn, moved_up, history)?;
-        views.push(WithFacts::new(view, json::lottery::choice(history)));
+        views.push(ChoiceView::of(&lottery, row, turn, moved_up, history)?);
     }
     if lottery.rules()?.test_draw {
         output::note(format_args!("note: {TEST_DRAW}"));
@@ -70,8 +70,12 @@ struct ChoiceView {
     row: RowView,
     /// "waits", "now", "chosen", "absent", "renounced" or "lost".
     result: &'static str,
-    /// What was chosen. Empty for other results.
+    /// What was chosen, for the table. Empty for other results.
+    #[serde(skip)]
     unit: String,
+    /// The unit and its history, with the keys of an applicant's `result`.
+    #[serde(flatten)]
+    choice: Value,
     attempt: u32,
     test_draw: bool,
     /// The row's absence, replaced units and renunciation, in words.
@@ -95,6 +99,7 @@ impl ChoiceView {
             row: RowView::of(&lottery.state, row.serial),
             result: name(turn),
             unit: row.place.unit.clone(),
+            choice: json::lottery::choice(history),
             attempt: lottery.state.attempt,
             test_draw: lottery.rules()?.test_draw,
             changes: told::choice(history)
@@ -155,6 +160,7 @@ mod tests {
             row: RowView::new(17, RowName::Number(18)),
             result: name(Turn::Now),
             unit: String::new(),
+            choice: Value::Null,
             attempt: 1,
             test_draw: false,
             changes: Vec::new(),

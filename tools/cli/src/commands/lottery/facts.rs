@@ -78,9 +78,13 @@ impl Facts {
         output::print(global, self, Facts::table);
     }
 
+    fn has(&self, wanted: &str) -> bool {
+        self.0.iter().any(|(name, _)| name == wanted)
+    }
+
     fn table(&self) -> Vec<(String, String)> {
-        // JSON also has some times as numbers, and serials beside the numbers that people see.
-        let has = |wanted: &str| self.0.iter().any(|(name, _)| name == wanted);
+        // JSON has some times as numbers, and serials beside the numbers that people see.
+        let has = |wanted: &str| self.has(wanted);
         let is_repeated = |name: &str| {
             name.strip_suffix("_ms").is_some_and(has)
                 || has(&format!("{name}_numbers"))
@@ -118,9 +122,12 @@ fn format_value(value: &Value) -> String {
 
 impl Serialize for Facts {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut map = serializer.serialize_map(Some(self.0.len()))?;
+        let mut map = serializer.serialize_map(None)?;
         for (name, value) in &self.0 {
-            map.serialize_entry(name, value)?;
+            // A time that is also there in milliseconds is only for the table.
+            if !self.has(&format!("{name}_ms")) {
+                map.serialize_entry(name, value)?;
+            }
         }
         map.end()
     }
@@ -183,6 +190,15 @@ mod tests {
         assert_eq!(json, r#"{"contributions_close_ms":9000}"#);
         let unknown = output::line("contributions close ms", "0");
         assert_eq!(closes(0).table(), [unknown]);
+    }
+
+    #[test]
+    fn json_has_a_time_only_in_milliseconds() {
+        let facts = Facts::default()
+            .with("closes_ms", 9_000)
+            .with("closes", output::timestamp(9_000));
+        let json = serde_json::to_string(&facts).unwrap();
+        assert_eq!(json, r#"{"closes_ms":9000}"#);
     }
 
     #[test]

@@ -1,115 +1,36 @@
-//! An applicant's journey through a lottery, in JSON and in words: what came before the draw, the rounds, the
+//! An applicant's journey through a lottery, in words: what came before the draw, the rounds, the
 //! choice, and the notary's certificate.
 
 use cairn_ledger::lottery::check::{Checked, Verdict};
 use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::journey::{Choice, Journey, Round};
 use cairn_office::lottery::told;
-use serde::Serialize;
 
 use super::preparation::PreparationView;
-use crate::output::{count, ledger_time, line, many, timestamp};
+use crate::output::{count, ledger_time, line, many};
 
-/// The journey, as it is printed. What a lottery does not have is left out.
-#[derive(Debug, Serialize)]
-pub struct JourneyView {
-    #[serde(flatten)]
-    preparation: PreparationView,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    rounds: Vec<RoundView>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    choice: Option<ChoiceView>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    certified: Option<CertifiedView>,
-    /// The journey as lines of a table.
-    #[serde(skip)]
-    pub lines: Vec<(String, String)>,
-}
-
-#[derive(Debug, Serialize)]
-struct RoundView {
-    /// Index of the tier, from 0. Text output counts rounds from 1.
-    tier: u32,
-    name: String,
-    prizes: u64,
-    drawn: bool,
-    /// From 0. Only in the last round.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rank: Option<u64>,
-}
-
-#[derive(Debug, Serialize)]
-struct ChoiceView {
-    /// In the order of choice, from 0.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rank: Option<u64>,
-    of: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    unit: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    absent_ledger_time: Option<String>,
-}
-
-#[derive(Debug, Serialize)]
-struct CertifiedView {
-    ledger_time: String,
-    document_hash: String,
-}
-
-impl JourneyView {
-    /// Converts the journey of a verified row, as it is at `now_ms`.
-    pub fn of(checked: &Checked, history: &ChoiceHistory, now_ms: u64) -> JourneyView {
-        let (journey, lottery) = (Journey::of(checked), &checked.lottery);
-        let mut preparation = PreparationView::of(lottery, now_ms);
-        let mut lines = std::mem::take(&mut preparation.lines);
-        lines.extend(journey_lines(&journey, history));
-        // Without a way that leads there, the verdict says enough about the certificate.
-        let certified = (!lines.is_empty() && lottery.certified_at_ms > 0).then(|| {
-            let document = hex::encode(&lottery.document_hash);
-            let time = ledger_time(lottery.certified_at_ms);
-            let text = format!("at {time}, with the notarial document {document}");
-            lines.push(line("certified", text));
-            CertifiedView {
-                ledger_time: timestamp(lottery.certified_at_ms),
-                document_hash: document,
-            }
-        });
-        let why = match checked.verdict {
-            Verdict::Vacated { .. } => told::why_vacated(lottery, history),
-            _ => None,
-        };
-        lines.extend(why.map(|why| line("vacated", format!("the prize was {why}"))));
-        JourneyView {
-            preparation,
-            rounds: journey.rounds.iter().map(RoundView::from).collect(),
-            choice: journey.choice.as_ref().map(ChoiceView::from),
-            certified,
-            lines,
-        }
+/// The journey of a verified row, as lines of a table. What a lottery does not have is left out.
+pub fn lines(
+    checked: &Checked,
+    history: &ChoiceHistory,
+    preparation: &PreparationView,
+) -> Vec<(String, String)> {
+    let lottery = &checked.lottery;
+    let mut lines = preparation.lines.clone();
+    lines.extend(journey_lines(&Journey::of(checked), history));
+    // Without a way that leads there, the verdict says enough about the certificate.
+    if !lines.is_empty() && lottery.certified_at_ms > 0 {
+        let document = hex::encode(&lottery.document_hash);
+        let time = ledger_time(lottery.certified_at_ms);
+        let text = format!("at {time}, with the notarial document {document}");
+        lines.push(line("certified", text));
     }
-}
-
-impl From<&Round<'_>> for RoundView {
-    fn from(round: &Round<'_>) -> RoundView {
-        RoundView {
-            tier: round.tier,
-            name: round.name.to_owned(),
-            prizes: round.prizes,
-            drawn: round.is_drawn,
-            rank: round.rank,
-        }
-    }
-}
-
-impl From<&Choice<'_>> for ChoiceView {
-    fn from(choice: &Choice<'_>) -> ChoiceView {
-        ChoiceView {
-            rank: choice.rank,
-            of: choice.of,
-            unit: choice.unit.map(str::to_owned),
-            absent_ledger_time: choice.absent_at_ms.map(timestamp),
-        }
-    }
+    let why = match checked.verdict {
+        Verdict::Vacated { .. } => told::why_vacated(lottery, history),
+        _ => None,
+    };
+    lines.extend(why.map(|why| line("vacated", format!("the prize was {why}"))));
+    lines
 }
 
 /// The rounds and the choice, as lines of a table.
@@ -223,9 +144,13 @@ mod tests {
         ChoiceHistory::of_place(&checked.lottery, &checked.place)
     }
 
+    fn table(checked: &Checked) -> Vec<(String, String)> {
+        let preparation = PreparationView::of(&checked.lottery, 9_000);
+        lines(checked, &history(checked), &preparation)
+    }
+
     #[test]
     fn the_whole_journey_is_shown() {
-        let view = JourneyView::of(&housed(), &history(&housed()), 9_000);
         let deed = "de".repeat(32);
         let certified =
             format!("at 1970-01-01T00:00:09.000Z (ledger time), with the notarial document {deed}");
@@ -239,11 +164,10 @@ mod tests {
             ),
             ("certified", &*certified),
         ];
-        assert_eq!(view.lines, expected.map(|(name, value)| line(name, value)));
-        let json = serde_json::to_value(&view).unwrap();
-        assert_eq!(json["callers"][0]["serial"], 7);
-        assert_eq!(json["rounds"][1]["rank"], 36);
-        assert_eq!(json["choice"]["unit"], "3-1201");
+        assert_eq!(
+            table(&housed()),
+            expected.map(|(name, value)| line(name, value))
+        );
     }
 
     #[test]
@@ -263,15 +187,12 @@ mod tests {
     }
 
     #[test]
-    fn a_lottery_without_any_of_this_has_neither_lines_nor_keys() {
+    fn a_lottery_without_any_of_this_has_no_lines() {
         let mut checked = housed();
         checked.lottery.callers.clear();
         let rules = checked.lottery.rules.as_mut().unwrap();
         rules.order_of_choice = false;
         rules.tiers[0].then = 0;
-        let view = JourneyView::of(&checked, &history(&checked), 9_000);
-        assert!(view.lines.is_empty());
-        let json = serde_json::to_string(&view).unwrap();
-        assert_eq!(json, "{}");
+        assert!(table(&checked).is_empty());
     }
 }

@@ -19,10 +19,11 @@ pub const TEST_DRAW: &str =
 /// The preparation, as it is printed.
 #[derive(Debug, Serialize)]
 pub struct PreparationView {
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    /// JSON has this among the lottery's facts.
+    #[serde(skip)]
     pub test_draw: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    notices: Vec<NoticeView>,
+    pub notices: Vec<NoticeView>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     corrections: Vec<CorrectionView>,
     /// Who called the digits, in their order.
@@ -35,7 +36,7 @@ pub struct PreparationView {
 
 /// A time in which the frozen roster was public.
 #[derive(Debug, Serialize)]
-struct NoticeView {
+pub struct NoticeView {
     from_ms: u64,
     /// If it has not ended: the earliest time at which it can.
     until_ms: u64,

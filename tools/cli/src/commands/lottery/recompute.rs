@@ -34,7 +34,7 @@ use super::show::prizes_label;
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
-use crate::output::{self, WithFacts, count, line, many};
+use crate::output::{self, count, line, many};
 use crate::progress;
 
 /// Number of winners in the order of choice that a table shows.
@@ -108,8 +108,7 @@ pub async fn run(global: &Global, args: Recompute) -> Result<(), Failure> {
     let mut recomputed = Recomputed::of(&record, &history, &facts);
     recomputed.compute_seconds = computing.elapsed().as_secs_f64();
     recomputed.seconds = started.elapsed().as_secs_f64();
-    let recomputed = WithFacts::new(recomputed, json::lottery::facts(&facts));
-    output::print(global, &recomputed, |recomputed| recomputed.table());
+    output::print(global, &recomputed, Recomputed::table);
     Ok(())
 }
 
@@ -137,7 +136,8 @@ struct Recomputed {
     #[serde(skip_serializing_if = "Option::is_none")]
     order_of_choice: Option<Vec<RowView>>,
     batches: usize,
-    /// Number of the last attempt, starting from 1.
+    /// Number of the last attempt, starting from 1. JSON has it in `facts`.
+    #[serde(skip)]
     attempt: u32,
     /// Number of attempts that were drawn again: all whose seed is known, including voided ones.
     attempts_drawn: usize,
@@ -165,8 +165,10 @@ struct Recomputed {
     not_shown: Value,
     #[serde(skip)]
     not_proven: Vec<String>,
+    #[serde(flatten)]
+    facts: Value,
     #[serde(skip)]
-    facts: Vec<(String, String)>,
+    fact_lines: Vec<(String, String)>,
     certificate: Certificate,
 }
 
@@ -269,7 +271,8 @@ impl Recomputed {
             changes: changes(record),
             not_shown: json::proof::not_shown(&not_shown::of_lottery(facts)),
             not_proven: facts.caveats.iter().map(ToString::to_string).collect(),
-            facts: assurance::lottery_lines(&record.lottery.id, facts),
+            facts: json::lottery::facts(facts),
+            fact_lines: assurance::lottery_lines(&record.lottery.id, facts),
             certificate: Certificate::of(&record.lottery.checkpoint),
         }
     }
@@ -345,7 +348,7 @@ impl Recomputed {
         if !self.changes.is_empty() {
             lines.push(line("changes", self.changes.join("\n")));
         }
-        lines.extend(self.facts.iter().cloned());
+        lines.extend(self.fact_lines.iter().cloned());
         lines.extend([
             line(
                 "result",

@@ -10,6 +10,7 @@ use cairn_office::lottery::{list, told};
 use cairn_proto::v1::LotteryStage;
 use clap::Args;
 use serde::Serialize;
+use serde_json::Value;
 
 use super::assurance;
 use super::preparation::TEST_DRAW;
@@ -17,7 +18,7 @@ use super::rows::RowsView;
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, WithFacts, count, line};
+use crate::output::{self, count, line};
 
 /// Arguments of `cairn lottery results`.
 #[derive(Debug, Args)]
@@ -44,9 +45,9 @@ pub async fn run(global: &Global, args: Results) -> Result<(), Failure> {
     let limit = args.ranks.unwrap_or(result.winners);
     serials.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
     let rules = ranking.lottery.rules()?;
+    let facts = list::facts(&session, &ranking.lottery).await?;
     let view = RankingView {
         lottery_id: args.id.to_string(),
-        attempt: ranking.lottery.state.attempt,
         tier: args.tier,
         place: match choice_tier(rules) == Some(args.tier) {
             true => "the order of choice".to_owned(),
@@ -56,11 +57,9 @@ pub async fn run(global: &Global, args: Results) -> Result<(), Failure> {
         winners: result.winners,
         rows: RowsView::of(&ranking.lottery.state, serials),
         has_prizes: ranking.lottery.state.stage() != LotteryStage::Voided && !rules.test_draw,
-        test_draw: rules.test_draw,
+        facts: json::lottery::facts(&facts),
         certificate: Certificate::of(&ranking.lottery.checkpoint),
     };
-    let facts = list::facts(&session, &ranking.lottery).await?;
-    let view = WithFacts::new(view, json::lottery::facts(&facts));
     output::print(global, &view, |view| view.table(&facts));
     Ok(())
 }
@@ -69,7 +68,6 @@ pub async fn run(global: &Global, args: Results) -> Result<(), Failure> {
 #[derive(Debug, Serialize)]
 struct RankingView {
     lottery_id: String,
-    attempt: u32,
     tier: u32,
     /// The tier or the order of choice, in words.
     #[serde(skip)]
@@ -79,9 +77,8 @@ struct RankingView {
     /// In order of rank.
     #[serde(flatten)]
     rows: RowsView,
-    /// Whether this is a test draw. Left out if not.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    test_draw: bool,
+    #[serde(flatten)]
+    facts: Value,
     /// Whether the result counts, so that winners have to be reached.
     #[serde(skip)]
     has_prizes: bool,
@@ -93,13 +90,13 @@ impl RankingView {
         let (winners, entrants) = (count(self.winners), count(self.entrants));
         let mut lines = vec![
             line("lottery", &self.lottery_id),
-            line("attempt", self.attempt),
+            line("attempt", facts.attempt),
             line(
                 "winners",
                 format!("{winners} of {entrants} in {}", self.place),
             ),
         ];
-        if self.test_draw {
+        if facts.is_test_draw {
             lines.insert(0, line("test draw", TEST_DRAW));
         }
         if !facts.voided.is_empty() {

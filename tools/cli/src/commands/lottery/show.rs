@@ -4,30 +4,33 @@ use cairn_client::json;
 use cairn_client::session::{self, parse_hash};
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::duration;
+use cairn_ledger::facts::not_shown;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::publication;
 use cairn_ledger::lottery::rounds::{choice_tier, next_tier};
 use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::schedule;
+use cairn_ledger::lottery::{NAMESPACE, schedule};
+use cairn_ledger::verify::VerifiedValue;
+use cairn_ledger::{canonical, duration};
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::state::{Proven, ranking_label, stage_label};
 use cairn_office::lottery::{list, pending, told};
-use cairn_proto::v1::{self, SeedProfile};
+use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
+use serde_json::Value;
 
 use super::assurance;
 use super::opening::hearing_label;
-use super::preparation::{PreparationView, TEST_DRAW};
+use super::preparation::{NoticeView, PreparationView, TEST_DRAW};
 use super::rows::removed_label;
 use super::waits::{what_comes_next, what_is_left};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, WithFacts, count, ledger_time, line, many};
+use crate::output::{self, count, ledger_time, line, many};
 
 /// Arguments of `cairn lottery show`.
 #[derive(Debug, Args)]
@@ -49,8 +52,15 @@ pub async fn show(global: &Global, args: Show) -> Result<(), Failure> {
         view.what_comes_next = what_is_left(&pending, &lottery.state);
     }
     let facts = list::facts(&session, &lottery).await?;
-    let view = WithFacts::new(view, json::lottery::facts(&facts));
-    output::print(global, &view, |view| view.table(&facts));
+    let mut json = view.json(&session.chain, &lottery);
+    // The state's proof has neither the offices' names nor the organiser's other draws.
+    if let (Some(proven), Value::Object(queried)) =
+        (json.facts.as_object_mut(), json::lottery::facts(&facts))
+    {
+        proven.extend(queried);
+    }
+    json.facts["not_shown"] = json::proof::not_shown(&not_shown::of_lottery(&facts));
+    output::print(global, &json, |_| view.table(&facts));
     Ok(())
 }
 
@@ -61,7 +71,10 @@ pub async fn list(global: &Global) -> Result<(), Failure> {
     let views = lotteries.iter().map(|l| LotteryView::of(&session.chain, l));
     let views: Vec<LotteryView> = views.collect::<Result<_, _>>()?;
     let header = ["lottery", "stage", "rows", "winners", "title"];
-    output::rows(global, &views, &header, |lottery| {
+    let rows = views.iter().zip(&lotteries);
+    let rows = Vec::from_iter(rows.map(|(view, lottery)| view.json(&session.chain, lottery)));
+    output::rows(global, &rows, &header, |row| {
+        let lottery = row.view;
         let winners: u64 = lottery.tiers.iter().map(|tier| tier.winners).sum();
         let stage = match lottery.preparation.test_draw {
             true => format!("{} (test draw)", lottery.stage),
@@ -78,59 +91,63 @@ pub async fn list(global: &Global) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A lottery, as it is printed.
+/// A lottery in JSON: the facts of its proof, and what the CLI computes from its state.
 #[derive(Debug, Serialize)]
+struct LotteryJson<'a> {
+    #[serde(flatten)]
+    facts: Value,
+    lottery_id: &'a str,
+    what_comes_next: &'static str,
+    beacon: Option<&'a Beacon>,
+    contributors: &'a [ContributorView],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    notices: &'a [NoticeView],
+    /// When the window for contributions opens. Absent until that is fixed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contributions_open_ms: Option<u64>,
+    objections_until_ms: u64,
+    /// For the lottery's row in a table.
+    #[serde(skip)]
+    view: &'a LotteryView,
+}
+
+/// A lottery, as a table shows it.
+#[derive(Debug)]
 struct LotteryView {
     lottery_id: String,
     title: String,
     /// Who answers questions. Empty if the rules name nobody.
     contact: String,
-    /// Edition of the rules that the lottery keeps. 0: one before 3.
-    rules_version: u32,
     stage: &'static str,
     what_comes_next: &'static str,
-    /// "beacon" or "closed".
-    seed_profile: &'static str,
     /// The beacon, with the pinned round. None in a closed lottery.
     beacon: Option<Beacon>,
     attempt: u32,
     max_attempts: u32,
     voids: Vec<VoidView>,
-    open_leaf_index: u64,
     rows: u64,
-    #[serde(skip)]
     removed: String,
     tickets: u64,
     roster_root: String,
-    /// For how long the frozen roster is public before the seed can begin. Left out if it is not.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// For how long the frozen roster is public before the seed can begin. None if it is not.
     notice_ms: Option<u64>,
-    #[serde(flatten)]
     preparation: PreparationView,
     /// The digits, also if applicants called them.
     dice: String,
     contributors: Vec<ContributorView>,
-    /// When the window for contributions opens. Absent until that is fixed.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    contributions_open_ms: Option<u64>,
     /// The window in words, until it has closed.
-    #[serde(skip)]
     window: Option<String>,
     /// Whether those who have not contributed have let it pass.
-    #[serde(skip)]
     has_absentees: bool,
     contributions_close_ms: u64,
     close_certified: bool,
     seed: String,
     tiers: Vec<TierView>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     order_of_choice: Option<OrderOfChoiceView>,
-    full_ranking: bool,
     objections: u32,
     objections_open: u32,
     /// Whether an objection against the whole attempt was upheld.
     tainted: bool,
-    completed_at_ms: u64,
     /// Period for objections before a prize can be struck, in milliseconds. 0: none.
     objection_window_ms: u64,
     /// End of the period for objections. 0 before all results are published, or if there is no such
@@ -150,21 +167,19 @@ struct ContributorView {
 }
 
 /// An attempt that members voided.
-#[derive(Debug, Serialize)]
+#[derive(Debug)]
 struct VoidView {
     attempt: u32,
     reason: String,
-    document_hash: String,
     leaf_index: u64,
     /// Whether the attempt was drawn before.
     drawn: bool,
 }
 
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Default)]
 struct TierView {
     name: String,
     /// The later tier that rows enter if they are not drawn.
-    #[serde(skip_serializing_if = "Option::is_none")]
     then: Option<String>,
     quota: u32,
     entrants: u64,
@@ -177,15 +192,12 @@ struct TierView {
     ranking_root: String,
     cutoff_ticket: String,
     cutoff_serial: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
     cutoff_number: Option<u64>,
 }
 
 /// The ranking in which the winners of all tiers choose.
-#[derive(Debug, Serialize)]
+#[derive(Debug)]
 struct OrderOfChoiceView {
-    /// Its index among the tiers' results.
-    tier: u32,
     winners: u64,
     /// All ranks below this one had their turn.
     chosen_through: u64,
@@ -205,18 +217,12 @@ impl LotteryView {
             lottery_id: lottery.id.to_string(),
             title: rules.title.clone(),
             contact: rules.contact.clone(),
-            rules_version: state.rules_version,
             stage: stage_label(state.stage()),
             what_comes_next: what_comes_next(&wait, state),
-            seed_profile: match rules.seed_profile() {
-                SeedProfile::Beacon => "beacon",
-                SeedProfile::Closed => "closed",
-            },
             beacon: lottery.told_beacon(),
             attempt: state.attempt,
             max_attempts: rules.max_attempts,
             voids: state.voids.iter().map(VoidView::of).collect(),
-            open_leaf_index: state.open_leaf_index,
             rows: state.rows,
             removed: removed_label(state),
             tickets: state.tickets,
@@ -225,7 +231,6 @@ impl LotteryView {
             preparation: PreparationView::of(state, now_ms),
             dice: dice.join(","),
             contributors: contributors(rules, state),
-            contributions_open_ms: schedule::seed_begins(state),
             window: told::window(state, now_ms).filter(|_| state.frozen_at_ms > 0),
             has_absentees: !schedule::absentees(
                 state,
@@ -237,17 +242,36 @@ impl LotteryView {
             seed: hex::encode(&state.seed),
             tiers: tiers(lottery, rules),
             order_of_choice: order_of_choice(rules, state),
-            full_ranking: rules.full_ranking,
             objections: state.objections,
             objections_open: state.objections_open,
             tainted: state.tainted,
-            completed_at_ms: state.completed_at_ms,
             objection_window_ms: rules.objection_window_ms,
             objections_until_ms: objections_until(state).unwrap_or(0),
             certified_at_ms: state.certified_at_ms,
             document_hash: hex::encode(&state.document_hash),
             certificate: Certificate::of(&lottery.checkpoint),
         })
+    }
+
+    fn json<'a>(&'a self, chain: &Chain, lottery: &Proven) -> LotteryJson<'a> {
+        let value = VerifiedValue {
+            namespace: NAMESPACE.to_owned(),
+            key: lottery.id.to_bytes(),
+            value: Some(canonical::encode(&lottery.state)),
+            checkpoint: lottery.checkpoint.clone(),
+        };
+        let facts = json::proof::map_value_at(chain, &value, system::now_ms());
+        LotteryJson {
+            facts: json::proof::on_ledger(chain, facts),
+            lottery_id: &self.lottery_id,
+            what_comes_next: self.what_comes_next,
+            beacon: self.beacon.as_ref(),
+            contributors: &self.contributors,
+            notices: &self.preparation.notices,
+            contributions_open_ms: schedule::seed_begins(&lottery.state),
+            objections_until_ms: self.objections_until_ms,
+            view: self,
+        }
     }
 
     fn table(&self, facts: &LotteryFacts) -> Vec<(String, String)> {
@@ -379,7 +403,6 @@ impl VoidView {
         VoidView {
             attempt: void.attempt,
             reason: void.reason.clone(),
-            document_hash: hex::encode(&void.evidence_hash),
             leaf_index: void.leaf_index,
             drawn: void.drawn,
         }
@@ -472,7 +495,6 @@ fn order_of_choice(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Option<
     let result = state.results.get(tier as usize).cloned();
     let result = result.unwrap_or_default();
     Some(OrderOfChoiceView {
-        tier,
         winners: result.winners,
         chosen_through: result.chosen_through,
         batches: publication::batches(rules, &result),

@@ -2,185 +2,142 @@
 
 use std::time::Duration;
 
-use cairn_client::json;
+use cairn_client::json::proof;
+use cairn_ledger::chain::Chain;
 use cairn_ledger::facts::{PrizeFacts, not_shown};
 use cairn_ledger::lottery::check::{Checked, Verdict};
 use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::lottery::schedule::Moment;
 use cairn_office::beacon::Beacon;
-use cairn_office::lottery::check::{Asked, Proven};
-use cairn_office::lottery::state::stage_label;
-use cairn_proto::v1::LotteryStage;
+use cairn_office::lottery::check::Proven;
+use cairn_proto::v1::{self, LotteryStage};
 use serde::Serialize;
 use serde_json::Value;
 
-use super::journey::JourneyView;
+use super::preparation::{NoticeView, PreparationView};
 use super::rows::{Listed, RowView};
-use super::{assurance, verdict};
+use super::{assurance, journey, verdict};
 use crate::certificate::Certificate;
 use crate::output::{count, line, many, timestamp};
 
-/// A result, as it is printed.
-#[derive(Debug, Serialize)]
+/// An applicant's verified result.
+#[derive(Debug)]
 pub struct Standing {
-    verdict: String,
-    label: String,
+    proven: Proven,
     lottery_id: String,
-    attempt: u32,
-    #[serde(flatten)]
-    row: RowView,
-    #[serde(flatten)]
+    facts: ApplicantFacts,
+    /// The same facts, as HTTP and the client libraries return them.
+    facts_json: Value,
     listed: Option<Listed>,
-    /// The tier of the rank: the last one that the row entered.
-    tier: u32,
-    /// Rank within the tier, from 0 as on the ledger. Text output counts from 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rank: Option<u64>,
-    /// Batch, from 0.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    batch: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    published: Option<bool>,
-    /// Position on the waiting list, from 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    place: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    redeemed_ledger_time: Option<String>,
-    /// If an objection against the row waits for its ruling: since when, and the earliest time at
-    /// which the prize can be struck. The latter is unknown until all results are published.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    contested_since_ledger_time: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    contested_until_ledger_time: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    removed_ledger_time: Option<String>,
+    preparation: PreparationView,
+    now_ms: u64,
+}
+
+/// A result in JSON: the facts of its proof, and what only the CLI adds.
+#[derive(Debug, Serialize)]
+pub struct StandingJson<'a> {
     #[serde(flatten)]
-    journey: JourneyView,
-    stage: &'static str,
+    facts: &'a Value,
+    #[serde(flatten)]
+    listed: Option<&'a Listed>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    notices: &'a [NoticeView],
     /// The beacon that completes the seed. None in a closed lottery.
-    beacon: Option<Beacon>,
-    proven: Vec<String>,
-    not_proven: Vec<String>,
-    /// The same with keys.
-    not_shown: Value,
-    /// The facts, as every front end gives them.
-    result: Value,
-    #[serde(skip)]
-    attempt_line: (String, String),
-    #[serde(skip)]
-    draw_lines: Vec<(String, String)>,
-    /// The node that returned the proof. None if it was in the receipt.
+    beacon: Option<&'a Beacon>,
+    /// The node that returned the proof. None if the proof was in the receipt.
     #[serde(skip_serializing_if = "Option::is_none")]
-    node: Option<String>,
-    /// Duration of the whole command in milliseconds.
-    took_ms: f64,
-    /// Duration of the verification in milliseconds.
-    verified_ms: f64,
-    certificate: Certificate,
+    node: Option<&'a str>,
 }
 
 impl Standing {
-    /// Converts a verified proof with its facts, as it is at `now_ms`.
-    pub fn of(
-        applicant: &Asked,
-        proven: &Proven,
-        facts: &ApplicantFacts,
-        took: Duration,
-        now_ms: u64,
-    ) -> Standing {
+    /// The result at `now_ms`. `proven` is what verifying `proof` with the applicant's salt returned.
+    pub fn of(chain: &Chain, proof: &v1::ApplicantProof, proven: Proven, now_ms: u64) -> Standing {
         let checked = &proven.checked;
-        let prize = PrizeFacts::of(checked, &proven.checkpoint, now_ms);
-        let mut label = verdict::label(checked, prize, now_ms);
-        if proven.node.is_none() {
-            let proven_at = timestamp(proven.checkpoint.latest_as_of_ms());
-            label = format!("as of {proven_at}: {label}");
-        }
+        let checkpoint = &proven.checkpoint;
         // A proof from a receipt may be old, and does not show what happened since.
-        let shown_ms = now_ms.min(proven.checkpoint.latest_as_of_ms());
-        let shown_ms = Moment::of(&proven.checkpoint, shown_ms).next_block_ms();
-        let not_shown = not_shown::of_applicant(facts, true);
-        let (batch, published) = match checked.verdict {
-            Verdict::Won {
-                batch, published, ..
-            } => (Some(batch), Some(published)),
-            _ => (None, None),
-        };
-        let place = match checked.verdict {
-            Verdict::Waiting { place, .. } => Some(place),
-            _ => None,
-        };
-        let since = checked.place.contested_since_ms;
+        let shown_ms = now_ms.min(checkpoint.latest_as_of_ms());
+        let shown_ms = Moment::of(checkpoint, shown_ms).next_block_ms();
+        let facts_json = proof::applicant_at(chain, proof, checked, checkpoint, true, now_ms);
         Standing {
-            verdict: verdict::name(checked),
-            label,
-            lottery_id: applicant.lottery_id.to_string(),
-            attempt: checked.lottery.attempt,
-            row: RowView::of(&checked.lottery, applicant.receipt.serial),
+            lottery_id: hex::encode(&proof.lottery_id),
+            facts: ApplicantFacts::of(chain, proof, checked),
+            facts_json: proof::on_ledger(chain, facts_json),
             listed: Listed::of(&checked.lottery, (checked.row.tier, checked.row.weight)),
-            tier: checked.tier(),
-            rank: checked.verdict.rank(),
-            batch,
-            published,
-            place,
-            redeemed_ledger_time: prize.and_then(PrizeFacts::redeemed_at_ms).map(timestamp),
-            contested_since_ledger_time: checked.is_contested().then(|| timestamp(since)),
-            contested_until_ledger_time: checked.contested_until().map(timestamp),
-            removed_ledger_time: match checked.verdict {
-                Verdict::Removed { at_ms } => Some(timestamp(at_ms)),
-                _ => None,
-            },
-            stage: stage_label(checked.lottery.stage()),
-            beacon: proven.beacon.clone(),
-            proven: what_is_proven(checked, proven),
-            not_proven: not_shown.iter().map(ToString::to_string).collect(),
-            not_shown: json::proof::not_shown(&not_shown),
-            result: json::lottery::result(checked, facts, prize),
-            attempt_line: assurance::attempt_line(&applicant.lottery_id, &facts.lottery),
-            draw_lines: assurance::draw_lines(&facts.lottery),
-            journey: JourneyView::of(checked, &facts.choice, shown_ms),
-            node: proven.node.clone(),
-            took_ms: took.as_secs_f64() * 1_000.0,
-            verified_ms: proven.verified_ms,
-            certificate: Certificate::of(&proven.checkpoint),
+            preparation: PreparationView::of(&checked.lottery, shown_ms),
+            now_ms,
+            proven,
         }
     }
 
-    /// The result, as lines of a table.
-    pub fn table(&self) -> Vec<(String, String)> {
-        let source = match &self.node {
+    /// The lottery's state in the proof.
+    pub fn lottery(&self) -> &v1::LotteryState {
+        &self.proven.checked.lottery
+    }
+
+    /// The result as JSON.
+    pub fn json(&self) -> StandingJson<'_> {
+        StandingJson {
+            facts: &self.facts_json,
+            listed: self.listed.as_ref(),
+            notices: &self.preparation.notices,
+            beacon: self.proven.beacon.as_ref(),
+            node: self.proven.node.as_deref(),
+        }
+    }
+
+    /// The result, as lines of a table. `took` is the duration of the whole command.
+    pub fn table(&self, took: Duration) -> Vec<(String, String)> {
+        let Standing { proven, facts, .. } = self;
+        let source = match &proven.node {
             Some(node) => format!("{node}, and verified here"),
             None => "the receipt; only a node can show what has happened since".to_owned(),
         };
-        let drawn_by = match &self.beacon {
+        let drawn_by = match &proven.beacon {
             Some(beacon) => beacon.label(),
             None => "all contributors together, without a beacon".to_owned(),
         };
-        let mut lines = vec![line("verdict", &self.label)];
-        let name = self.row.name();
-        lines.extend([
-            self.attempt_line.clone(),
+        let name = RowView::of(self.lottery(), facts.serial).name();
+        let mut lines = vec![
+            line("verdict", self.verdict()),
+            assurance::attempt_line(&self.lottery_id, &facts.lottery),
             line("lottery", &self.lottery_id),
             line(name.noun(), name.value()),
-        ]);
+        ];
         let listed = self.listed.as_ref();
         lines.extend(listed.map(|listed| line("tier", listed.label())));
-        lines.extend(self.journey.lines.iter().cloned());
+        lines.extend(journey::lines(
+            &proven.checked,
+            &facts.choice,
+            &self.preparation,
+        ));
         lines.push(line("drawn by", drawn_by));
-        lines.extend(self.draw_lines.iter().cloned());
+        lines.extend(assurance::draw_lines(&facts.lottery));
+        let not_shown = not_shown::of_applicant(facts, true);
+        let not_proven = Vec::from_iter(not_shown.iter().map(ToString::to_string));
+        let took = format!(
+            "{:.1} ms, of which verifying {:.1} ms",
+            took.as_secs_f64() * 1_000.0,
+            proven.verified_ms
+        );
         lines.extend([
-            line("proven", self.proven.join("\n")),
-            line("not proven", self.not_proven.join("\n")),
+            line("proven", what_is_proven(&proven.checked, proven).join("\n")),
+            line("not proven", not_proven.join("\n")),
             line("proof from", source),
-            line(
-                "took",
-                format!(
-                    "{:.1} ms, of which verifying {:.1} ms",
-                    self.took_ms, self.verified_ms
-                ),
-            ),
+            line("took", took),
         ]);
-        lines.extend(self.certificate.summary());
+        lines.extend(Certificate::of(&proven.checkpoint).summary());
         lines
+    }
+
+    fn verdict(&self) -> String {
+        let proven = &self.proven;
+        let prize = PrizeFacts::of(&proven.checked, &proven.checkpoint, self.now_ms);
+        let label = verdict::label(&proven.checked, prize, self.now_ms);
+        if proven.node.is_some() {
+            return label;
+        }
+        let proven_at = timestamp(proven.checkpoint.latest_as_of_ms());
+        format!("as of {proven_at}: {label}")
     }
 }
 

@@ -9,14 +9,6 @@ use cairn_proto::v1;
 
 use crate::output::{count, ledger_time};
 
-/// The name of a result in JSON. Programs that look for winners find none in a test draw.
-pub fn name(checked: &Checked) -> String {
-    match checked.verdict.rank().is_some() && is_test_draw(&checked.lottery) {
-        true => "test draw".to_owned(),
-        false => checked.verdict.key().replace('-', " "),
-    }
-}
-
 /// The result in words, read at `now_ms`. The prize is as it was when the proof was made.
 pub fn label(checked: &Checked, prize: Option<PrizeFacts>, now_ms: u64) -> String {
     let lottery = &checked.lottery;
@@ -273,7 +265,6 @@ mod tests {
             for real in ["won", "got a prize", "certified"] {
                 assert!(!text.contains(real), "{text}");
             }
-            assert_eq!(name(&at), "test draw");
         }
     }
 
@@ -295,7 +286,6 @@ mod tests {
         ] {
             assert!(text.contains(expected), "{text}");
         }
-        assert_eq!(name(&at), "removed");
     }
 
     #[test]

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use cairn_client::history;
+use cairn_client::json::proof;
 use cairn_client::session::{self, read_genesis, uncertified};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -15,7 +16,7 @@ use cairn_ledger::log::{self, TreeId};
 use cairn_ledger::pinned::Pinned;
 use cairn_office::audit::grpc_json::{self, Answers};
 use cairn_proto::v1;
-use serde::Serialize;
+use serde_json::json;
 
 use crate::certificate::{Certificate, list};
 use crate::exit::Failure;
@@ -28,17 +29,6 @@ use crate::output::{self, line};
 pub struct Answered {
     answers: Answers,
     pinned: Pinned,
-}
-
-/// A verified checkpoint, as it is printed.
-#[derive(Debug, Serialize)]
-struct CheckpointView {
-    ok: bool,
-    kind: &'static str,
-    chain_id: String,
-    ledger: String,
-    not_proven: Vec<String>,
-    certificate: Certificate,
 }
 
 impl Answered {
@@ -110,23 +100,22 @@ impl Answered {
             Ok::<_, Failure>(Held::extended(path, &older, &newer, changes))
         };
         let (chain, not_shown) = (self.pinned.chain(), not_shown::of_checkpoint());
+        let certificate = Certificate::of(&newer);
+        let facts = json!({
+            "kind": "checkpoint",
+            "not_shown": proof::not_shown(&not_shown),
+            "certificate": certificate.checkpoint_json(),
+        });
         let shown = WithHeld {
             held: held.map(extended).transpose()?,
-            view: CheckpointView {
-                ok: true,
-                kind: "checkpoint",
-                chain_id: chain.id.to_string(),
-                ledger: chain.genesis.name.clone(),
-                not_proven: not_shown.iter().map(ToString::to_string).collect(),
-                certificate: Certificate::of(&newer),
-            },
+            view: proof::on_ledger(chain, facts),
         };
-        output::print(global, &shown, |WithHeld { view, held }| {
-            let ledger = format!("{} ({})", view.ledger, view.chain_id);
+        output::print(global, &shown, |shown| {
+            let ledger = format!("{} ({})", chain.genesis.name, chain.id);
             let mut lines = vec![line("proof", "valid"), line("ledger", ledger)];
-            lines.extend(held.iter().flat_map(Held::lines));
-            lines.extend(view.certificate.lines());
-            lines.push(line("it does not prove", list(&view.not_proven)));
+            lines.extend(shown.held.iter().flat_map(Held::lines));
+            lines.extend(certificate.lines());
+            lines.push(line("it does not prove", list(&not_shown)));
             lines
         });
         Ok(())

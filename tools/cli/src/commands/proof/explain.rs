@@ -23,8 +23,7 @@ use cairn_office::evidence::document_hash;
 use cairn_office::lottery::applicant::find;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
-use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::applicant as sentences;
 use crate::certificate::{Certificate, list, role_label};
@@ -32,7 +31,7 @@ use crate::commands::entry::EntryView;
 use crate::commands::status_label::{effective_label, label};
 use crate::exit::Failure;
 use crate::fields;
-use crate::output::{WithFacts, count, entries, ledger_time, line, timestamp};
+use crate::output::{count, entries, ledger_time, line, timestamp};
 use crate::versions;
 
 /// How the command verifies whose row it is.
@@ -40,31 +39,24 @@ const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --
                            --holder-key HEX if it has one";
 
 /// The explanation of a verified proof.
-#[derive(Debug, Serialize)]
+#[derive(Debug)]
 pub struct Explanation {
     /// What a reader must know before anything else.
-    #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<String>,
-    ok: bool,
-    kind: &'static str,
-    chain_id: String,
+    /// The ledger's name and chain id.
     ledger: String,
     proven: Vec<String>,
     not_proven: Vec<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     entry: Option<EntryView>,
     certificate: Certificate,
     /// The steps of a verifier, if requested.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<Step>,
     /// The facts, as every front end has them.
-    #[serde(skip)]
     facts: Value,
 }
 
 impl Explanation {
     fn new(
-        kind: &'static str,
         chain: &Chain,
         checkpoint: &CertifiedCheckpoint,
         proven: Vec<String>,
@@ -77,23 +69,26 @@ impl Explanation {
         };
         Explanation {
             warning: None,
-            ok: true,
-            kind,
-            chain_id: chain.id.to_string(),
-            ledger: chain.genesis.name.clone(),
+            ledger: format!("{} ({})", chain.genesis.name, chain.id),
             proven,
             not_proven: not_shown.iter().map(sentence).collect(),
             entry: None,
             certificate: Certificate::of(checkpoint),
             steps: Vec::new(),
-            facts,
+            facts: proof::on_ledger(chain, facts),
         }
     }
 
-    /// The explanation with the keys of its facts, as JSON has it.
-    pub fn with_facts(self) -> WithFacts<Explanation> {
-        let facts = self.facts.clone();
-        WithFacts::new(self, facts)
+    /// The facts as JSON, with the signers' names and the steps if there are any.
+    pub fn json(&self) -> Value {
+        let mut json = self.facts.clone();
+        if let Some(entry) = &self.entry {
+            entry.add_signer_names(&mut json);
+        }
+        if !self.steps.is_empty() {
+            json["steps"] = json!(self.steps);
+        }
+        json
     }
 
     /// Checks that the proof, which was verified, is of recorded evidence of this document.
@@ -122,7 +117,7 @@ impl Explanation {
         let mut lines = Vec::from_iter(self.warning.iter().map(|text| line("warning", text)));
         lines.extend([
             line("proof", "valid"),
-            line("ledger", format!("{} ({})", self.ledger, self.chain_id)),
+            line("ledger", &self.ledger),
             line("it proves", list(&self.proven)),
         ]);
         lines.extend(self.entry.iter().flat_map(EntryView::table));
@@ -172,14 +167,7 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
     Ok(Explanation {
         warning: versions::receipt_warning(&verified),
         entry: Some(EntryView::of(&Names::of(chain, &[])?, &verified, body)),
-        ..Explanation::new(
-            "entry",
-            chain,
-            &verified.checkpoint,
-            proven,
-            &not_shown,
-            facts,
-        )
+        ..Explanation::new(chain, &verified.checkpoint, proven, &not_shown, facts)
     })
 }
 
@@ -204,7 +192,6 @@ pub fn map(
         None => not_shown::of_value(&verified),
     };
     Ok(Explanation::new(
-        "map",
         chain,
         &verified.checkpoint,
         proven,
@@ -258,7 +245,6 @@ pub fn code_history(
     let facts = proof::code_history_at(chain, &verified, &states, at_ms);
     let not_shown = not_shown::of_code_history();
     Ok(Explanation::new(
-        "map",
         chain,
         &verified.checkpoint,
         proven,
@@ -290,7 +276,7 @@ pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
     let facts = proof::name(&name);
     Ok(Explanation {
         warning: Some(versions::file_warning(&name)),
-        ..Explanation::new("kv", chain, &name.checkpoint, proven, &not_shown, facts)
+        ..Explanation::new(chain, &name.checkpoint, proven, &not_shown, facts)
     })
 }
 
@@ -495,7 +481,6 @@ pub fn applicant(
     let not_shown = not_shown::of_applicant(&facts, is_opened);
     let facts = proof::applicant_at(chain, proof, &checked, &checkpoint, is_opened, now_ms);
     Ok(Explanation::new(
-        "applicant",
         chain,
         &checkpoint,
         proven,

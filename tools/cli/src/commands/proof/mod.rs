@@ -353,7 +353,7 @@ impl Verify {
             let steps = verify::steps(chain, receipt);
             explanation.steps = steps.map_err(|error| Failure::InvalidProof(error.to_string()))?;
         }
-        output::print(global, &explanation.with_facts(), |all| all.table());
+        output::print(global, &explanation.json(), |_| explanation.table());
         note_restarts(file);
         Ok(())
     }

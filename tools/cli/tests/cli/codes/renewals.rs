@@ -57,7 +57,8 @@ fn codes_are_renewed_once_and_restricted_ones_are_reported() {
     assert_eq!(incomplete(&renew(&key, &later))["not_renewed"], 1);
 
     let status = |n: u8| city.run(&["code", "status", &code(n).to_string()]);
-    let has_new_end = [1, 2, 3, 4].map(|n| status(n)["valid_until_ms"] == result["valid_until_ms"]);
+    let has_new_end =
+        [1, 2, 3, 4].map(|n| status(n)["value"]["valid_until_ms"] == result["valid_until_ms"]);
     assert_eq!(has_new_end, [true, true, false, true]);
     assert_eq!(status(2)["effective_status"], "red");
     let authority = hex::encode(public(AUTHORITY));

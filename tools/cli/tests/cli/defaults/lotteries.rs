@@ -78,7 +78,7 @@ impl Registry {
     }
 
     fn assert_nothing_is_registered(&self) {
-        assert_eq!(self.0.run("show", &[])["rows"], 0);
+        assert_eq!(self.0.run("show", &[])["value"]["rows"], 0);
         assert!(!fs::exists(self.0.path("own.csv")).unwrap());
     }
 }
@@ -196,18 +196,17 @@ fn a_check_asks_the_node_although_the_receipt_has_a_proof() {
     let genesis = office.path("genesis.bin");
     let check = ["lottery", "check", &receipt, "--genesis", &genesis];
     let check = [&check[..], &["--node", &node.url]].concat();
-    assert_eq!(json(&check)["verdict"], "struck");
+    let online = json(&check);
+    assert_eq!(online["result"]["verdict"], "struck");
+    assert!(online["node"].is_string(), "{online}");
 
-    let offline = json(&[&check[..], &["--offline"]].concat());
-    assert_eq!(offline["verdict"], "won");
-    assert!(
-        offline["label"].as_str().unwrap().starts_with("as of "),
-        "{offline}"
-    );
-    assert!(
-        !offline["proven"].to_string().contains("present"),
-        "{offline}"
-    );
+    let check = [&check[..], &["--offline"]].concat();
+    let offline = json(&check);
+    assert_eq!(offline["result"]["verdict"], "won");
+    assert_eq!(offline.get("node"), None);
+    let table = stdout_of(&cairn(&check).assert().success());
+    assert_contains(table.lines().next().unwrap(), "as of ");
+    assert!(!table.contains("the present state"), "{table}");
 }
 
 #[test]
@@ -236,10 +235,8 @@ fn a_stale_node_counts_as_silent() {
     let flags = ["--node", &node.url, "--max-age", "30", "-o", "json"];
     let done = cairn(&[&check[..], &flags].concat()).assert().code(1);
     let result: Value = serde_json::from_str(&stdout_of(&done)).unwrap();
-    assert!(
-        result["label"].as_str().unwrap().starts_with("as of "),
-        "{result}"
-    );
+    assert_eq!(result["result"]["verdict"], "won");
+    assert_eq!(result.get("node"), None);
     assert_contains(&stderr_of(&done), "INCOMPLETE");
 }
 
@@ -301,7 +298,7 @@ fn a_scan_succeeds_only_if_every_code_was_redeemed() {
     let serial = lottery.ranking()[1].to_string();
     let receipts = office.path("receipts.csv");
     let checked = office.run("check", &["--receipts", &receipts, "--serial", &serial]);
-    assert!(checked["redeemed_ledger_time"].is_string(), "{checked}");
+    assert!(checked["result"]["redeemed_at_ms"].is_u64(), "{checked}");
 }
 
 #[test]

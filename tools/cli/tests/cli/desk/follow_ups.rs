@@ -61,7 +61,7 @@ fn grant_appeal(live: &Live, order: Hash, n: u8) {
 
 fn days_left(live: &Live, n: u8) -> u64 {
     let state = live.run(&["code", "status", &code(n).to_string()]);
-    (state["lapses_at_ms"].as_u64().unwrap() - now_ms()).div_ceil(DAY)
+    (state["value"]["lapses_at_ms"].as_u64().unwrap() - now_ms()).div_ceil(DAY)
 }
 
 /// Sends the form of the follow-up that is due as it is, and returns the address of its review.

@@ -107,11 +107,7 @@ fn a_receipt_is_verified_with_the_genesis_from_its_file_a_flag_or_a_node() {
         vec!["proof", "verify", &utf16, "--genesis", &genesis_file],
         node.args(&["proof", "verify", &alone]),
     ] {
-        assert_eq!(
-            json(&args)["entry"]["entry_id"],
-            story.order.to_string(),
-            "{args:?}"
-        );
+        assert_eq!(json(&args)["entry_id"], story.order.to_string(), "{args:?}");
     }
     let mut offline = cairn(&["proof", "verify", &alone, "--chain-id", &chain_id]);
     let error = stderr_of(&offline.env_remove("CAIRN_NODE").assert().code(2));

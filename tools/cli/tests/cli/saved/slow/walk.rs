@@ -522,7 +522,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
         hex::encode(public(HEALTH))
     );
     let line = "entry draft input --key notary.key --out NEW --yes";
-    walk.toml("entry draft <FORM>", line, &form, &["kind"]);
+    walk.toml("entry draft <FORM>", line, &form, &["entry_kind"]);
     let genesis = plan(live.path("").as_ref(), "");
     walk.toml(
         "genesis new --plan",
@@ -564,7 +564,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
         "member recover --card",
         &format!("member recover --key notary.key {cards}"),
         &card,
-        &["kind"],
+        &["entry_kind"],
     );
     let propose = "member propose --key notary.key --out NEW";
     walk.toml(
