@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::cause::Cause;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_json::pass::PassError;
 use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
@@ -85,15 +85,15 @@ pub fn log_warning(text: &str) {
 /// The exception of a failure, from `cairn.errors`.
 pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     let (class, reason) = match (failure.kind(), failure.cause()) {
-        (_, Some(Cause::Undecided(_))) | (Failure::Unknown(_), _) => ("Unknown", ""),
-        (Failure::Refused { reason, .. }, _) => ("Refused", reason.as_str()),
+        (_, Some(Cause::Undecided(_))) | (FailureKind::Unknown, _) => ("Unknown", ""),
+        (FailureKind::Refused, _) => ("Refused", failure.refused_for().unwrap_or_default()),
         // The only answer of a node that has this kind.
-        (kind @ Failure::QuorumNotMet(_), _) if kind.cause_key() == APPROVAL_MISSING => {
+        (FailureKind::QuorumNotMet, _) if failure.cause_key() == APPROVAL_MISSING => {
             ("Refused", APPROVAL_MISSING)
         }
-        (Failure::Usage(_), _) => ("Usage", ""),
-        (Failure::NotFound(_), _) => ("NotFound", ""),
-        (Failure::InvalidProof(_) | Failure::Fork(_) | Failure::QuorumNotMet(_), _) => {
+        (FailureKind::Usage, _) => ("Usage", ""),
+        (FailureKind::NotFound, _) => ("NotFound", ""),
+        (FailureKind::InvalidProof | FailureKind::Fork | FailureKind::QuorumNotMet, _) => {
             ("InvalidProof", failure.reason())
         }
         _ => ("CairnError", ""),

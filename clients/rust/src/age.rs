@@ -10,7 +10,7 @@ use std::time::Duration;
 use cairn_ledger::duration;
 
 use crate::cause::Cause;
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::system;
 use crate::text::timestamp;
 
@@ -68,13 +68,13 @@ impl Age {
                  behind, the ledger has no quorum, or this machine's clock is ahead"
             )
         };
-        Err(Failure::Unknown(message).because(Cause::OldAnswer(self.as_of_ms)))
+        Err(Failure::unknown(message).because(Cause::OldAnswer(self.as_of_ms)))
     }
 
     /// Turns a "not found" into "unknown" if this response is older than `max_age`: what was absent then may exist
     /// now. Other failures are returned unchanged.
     pub fn check_absence(self, failure: Failure, max_age: Option<Duration>) -> Failure {
-        let is_absence = matches!(failure.kind(), Failure::NotFound(_)) && !failure.is_retryable();
+        let is_absence = failure.kind() == FailureKind::NotFound && !failure.is_retryable();
         match self.check(max_age) {
             Err(stale) if is_absence => {
                 stale.map(|message| format!("{message} (as of that certificate: {failure})"))

@@ -54,7 +54,7 @@ impl AuthorKey {
         #[expect(clippy::disallowed_methods, reason = "this method is disallowed, too")]
         let id = named(session, name, role).await?.id;
         Hash::from_slice(&id).ok_or_else(|| {
-            Failure::InvalidProof(format!("the id of \"{name}\" does not have 32 bytes"))
+            Failure::invalid_proof(format!("the id of \"{name}\" does not have 32 bytes"))
         })
     }
 }
@@ -124,11 +124,11 @@ fn choose(authors: Vec<Signer>, name: &str) -> Result<Signer, Failure> {
                 .chain([&signer])
                 .map(|signer| hex::encode(&signer.id));
             let ids = ids.collect::<Vec<_>>().join(", ");
-            Err(Failure::Failed(format!(
+            Err(Failure::failed(format!(
                 "several authors are called \"{name}\"; use the id of one of them: {ids}"
             )))
         }
-        (None, _) => Err(Failure::NotFound(match suggestions(&names, name)[..] {
+        (None, _) => Err(Failure::not_found(match suggestions(&names, name)[..] {
             [] => format!("no suitable author is called \"{name}\", or similar"),
             ref suggestions => format!(
                 "no suitable author is called \"{name}\"; there is: {}",

@@ -74,7 +74,7 @@ impl Names {
         };
         for receipt in receipts {
             let proven = verify::map_receipt(chain, receipt).map_err(rejected)?;
-            let unreadable = |error| Failure::InvalidProof(format!("an author: {error}"));
+            let unreadable = |error| Failure::invalid_proof(format!("an author: {error}"));
             let value = proven.value.unwrap_or_default();
             if proven.namespace == NAMESPACE {
                 let author: v1::Author = canonical::decode(&value).map_err(unreadable)?;

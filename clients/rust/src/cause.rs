@@ -57,6 +57,8 @@ pub enum Cause {
     Guessed(&'static str),
     /// It is not clear whether these lines of a list name people.
     Doubtful(Vec<u64>),
+    /// A person has to decide how a workbook is read. These are the topics, such as `sheet` or `hidden-rows`.
+    Questions(Vec<&'static str>),
     /// The list gives tiers by numbers whose meaning is not clear.
     TierNumbers,
     /// The lottery has several tiers, and no column of the list is named for them.

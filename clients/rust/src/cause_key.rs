@@ -1,15 +1,10 @@
-//! What programs need to know about a [`Failure`]: its cause as a key, and whether a retry can help.
+//! The stable names that [`Failure::cause_key`](crate::failure::Failure::cause_key) returns.
 //!
 //! A key is the reason that a node or the rules gave, such as `NO_QUORUM` or `EVIDENCE_EXISTS`, or the name of
-//! a [`Cause`], such as `WRONG_PIN`, or one of the constants here. Without any, it is [`Failure::reason`].
-//!
-//! A key that a message quotes sets nothing. Only `Failure::Refused` has a field for it. The keys of other failures
-//! are kept beside them, for some ten thousand recent ones, so ask for the key when a failure arrives. A message
-//! that ends with the whole message of such a failure, as in `format!("case 17: {failure}")`, has its key.
+//! a [`Cause`], such as `WRONG_PIN`, or one of the constants here. A failure without any of these has the name of
+//! its kind as its key.
 
-use crate::annotations;
 use crate::cause::Cause;
-use crate::failure::Failure;
 
 /// No node answered, and none gave a reason.
 pub const NO_ANSWER: &str = "NO_ANSWER";
@@ -26,47 +21,6 @@ pub const HISTORY_CHANGED: &str = "HISTORY_CHANGED";
 /// A node's answer is false, or lacks its proof.
 pub(crate) const WRONG_ANSWER: &str = "WRONG_ANSWER";
 
-impl Failure {
-    /// The most specific stable name of the cause. [`Failure::reason`] tells only the kind of failure.
-    pub fn cause_key(&self) -> &str {
-        match self {
-            Failure::Refused { reason, .. } => reason,
-            Failure::Unknown(message) => annotated_key(message).unwrap_or(NO_ANSWER),
-            Failure::Fork(_) => HISTORY_CHANGED,
-            Failure::Failed(message)
-            | Failure::NotFound(message)
-            | Failure::InvalidProof(message)
-            | Failure::QuorumNotMet(message) => annotated_key(message).unwrap_or(self.reason()),
-            Failure::Usage(_) | Failure::Rejected(_) => self.reason(),
-            Failure::Caused { failure, cause } => match (failure.cause_key(), cause) {
-                (_, Cause::OldAnswer(_)) => OLD_ANSWER,
-                (key, _) if key != failure.reason() => key,
-                (key, cause) => key_of(cause).unwrap_or(key),
-            },
-        }
-    }
-
-    /// Whether the same call may succeed later without any change, because nodes did not answer or were
-    /// behind.
-    pub fn is_retryable(&self) -> bool {
-        match self {
-            Failure::Unknown(_) => true,
-            Failure::Caused { failure, cause } => match cause {
-                Cause::Undecided(_) | Cause::OldAnswer(_) => true,
-                _ => failure.is_retryable(),
-            },
-            failure => matches!(failure.cause_key(), NODE_BEHIND | NOT_CERTIFIED),
-        }
-    }
-}
-
-/// The key that [`Failure::with_key`] gave to this message.
-fn annotated_key(message: &str) -> Option<&str> {
-    let key = annotations::of(message).key?;
-    // Callers get a text that lives as long as the failure.
-    message.matches(&*key).next()
-}
-
 /// Makes the function and the list from one table, so that the list is complete.
 macro_rules! keys {
     ($($cause:pat => $key:expr,)*) => {
@@ -75,11 +29,11 @@ macro_rules! keys {
         pub const ALL: &[&str] = &[NO_ANSWER, NODE_BEHIND, NOT_CERTIFIED, $($key),*];
 
         /// None for a cause that only says where to look.
-        fn key_of(cause: &Cause) -> Option<&'static str> {
+        pub(crate) fn key_of(cause: &Cause) -> Option<&'static str> {
             match cause {
                 $($cause => Some($key),)*
                 Cause::NeedsIntent(intent) => Some(intent.key),
-                Cause::StateOf(_) => None,
+                Cause::StateOf(_) | Cause::Questions(_) => None,
             }
         }
     };
@@ -122,46 +76,39 @@ mod tests {
     use cairn_ledger::hash::Hash;
 
     use super::*;
+    use crate::failure::Failure;
 
     #[test]
     fn a_failure_names_its_cause_and_whether_a_retry_can_help() {
-        let text = str::to_owned;
         let undecided = Cause::Undecided(Hash::default());
-        let refused = Failure::Refused {
-            reason: text("REDEMPTION_TWICE"),
-            message: text("m"),
-        };
-        let absent = || Failure::NotFound(text("no leaf 7")).with_key("ENTRY_NOT_FOUND");
+        let refused = Failure::refused("REDEMPTION_TWICE", "m");
+        let absent = || Failure::not_found("no leaf 7").with_key("ENTRY_NOT_FOUND");
         for (failure, key, is_retryable) in [
             (refused, "REDEMPTION_TWICE", false),
-            (Failure::Unknown(text("silence")), NO_ANSWER, true),
+            (Failure::unknown("silence"), NO_ANSWER, true),
             (
-                Failure::Unknown(text("few (2 of 4)\n  b: (NO_LEADER)")).with_key("NO_QUORUM"),
+                Failure::unknown("few (2 of 4)\n  b: (NO_LEADER)").with_key("NO_QUORUM"),
                 "NO_QUORUM",
                 true,
             ),
             (absent(), "ENTRY_NOT_FOUND", false),
             (absent().because(Cause::OldAnswer(1)), OLD_ANSWER, true),
             (
-                Failure::NotFound(text("m")).because(undecided.clone()),
+                Failure::not_found("m").because(undecided.clone()),
                 UNDECIDED,
                 true,
             ),
             (
-                Failure::NotFound(text("m"))
+                Failure::not_found("m")
                     .with_key(NOT_CERTIFIED)
                     .because(undecided),
                 NOT_CERTIFIED,
                 true,
             ),
+            (Failure::not_found("no tier (FIRST)"), "NOT_FOUND", false),
+            (Failure::fork("m"), HISTORY_CHANGED, false),
             (
-                Failure::NotFound(text("no tier (FIRST)")),
-                "NOT_FOUND",
-                false,
-            ),
-            (Failure::Fork(text("m")), HISTORY_CHANGED, false),
-            (
-                Failure::Failed(text("m")).because(Cause::WrongPin),
+                Failure::failed("m").because(Cause::WrongPin),
                 "WRONG_PIN",
                 false,
             ),
@@ -175,13 +122,13 @@ mod tests {
     #[test]
     fn no_text_sets_or_hides_a_cause() {
         let of_node = |text| Failure::from(tonic::Status::not_found(text));
-        let keyed = |text| Failure::NotFound(text).with_key(NOT_CERTIFIED);
+        let keyed = |text: String| Failure::not_found(text).with_key(NOT_CERTIFIED);
         let kinds: [fn(String) -> Failure; 7] = [
-            Failure::Failed,
-            Failure::Unknown,
-            Failure::NotFound,
-            Failure::InvalidProof,
-            Failure::QuorumNotMet,
+            Failure::failed,
+            Failure::unknown,
+            Failure::not_found,
+            Failure::invalid_proof,
+            Failure::quorum_not_met,
             of_node,
             keyed,
         ];
@@ -197,25 +144,6 @@ mod tests {
                     assert_eq!(cause(failure), cause(plain()), "{text}");
                 }
             }
-        }
-    }
-
-    #[test]
-    fn a_program_may_put_its_own_context_before_a_message() {
-        let inner = Failure::NotFound("leaf 17 has no certificate".to_owned());
-        let inner = inner.with_key(NOT_CERTIFIED).in_chinese("尚未认证");
-        for context in ["case 17: ", "batch 2: case 17 - ", "案件："] {
-            let outer = Failure::Failed(format!("{context}{inner}"));
-            assert_eq!(outer.cause_key(), NOT_CERTIFIED, "{outer}");
-            assert_eq!(outer.chinese(), inner.chinese());
-            assert!(outer.in_chinese("请稍后再试").is_retryable());
-        }
-        for message in [
-            format!("cannot read {inner}.csv"),
-            format!("two nodes failed\n  b: {inner}"),
-            "cannot read certificate (NOT_CERTIFIED)".to_owned(),
-        ] {
-            assert_eq!(Failure::Failed(message).cause_key(), "FAILED");
         }
     }
 }

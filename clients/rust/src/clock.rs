@@ -52,7 +52,7 @@ fn compare(
         return Ok(());
     }
     let behind = duration::label(known_ms.saturating_sub(now_ms));
-    let failure = Failure::Failed(format!(
+    let failure = Failure::failed(format!(
         "this machine's clock is {behind} behind {reference}, so {outcome}; set the clock, and try again"
     ));
     Err(failure

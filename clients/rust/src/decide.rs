@@ -17,7 +17,7 @@ use tonic_types::StatusExt as _;
 use crate::cause::Cause;
 use crate::cause_key::NOT_CERTIFIED;
 use crate::failed_nodes;
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::members_only::is_from_replica;
 use crate::nodes::{Link, Nodes, Patience, is_retryable};
 use crate::outcome::Verdict;
@@ -74,7 +74,7 @@ impl Session {
             .await;
         match (&self.outbox, decided.as_ref().map_err(Failure::kind)) {
             (Some(outbox), Ok(status)) => outbox.decided(status),
-            (Some(outbox), Err(Failure::Refused { .. } | Failure::QuorumNotMet(_))) => {
+            (Some(outbox), Err(FailureKind::Refused | FailureKind::QuorumNotMet)) => {
                 outbox.refused(&entry_id(entry));
             }
             _ => {}
@@ -206,7 +206,7 @@ impl Session {
             Some((link, Said::Open(claim))) => (link, claim),
             Some((_, Said::Unproven(failure))) => return failure.because(Cause::Undecided(*id)),
             Some((_, Said::Refused(failure))) => return failure,
-            _ => return silence.unwrap_or_else(|| Failure::Unknown("no node answers".to_owned())),
+            _ => return silence.unwrap_or_else(|| Failure::unknown("no node answers")),
         };
         let mut awaited = Vec::new();
         if claim.state() == EntryState::Committed {
@@ -284,7 +284,7 @@ fn still_pending(node: &str, id: &Hash, claim: &v1::EntryStatus, awaited: &[Stri
             state_label(state)
         ),
     };
-    let mut failure = Failure::NotFound(message);
+    let mut failure = Failure::not_found(message);
     if matches!(claim.state(), EntryState::Committed | EntryState::Rejected) {
         failure = failure.with_key(NOT_CERTIFIED);
     }

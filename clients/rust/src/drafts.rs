@@ -59,7 +59,7 @@ pub fn prepare(
 pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> Result<(), Failure> {
     let meant = hex::encode(&envelope(entry)?.chain_id);
     if meant != chain_id.to_string() {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "this draft is for the ledger {meant}, but you trust {chain_id}; nothing was signed"
         ))
         .in_chinese("这份草稿属于另一个账本，没有签名。请与起草单位核对账本编号。"));
@@ -98,7 +98,7 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
     let bytes = path.is_file().then(|| file::read(path)).transpose()?;
     if let Some(Ok(found)) = bytes.as_ref().map(|bytes| decode(path, bytes)) {
         if found.envelope != entry.envelope {
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "{} was replaced by another draft, and is left as it is; read it again before you \
                  sign it",
                 path.display()
@@ -128,7 +128,7 @@ pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
         Err(_) => false,
     };
     if theirs {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} exists, and is not a draft or others have signed it; choose another file",
             path.display()
         ))
@@ -145,11 +145,11 @@ pub fn read(path: &Path) -> Result<v1::SignedEntry, Failure> {
 fn decode(path: &Path, bytes: &[u8]) -> Result<v1::SignedEntry, Failure> {
     let name = path.display();
     let entry = entry::read_draft(bytes).map_err(|error| {
-        Failure::Failed(format!("{name} is not a draft: {error}")).in_chinese(DAMAGED)
+        Failure::failed(format!("{name} is not a draft: {error}")).in_chinese(DAMAGED)
     })?;
     let meant = Hash::from_slice(&envelope(&entry)?.chain_id).unwrap_or_default();
     admission::verify_signatures(&meant, &entry.envelope, &entry.signatures).map_err(|error| {
-        Failure::Failed(format!(
+        Failure::failed(format!(
             "{name} was changed after it was signed: {error}; ask its author for the draft again"
         ))
         .in_chinese(DAMAGED)
@@ -167,11 +167,11 @@ pub fn digits(entry: &v1::SignedEntry) -> String {
 /// Decodes a draft's envelope, and checks that it commits to the draft's body.
 pub fn envelope(entry: &v1::SignedEntry) -> Result<v1::Envelope, Failure> {
     let envelope: v1::Envelope = canonical::decode(&entry.envelope).map_err(|error| {
-        Failure::Failed(format!("the draft's envelope: {error}")).in_chinese(DAMAGED)
+        Failure::failed(format!("the draft's envelope: {error}")).in_chinese(DAMAGED)
     })?;
     if envelope.body_hash != cairn_ledger::hash::plain(&entry.body).0[..] {
         let message = "the draft's body is not the one that was signed";
-        return Err(Failure::Failed(message.to_owned()).in_chinese(DAMAGED));
+        return Err(Failure::failed(message.to_owned()).in_chinese(DAMAGED));
     }
     Ok(envelope)
 }
@@ -185,12 +185,12 @@ pub fn body_of<M: Message + Default + Described>(
     if found != kind {
         let (found, wanted) = (form::kind_word(found), form::kind_word(kind));
         let message = format!("this draft is of the kind {found}, not {wanted}");
-        return Err(Failure::Failed(message)
+        return Err(Failure::failed(message)
             .in_chinese("这份草稿属于另一个步骤。")
             .because(Cause::OtherKind));
     }
     canonical::decode(&entry.body)
-        .map_err(|error| Failure::Failed(format!("the draft's body: {error}")).in_chinese(DAMAGED))
+        .map_err(|error| Failure::failed(format!("the draft's body: {error}")).in_chinese(DAMAGED))
 }
 
 #[cfg(test)]

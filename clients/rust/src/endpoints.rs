@@ -33,7 +33,7 @@ pub(crate) fn of(settings: &Settings) -> Result<Vec<(String, Endpoint)>, Failure
     let authority = authority.as_deref().map(read_authority).transpose()?;
     let identity = identity.as_ref().map(read_identity).transpose()?;
     if settings.nodes.is_empty() {
-        let nothing = Failure::Usage("no node is named".to_owned());
+        let nothing = Failure::usage("no node is named");
         return Err(nothing.because(Cause::NoNode));
     }
     let all = settings.nodes.iter().map(|named| {
@@ -63,7 +63,7 @@ fn read_authority(pem: &[u8]) -> Result<Certificate, Failure> {
             "the file with the CA certificate {}",
             Unusable::NoCertificate
         );
-        return Err(Failure::Failed(message).because(Cause::NoAuthority));
+        return Err(Failure::failed(message).because(Cause::NoAuthority));
     }
     Ok(Certificate::from_pem(pem))
 }
@@ -77,12 +77,12 @@ fn read_identity((certificate, key): &(Vec<u8>, Vec<u8>)) -> Result<Identity, Fa
             Unusable::NoCertificate => Cause::NoClientCertificate,
             Unusable::Version1 => Cause::BadCertificate,
         };
-        Failure::Failed(format!("the file with the client certificate {why}")).because(cause)
+        Failure::failed(format!("the file with the client certificate {why}")).because(cause)
     })?;
     let Ok(private) = PrivateKeyDer::from_pem_slice(&key) else {
         let message = "the file with the key of the client certificate contains no private key in \
                        PEM format, or it is encrypted";
-        return Err(Failure::Failed(message.to_owned()).because(Cause::NoClientKey));
+        return Err(Failure::failed(message.to_owned()).because(Cause::NoClientKey));
     };
     let identity = Identity::from_pem(certificates::to_pem(&chain), key);
     #[allow(deprecated, reason = "see docs/decisions.md, TLS uses ring")]
@@ -92,7 +92,7 @@ fn read_identity((certificate, key): &(Vec<u8>, Vec<u8>)) -> Result<Identity, Fa
             let message = format!(
                 "the client certificate cannot be used with this key ({error}); name the key that it was issued for"
             );
-            Err(Failure::Failed(message).because(Cause::BadCertificate))
+            Err(Failure::failed(message).because(Cause::BadCertificate))
         }
     }
 }
@@ -116,7 +116,7 @@ fn over_tls(
     endpoint.tls_config(tls).map_err(|error| {
         let error = error_message(&Status::from_error(error.into()));
         let address = named.rsplit("://").next().unwrap_or(named);
-        Failure::Failed(format!(
+        Failure::failed(format!(
             "{named}: TLS cannot be set up: {error}; if the node serves without TLS, write http://{address}"
         ))
         .because(Cause::NoAuthority)
@@ -125,7 +125,7 @@ fn over_tls(
 
 fn tls_required(named: &str) -> Failure {
     let address = named.rsplit("://").next().unwrap_or(named);
-    Failure::Usage(format!(
+    Failure::usage(format!(
         "a CA certificate is for TLS, but the address {named} is without TLS; write \
          https://{address}, or name no CA certificate"
     ))
@@ -139,7 +139,7 @@ fn url_of(named: &str) -> Result<String, Failure> {
         .is_some_and(|path| !path.is_empty())
     {
         if !cairn_platform::HAS_SOCKETS {
-            return Err(Failure::Usage(format!(
+            return Err(Failure::usage(format!(
                 "{named} is a socket of Linux, which only programs on the node's own machine can use; \
                  write HOST:PORT, such as notary.example:7401"
             )));
@@ -161,7 +161,7 @@ fn url_of(named: &str) -> Result<String, Failure> {
 }
 
 fn no_address(named: &str) -> Failure {
-    Failure::Usage(format!(
+    Failure::usage(format!(
         "{named} is not a valid address of a node; write HOST:PORT, such as 127.0.0.1:7401, or \
          https://HOST:PORT"
     ))

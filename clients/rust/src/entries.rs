@@ -63,7 +63,7 @@ pub async fn page(
         if !backoff.pause().await {
             let node = session.node();
             let message = format!("{node} does not send leaf {start_leaf}, which is recorded");
-            return Err(Failure::Unknown(message));
+            return Err(Failure::unknown(message));
         }
     }
 }
@@ -102,7 +102,7 @@ async fn verified(
     entries: &[v1::Entry],
 ) -> Result<Vec<VerifiedEntry>, Failure> {
     if start_leaf > 0 && entries.first().is_some_and(|first| first.leaf_index == 0) {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} has an older version, which lists only from leaf 0 on; ask another node",
             session.node()
         ))

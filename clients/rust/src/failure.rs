@@ -1,190 +1,285 @@
-//! The ways an operation can fail, each with a stable reason.
+//! The error type of this crate and of the programs that use it.
 //!
-//! Programs use the reason. The message tells people what is wrong, where, and what to do next.
+//! Programs decide by the [kind](Failure::kind), the [cause key](Failure::cause_key) and
+//! [`Failure::is_retryable`]. None of them depends on the message, which tells people what is wrong, where, and what
+//! to do next.
+
+use std::error::Error;
+use std::fmt;
+use std::sync::Arc;
 
 use cairn_ledger::entry::NotSigned;
+use cairn_proto::schema::Field;
 use tonic::Code;
 use tonic_types::StatusExt as _;
 
-use crate::annotations::{self, Annotations};
 use crate::cause::{Cause, Intent};
+use crate::cause_key::{self, HISTORY_CHANGED, NO_ANSWER, NODE_BEHIND, NOT_CERTIFIED, OLD_ANSWER};
 
 /// Why an operation failed.
 ///
-/// Match on [`Failure::kind`], because [`Failure::Caused`] can wrap every other variant. Ask
-/// [`Failure::is_retryable`] before you rely on a `NotFound`: the entry may still be pending.
-#[derive(Debug, thiserror::Error)]
-#[doc(alias = "Error")]
-pub enum Failure {
-    /// An operation failed, or a rule rejected an entry.
-    #[error("{0}")]
-    Failed(String),
-    /// A node, or the ledger's rules, refused something for a reason that has a stable name. Programs
-    /// see it as `Failed`.
-    #[error("{message}")]
-    Refused {
-        /// The name of the reason, such as `REDEMPTION_TWICE`.
-        reason: String,
-        /// The message, which contains the name.
-        message: String,
-    },
-    /// No node answered, so the answer is unknown. It is never a "no". Programs see it as `Failed`.
-    #[error("{0}")]
-    Unknown(String),
+/// To add context, use [`Failure::during`] or [`Failure::map`], which keep all details. A new failure that only
+/// quotes the message of another failure has none of its details.
+#[derive(Debug, Clone)]
+pub struct Failure(Box<Details>);
+
+/// Boxed, because nearly every function returns a `Result` with a [`Failure`].
+#[derive(Debug, Clone)]
+struct Details {
+    kind: FailureKind,
+    /// The reason that a node, the rules or this crate gave.
+    key: Option<String>,
+    message: String,
+    chinese: Option<String>,
+    /// In the order in which they were added.
+    causes: Vec<Cause>,
+    source: Option<Arc<dyn Error + Send + Sync>>,
+}
+
+/// The category of a [`Failure`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FailureKind {
+    /// An operation failed for a reason that no other kind covers.
+    Failed,
+    /// A node, or the ledger's rules, refused something. [`Failure::refused_for`] has the reason.
+    Refused,
+    /// No node answered, so the result is unknown. It is never a "no".
+    Unknown,
     /// The caller asked for something that does not exist or contradicts itself.
-    #[error("{0}")]
-    Usage(String),
-    /// The object does not exist, is proven absent, or is not committed yet.
-    #[error("{0}")]
-    NotFound(String),
+    Usage,
+    /// The object does not exist, is proven absent, or is not committed yet. Check [`Failure::is_retryable`] before
+    /// you rely on it, because an entry may still be pending.
+    NotFound,
     /// A gate rejected a pass.
-    #[error("{0}")]
-    Rejected(String),
+    Rejected,
     /// A proof is invalid, or proves something else.
-    #[error("{0}")]
-    InvalidProof(String),
+    InvalidProof,
     /// A certificate does not satisfy the quorum policy, or an entry lacks approvals.
-    #[error("{0}")]
-    QuorumNotMet(String),
+    QuorumNotMet,
     /// Two certified headers contradict each other.
-    #[error("{0}")]
-    Fork(String),
-    /// Any of the above, with a cause for which the caller may know a remedy.
-    #[error("{failure}")]
-    Caused {
-        /// What failed.
-        failure: Box<Failure>,
-        /// The cause.
-        cause: Cause,
-    },
+    Fork,
 }
 
-impl Intent {
-    /// The failure for a caller that has not stated this intent. `effect` says what the step would have done.
-    pub fn refusal(self, effect: impl Into<String>) -> Failure {
-        Failure::Failed(effect.into()).because(Cause::NeedsIntent(self))
-    }
-}
-
+// Creating a failure.
 impl Failure {
-    /// The failure without its causes, to tell kinds apart.
-    pub fn kind(&self) -> &Failure {
-        match self {
-            Failure::Caused { failure, .. } => failure.kind(),
-            failure => failure,
-        }
+    fn new(kind: FailureKind, message: String) -> Failure {
+        Failure(Box::new(Details {
+            kind,
+            key: None,
+            message,
+            chinese: None,
+            causes: Vec::new(),
+            source: None,
+        }))
     }
 
-    /// A stable name that programs can compare.
+    /// A failure of the kind [`FailureKind::Refused`]. `reason` is a stable name such as `REDEMPTION_TWICE`, which
+    /// the message should contain.
+    pub fn refused(reason: impl Into<String>, message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::Refused, message.into()).with_named_key(reason)
+    }
+
+    /// A failure of the kind [`FailureKind::Failed`].
+    pub fn failed(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::Failed, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::Unknown`].
+    pub fn unknown(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::Unknown, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::Usage`].
+    pub fn usage(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::Usage, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::NotFound`].
+    pub fn not_found(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::NotFound, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::Rejected`].
+    pub fn rejected(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::Rejected, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::InvalidProof`].
+    pub fn invalid_proof(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::InvalidProof, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::QuorumNotMet`].
+    pub fn quorum_not_met(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::QuorumNotMet, message.into())
+    }
+
+    /// A failure of the kind [`FailureKind::Fork`].
+    pub fn fork(message: impl Into<String>) -> Failure {
+        Failure::new(FailureKind::Fork, message.into())
+    }
+}
+
+// Reading a failure.
+impl Failure {
+    /// The category of the failure.
+    pub fn kind(&self) -> FailureKind {
+        self.0.kind
+    }
+
+    /// The stable name of the kind. `Refused` and `Unknown` have the name `FAILED`.
     pub fn reason(&self) -> &'static str {
-        match self {
-            Failure::Failed(_) | Failure::Refused { .. } | Failure::Unknown(_) => "FAILED",
-            Failure::Usage(_) => "USAGE",
-            Failure::NotFound(_) => "NOT_FOUND",
-            Failure::Rejected(_) => "REJECTED",
-            Failure::InvalidProof(_) => "INVALID_PROOF",
-            Failure::QuorumNotMet(_) => "QUORUM_NOT_MET",
-            Failure::Fork(_) => "FORK",
-            Failure::Caused { failure, .. } => failure.reason(),
+        match self.kind() {
+            FailureKind::Failed | FailureKind::Refused | FailureKind::Unknown => "FAILED",
+            FailureKind::Usage => "USAGE",
+            FailureKind::NotFound => "NOT_FOUND",
+            FailureKind::Rejected => "REJECTED",
+            FailureKind::InvalidProof => "INVALID_PROOF",
+            FailureKind::QuorumNotMet => "QUORUM_NOT_MET",
+            FailureKind::Fork => "FORK",
         }
     }
 
-    /// Adds the cause, for callers that know a remedy.
-    pub fn because(self, cause: Cause) -> Failure {
-        let failure = Box::new(self);
-        Failure::Caused { failure, cause }
+    /// The most specific stable name of the cause, such as `NOT_CERTIFIED`. A stale response takes precedence over
+    /// every other cause, because a newer response might not have that cause.
+    pub fn cause_key(&self) -> &str {
+        let is_stale = |cause: &Cause| matches!(cause, Cause::OldAnswer(_));
+        if self.causes().iter().any(is_stale) {
+            return OLD_ANSWER;
+        }
+        match (self.0.key.as_deref(), self.kind()) {
+            (Some(key), _) => key,
+            (None, FailureKind::Unknown) => NO_ANSWER,
+            (None, FailureKind::Fork) => HISTORY_CHANGED,
+            (None, _) => {
+                let key = self.causes().iter().find_map(cause_key::key_of);
+                key.unwrap_or(self.reason())
+            }
+        }
+    }
+
+    /// Whether the same call may succeed later without any change, because nodes did not answer or were behind.
+    pub fn is_retryable(&self) -> bool {
+        let is_temporary =
+            |cause: &Cause| matches!(cause, Cause::Undecided(_) | Cause::OldAnswer(_));
+        self.kind() == FailureKind::Unknown
+            || matches!(self.0.key.as_deref(), Some(NODE_BEHIND | NOT_CERTIFIED))
+            || self.causes().iter().any(is_temporary)
+    }
+
+    /// The reason that the node or the ledger's rules gave, if they refused something.
+    pub fn refused_for(&self) -> Option<&str> {
+        let key = self.0.key.as_deref();
+        key.filter(|_| self.kind() == FailureKind::Refused)
     }
 
     /// The last cause that was added, if there is one.
     pub fn cause(&self) -> Option<&Cause> {
-        match self {
-            Failure::Caused { cause, .. } => Some(cause),
-            _ => None,
-        }
+        self.causes().last()
     }
 
-    /// The name of the reason that the node or the ledger's rules gave, if they refused something.
-    #[doc(alias = "reject_reason")]
-    pub fn refused_for(&self) -> Option<&str> {
-        match self.kind() {
-            Failure::Refused { reason, .. } => Some(reason),
-            _ => None,
-        }
+    /// All causes, in the order in which they were added.
+    pub fn causes(&self) -> &[Cause] {
+        &self.0.causes
     }
 
+    /// The reason in Chinese, if [`Failure::in_chinese`] has added one.
+    pub fn chinese(&self) -> Option<String> {
+        self.0.chinese.clone()
+    }
+}
+
+// Adding to a failure.
+impl Failure {
     /// Prefixes the message with `what:`.
     pub fn during(self, what: &str) -> Failure {
         self.map(|message| format!("{what}: {message}"))
     }
 
-    /// Makes `key` the [cause](Failure::cause_key), and appends it to the message for people.
-    #[doc(hidden)]
+    /// Changes the message, and keeps everything else.
+    pub fn map(mut self, change: impl FnOnce(String) -> String) -> Failure {
+        let message = std::mem::take(&mut self.0.message);
+        self.0.message = match (self.kind(), message.split_once("\n  ")) {
+            // The further lines describe one node each. Added text belongs to the summary before them.
+            (FailureKind::Unknown, Some((summary, nodes))) => {
+                format!("{}\n  {nodes}", change(summary.to_owned()))
+            }
+            _ => change(message),
+        };
+        self
+    }
+
+    /// Changes the kind, and keeps the key, both messages and the source. The causes are dropped, because their
+    /// remedies are for the old kind.
+    pub fn into_kind(mut self, kind: FailureKind) -> Failure {
+        self.0.kind = kind;
+        self.0.causes.clear();
+        self
+    }
+
+    /// Adds a cause, for callers that know a remedy.
+    pub fn because(mut self, cause: Cause) -> Failure {
+        self.0.causes.push(cause);
+        self
+    }
+
+    /// Sets the [cause key](Failure::cause_key), and appends the key to the message.
     pub fn with_key(self, key: &str) -> Failure {
         self.map(|message| format!("{message} ({key})"))
             .with_named_key(key)
     }
 
-    /// Like [`Self::with_key`], for a message that names the key already.
-    pub(crate) fn with_named_key(self, key: &str) -> Failure {
-        annotations::update(&self.to_string(), |it| it.key = Some(key.into()));
+    /// Like [`Failure::with_key`], for a message that contains the key already.
+    pub(crate) fn with_named_key(mut self, key: impl Into<String>) -> Failure {
+        self.0.key = Some(key.into());
         self
     }
 
-    /// Adds the marks that the released `Asked::by` of `cairn-office` reads. Anything new is a [`Cause`].
-    #[doc(hidden)]
-    pub fn with_tags(self, tags: &[&'static str]) -> Failure {
-        annotations::add(
-            &self.to_string(),
-            Annotations {
-                tags: tags.to_vec(),
-                ..Annotations::default()
-            },
-        );
+    /// Sets the error that [`Error::source`] returns.
+    pub fn with_source(mut self, source: impl Error + Send + Sync + 'static) -> Failure {
+        self.0.source = Some(Arc::new(source));
         self
     }
 
-    /// Whether [`Self::with_tags`] has added this mark.
-    #[doc(hidden)]
-    pub fn has_tag(&self, tag: &'static str) -> bool {
-        annotations::of(&self.to_string()).tags.contains(&tag)
+    /// Sets the reason in Chinese: what is wrong, and what to do. That text mentions no flag and no command.
+    pub fn in_chinese(mut self, zh: impl Into<String>) -> Failure {
+        self.0.chinese = Some(zh.into());
+        self
     }
 
-    /// Changes the message, and keeps the kind of failure and its cause.
-    pub fn map(self, with: impl FnOnce(String) -> String) -> Failure {
-        let known = annotations::of(&self.to_string());
-        let changed = self.map_message(with);
-        annotations::add(&changed.to_string(), known);
-        changed
-    }
-
-    fn map_message(self, with: impl FnOnce(String) -> String) -> Failure {
-        match self {
-            Failure::Failed(message) => Failure::Failed(with(message)),
-            Failure::Refused { reason, message } => Failure::Refused {
-                reason,
-                message: with(message),
-            },
-            // What is added belongs to the cause in the first line, not to the last node.
-            Failure::Unknown(message) => Failure::Unknown(match message.split_once("\n  ") {
-                Some((cause, nodes)) => format!("{}\n  {nodes}", with(cause.to_owned())),
-                None => with(message),
-            }),
-            Failure::Usage(message) => Failure::Usage(with(message)),
-            Failure::NotFound(message) => Failure::NotFound(with(message)),
-            Failure::Rejected(message) => Failure::Rejected(with(message)),
-            Failure::InvalidProof(message) => Failure::InvalidProof(with(message)),
-            Failure::QuorumNotMet(message) => Failure::QuorumNotMet(with(message)),
-            Failure::Fork(message) => Failure::Fork(with(message)),
-            Failure::Caused { failure, cause } => failure.map_message(with).because(cause),
+    /// Says in Chinese which field is invalid, if the parser knows it, with the name and the help that forms show.
+    pub fn about_field(self, field: Option<&Field>) -> Failure {
+        match field.map(|field| &field.label) {
+            Some(label) => self.in_chinese(format!("“{}”填得不对。\n{}", label.zh, label.help)),
+            None => self,
         }
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.message)
+    }
+}
+
+impl Error for Failure {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        Some(self.0.source.as_deref()?)
+    }
+}
+
+impl Intent {
+    /// The failure for a caller that has not stated this intent. `effect` says what the step would have done.
+    pub fn refusal(self, effect: impl Into<String>) -> Failure {
+        Failure::failed(effect).because(Cause::NeedsIntent(self))
     }
 }
 
 impl From<NotSigned> for Failure {
     fn from(error: NotSigned) -> Failure {
-        Failure::Failed(error.0)
-            .during("nothing was signed")
-            .because(Cause::NoToken)
+        let mut failure = Failure::failed(error.message);
+        failure.0.chinese = error.chinese;
+        failure.during("nothing was signed").because(Cause::NoToken)
     }
 }
 
@@ -195,19 +290,20 @@ impl From<tonic::Status> for Failure {
             Some(reason) => format!("{} ({reason})", status.message()),
             None => format!("{} ({:?})", status.message(), status.code()),
         };
-        match (status.code(), reason) {
+        let failure = match (status.code(), reason) {
             (Code::NotFound, Some(reason))
                 if reason.ends_with("_NOT_FOUND") || reason == "NOT_DRAWN" =>
             {
-                Failure::NotFound(message).with_named_key(&reason)
+                Failure::not_found(message).with_named_key(reason)
             }
-            (Code::NotFound, _) => Failure::NotFound(message),
+            (Code::NotFound, _) => Failure::not_found(message),
             (_, Some(reason)) if reason == "APPROVAL_MISSING" => {
-                Failure::QuorumNotMet(message).with_named_key(&reason)
+                Failure::quorum_not_met(message).with_named_key(reason)
             }
-            (_, Some(reason)) => Failure::Refused { reason, message },
-            (_, None) => Failure::Failed(message),
-        }
+            (_, Some(reason)) => Failure::refused(reason, message),
+            (_, None) => Failure::failed(message),
+        };
+        failure.with_source(status)
     }
 }
 
@@ -217,31 +313,71 @@ mod tests {
 
     use super::*;
 
+    fn uncertified(leaf: u32) -> Failure {
+        Failure::not_found(format!("leaf {leaf} has no certificate"))
+            .with_key(NOT_CERTIFIED)
+            .in_chinese("尚未认证")
+    }
+
     #[test]
-    fn a_failure_keeps_its_kind_when_its_message_changes() {
-        let failure = Failure::Fork("m".into()).during("w");
+    fn context_keeps_all_details() {
+        let failure = uncertified(7).because(Cause::NoNode).during("case 17");
         assert_eq!(
-            (failure.reason(), &failure.to_string()[..]),
-            ("FORK", "w: m")
+            failure.to_string(),
+            "case 17: leaf 7 has no certificate (NOT_CERTIFIED)"
         );
-        let failure = Failure::NotFound("m".into()).because(Cause::NoNode);
-        let failure = failure.during("w");
+        let failure = failure.map(|_| "another message".to_owned());
+        assert_eq!(failure.kind(), FailureKind::NotFound);
         assert_eq!(failure.cause(), Some(&Cause::NoNode));
-        assert_eq!(failure.reason(), "NOT_FOUND");
-        assert!(matches!(failure.kind(), Failure::NotFound(_)));
-        assert_eq!(failure.to_string(), "w: m");
+        assert_eq!(failure.cause_key(), NOT_CERTIFIED);
+        assert_eq!(failure.chinese().as_deref(), Some("尚未认证"));
+        assert!(failure.is_retryable());
+    }
+
+    #[test]
+    fn equal_messages_share_no_details() {
+        let first = uncertified(7);
+        for message in [first.to_string(), format!("case 17: {first}")] {
+            let second = Failure::not_found(message);
+            assert_eq!(second.cause_key(), "NOT_FOUND");
+            assert_eq!(second.chinese(), None);
+            assert!(!second.is_retryable());
+            assert_ne!(second.in_chinese("没有找到").chinese(), first.chinese());
+        }
+    }
+
+    #[test]
+    fn a_stored_failure_keeps_its_key_however_many_others_follow() {
+        let stored = uncertified(0);
+        for leaf in 1..100_000 {
+            assert!(uncertified(leaf).is_retryable());
+        }
+        assert_eq!(stored.cause_key(), NOT_CERTIFIED);
+        assert_eq!(stored.chinese().as_deref(), Some("尚未认证"));
+        assert!(stored.is_retryable());
+    }
+
+    #[test]
+    fn another_kind_keeps_the_key_and_drops_the_causes() {
+        let failure = uncertified(7).because(Cause::NoLottery);
+        let failure = failure.into_kind(FailureKind::Failed);
+        assert_eq!(failure.reason(), "FAILED");
+        assert_eq!(failure.cause_key(), NOT_CERTIFIED);
+        assert_eq!(failure.chinese().as_deref(), Some("尚未认证"));
+        assert_eq!(failure.cause(), None);
+        assert!(failure.is_retryable());
     }
 
     #[test]
     fn advice_stands_before_the_lines_of_the_nodes() {
-        let failure = Failure::Unknown("cause\n  a: down\n  b: down".into());
+        let failure = Failure::unknown("cause\n  a: down\n  b: down");
         let failure = failure.map(|message| format!("{message}; try again"));
         let expected = "cause; try again\n  a: down\n  b: down";
         assert_eq!(failure.to_string(), expected);
     }
 
     #[test]
-    fn a_reason_is_a_value_and_stays_one_when_the_message_changes() {
+    fn the_refusal_of_a_node_has_its_reason_and_its_status() {
         let details = ErrorDetails::with_error_info("ENTRY_EXPIRED", "cairn", []);
         let code = Code::FailedPrecondition;
         let status = tonic::Status::with_error_details(code, "too late", details);
@@ -249,6 +385,8 @@ mod tests {
         assert_eq!(failure.refused_for(), Some("ENTRY_EXPIRED"));
         assert_eq!(failure.reason(), "FAILED");
         assert_eq!(failure.to_string(), "w: too late (ENTRY_EXPIRED)");
+        let source = failure.source().and_then(|source| source.downcast_ref());
+        assert_eq!(source.map(tonic::Status::code), Some(code));
     }
 
     #[test]
@@ -256,7 +394,8 @@ mod tests {
         let details = ErrorDetails::with_error_info("ENTRY_NOT_FOUND", "cairn", []);
         let status = tonic::Status::with_error_details(Code::NotFound, "no entry 7", details);
         let failure = Failure::from(status);
-        assert!(matches!(failure, Failure::NotFound(_)));
+        assert_eq!(failure.kind(), FailureKind::NotFound);
+        assert_eq!(failure.refused_for(), None);
         assert_eq!(failure.to_string(), "no entry 7 (ENTRY_NOT_FOUND)");
     }
 }

@@ -32,7 +32,7 @@ pub fn read_pem(path: &Path) -> std::result::Result<Vec<u8>, Failure> {
 }
 
 fn unreadable(error: text_file::Error) -> Failure {
-    Failure::Failed(error.to_string()).in_chinese(error.in_chinese())
+    Failure::failed(error.to_string()).in_chinese(error.in_chinese())
 }
 
 /// Replaces the content of a file, or creates it, like [`replace`]. The failure names it. If the
@@ -58,7 +58,7 @@ pub fn update(file: &Locked, bytes: &[u8]) -> std::result::Result<(), Failure> {
 }
 
 fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
-    Failure::Failed(format!("cannot {what} {}: {error}", path.display())).in_chinese(format!(
+    Failure::failed(format!("cannot {what} {}: {error}", path.display())).in_chinese(format!(
         "无法读写文件 {}。请检查这个文件、它的权限和磁盘空间。",
         path.display()
     ))

@@ -95,7 +95,7 @@ pub fn resolve_limits(
     }
     unstated.map_or(Ok(()), |limit| {
         let message = format!("{} is not filled in: write {}", limit.field, limit.advice);
-        Err(Failure::Failed(message).in_chinese(limit.advice_zh))
+        Err(Failure::failed(message).in_chinese(limit.advice_zh))
     })
 }
 

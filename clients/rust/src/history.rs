@@ -65,7 +65,7 @@ async fn prove_extension_once(
     });
     verified.map_err(|error| {
         let node = session.node();
-        Failure::InvalidProof(format!(
+        Failure::invalid_proof(format!(
             "{node} did not prove that its log of {new_size} entries extends the certified log of \
              {old_size}: {error}"
         ))
@@ -117,7 +117,7 @@ async fn contradicting_once(
         return Ok(None);
     }
     let node = session.node();
-    Err(Failure::InvalidProof(format!(
+    Err(Failure::invalid_proof(format!(
         "{node} has another block at height {height} than the certified one, but no certificate \
          for it"
     )))

@@ -119,7 +119,7 @@ async fn certified(
 }
 
 fn not_certified_in_time(expected: u64) -> Failure {
-    Failure::NotFound(format!(
+    Failure::not_found(format!(
         "{expected} are committed, but were not all certified before the timeout; run the same \
          command again to continue"
     ))

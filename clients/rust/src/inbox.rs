@@ -17,7 +17,7 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 
 pub use cairn_ledger::inbox::{Content, Credential};
 
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::nodes::Link;
 use crate::session::Session;
 use crate::{authors, drafts, system};
@@ -82,10 +82,10 @@ pub async fn send(
     let message = from.message(&session.chain.id, system::now_ms(), content)?;
     inbox::open(&session.chain.id, &message).map_err(|error| {
         let reason = inbox_access::Denied::from(error.clone()).reason();
-        Failure::Refused {
-            reason: reason.to_owned(),
-            message: format!("not sent: {error}; send it as a file instead ({reason})"),
-        }
+        Failure::refused(
+            reason,
+            format!("not sent: {error}; send it as a file instead ({reason})"),
+        )
     })?;
     let request = &v1::SendMessageRequest {
         message: Some(message),
@@ -287,14 +287,11 @@ fn has_no_inbox(status: Status) -> Status {
 }
 
 fn explained(what: &str, failure: Failure) -> Failure {
-    match failure {
-        Failure::NotFound(_) => Failure::Refused {
-            reason: "METHOD_UNKNOWN".to_owned(),
-            message: format!(
+    match (failure.kind(), failure.cause()) {
+        (FailureKind::NotFound, None) => Failure::refused("METHOD_UNKNOWN", format!(
                 "{what}: no node that was named has an inbox; name a member's node of a current version, or \
                  send files by mail"
-            ),
-        }.with_key("METHOD_UNKNOWN"),
-        failure => failure,
+            )).with_key("METHOD_UNKNOWN"),
+        _ => failure,
     }
 }

@@ -32,7 +32,7 @@ pub(crate) async fn verify(
 }
 
 pub(crate) fn unproven(session: &Session, leaf: u64, why: impl std::fmt::Display) -> Failure {
-    Failure::InvalidProof(format!(
+    Failure::invalid_proof(format!(
         "{} did not prove leaf {leaf}: {why}",
         session.node()
     ))

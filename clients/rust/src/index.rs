@@ -233,7 +233,7 @@ async fn fetch(
     let entries = answer.await?.into_inner().entries;
     let sent: Vec<u64> = entries.iter().map(|entry| entry.leaf_index).collect();
     if sent.is_empty() || !leaves.starts_with(&sent) {
-        return Err(Failure::InvalidProof(format!(
+        return Err(Failure::invalid_proof(format!(
             "{} sent other entries than it was asked for",
             session.node()
         )));

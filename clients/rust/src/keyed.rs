@@ -35,7 +35,7 @@ pub async fn record(
     key: &str,
 ) -> Result<Recorded, Failure> {
     if key.is_empty() {
-        return Err(Failure::Usage(idempotency::EMPTY_KEY.to_owned()));
+        return Err(Failure::usage(idempotency::EMPTY_KEY.to_owned()));
     }
     let nonce = idempotency::nonce(&session.chain.id, author, key)?;
     let raw = idempotency::raw_key(&author.public_key(), &nonce);
@@ -71,7 +71,7 @@ pub async fn record(
         }
         if !patience.pause().await {
             let message = "the entry with this idempotency key is not certified yet; call again";
-            return Err(Failure::Unknown(message.to_owned()));
+            return Err(Failure::unknown(message.to_owned()));
         }
     }
 }
@@ -82,9 +82,8 @@ async fn earlier(
     raw: &[u8],
     draft: &Draft,
 ) -> Result<Option<Recorded>, Failure> {
-    let refused = |(reason, message): (RejectReason, String)| Failure::Refused {
-        reason: reject_reason(reason).to_owned(),
-        message,
+    let refused = |(reason, message): (RejectReason, String)| {
+        Failure::refused(reject_reason(reason), message)
     };
     // The ledger rejects a second use of the key, so a stale response does no harm.
     let found = session.at_any_age().map_value(NAMESPACE, raw).await?;

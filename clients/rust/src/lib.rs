@@ -134,9 +134,7 @@
 // | | `members_only` | keeps bodies and requests of the inbox from replicas |
 // | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 // | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
-// | | `cause_key` | the cause of an error for programs, and whether a retry can help |
-// | | `chinese` | the reason of an error in Chinese |
-// | | `annotations` | what is known about an error besides its message |
+// | | `cause_key` | the stable names of causes |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
 // | | `ids`, `text` | what people type and read |
 // | | `progress`, `system` | progress of long jobs; time and random numbers |
@@ -144,14 +142,12 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod age;
-mod annotations;
 mod attempts;
 pub mod author_search;
 pub mod authors;
 mod bulk;
 pub mod cause;
 pub mod cause_key;
-mod chinese;
 mod choice;
 pub mod clock;
 mod decide;

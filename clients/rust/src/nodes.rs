@@ -437,7 +437,7 @@ impl Nodes {
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;
         if let Some(fault) = attempts.permanent_fault(self.count()) {
-            let failure = Failure::Failed(format!("{what}: {}", attempts.describe(None)));
+            let failure = Failure::failed(format!("{what}: {}", attempts.describe(None)));
             return Err(match fault.cause.clone() {
                 Some(cause) => failure.because(cause),
                 None => failure,
@@ -458,7 +458,7 @@ impl Nodes {
         }
         let outcome = format!("no result within {} s", self.timeout.as_secs_f32());
         let attempts = backoff.attempts.describe(Some(&outcome));
-        let failure = Failure::Unknown(format!("{what}: {attempts}"));
+        let failure = Failure::unknown(format!("{what}: {attempts}"));
         Err(match backoff.attempts.reason() {
             Some(reason) => failure.with_named_key(reason),
             None => failure,

@@ -14,7 +14,7 @@ use tonic::Status;
 use crate::cause::Cause;
 use crate::cause_key::WRONG_ANSWER;
 use crate::failed_nodes;
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::ids::EntryKey;
 use crate::nodes::Link;
 use crate::session::{Session, ledger_client};
@@ -99,7 +99,7 @@ impl Session {
         };
         match proven {
             Ok(Some(status)) => return Ok(Verdict::Proven(status)),
-            Err(failure) if matches!(failure.kind(), Failure::Unknown(_)) => {
+            Err(failure) if failure.kind() == FailureKind::Unknown => {
                 return Err(failure.because(Cause::Undecided(*id)));
             }
             Ok(None) | Err(_) => {}
@@ -109,7 +109,7 @@ impl Session {
 
     pub(crate) fn unproven_claim(&self, link: Link, id: &Hash, claim: &v1::EntryStatus) -> Failure {
         let (node, state) = (self.choice().nodes.url(link), state_label(claim.state()));
-        Failure::Unknown(format!(
+        Failure::unknown(format!(
             "{node} says that entry {id} is {state}, but no node proves it"
         ))
         .with_key(WRONG_ANSWER)
@@ -164,7 +164,7 @@ impl Session {
         let (first, last) = (claim.height, newest.header().height);
         let invalid = |why: &dyn std::fmt::Display| {
             let node = self.node();
-            Failure::InvalidProof(format!("{node} did not prove block {first}: {why}"))
+            Failure::invalid_proof(format!("{node} did not prove block {first}: {why}"))
         };
         let (mut block, mut later, mut height) = (v1::Block::default(), Vec::new(), first);
         let mut stream = Blocks::new(self, first, first);

@@ -10,7 +10,7 @@ use cairn_ledger::{lottery, verify};
 use cairn_proto::v1;
 use serde_json::Value;
 
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::ids::EntryKey;
 use crate::session::{Session, false_proof, lottery_client, rejected};
 use crate::{entries, system};
@@ -45,7 +45,7 @@ async fn entry_once(session: &Session, key: EntryKey) -> Result<Proof, Failure> 
     if !body.is_empty() && verified.envelope.body_hash != hash::plain(&body).to_bytes() {
         let node = session.node();
         let message = format!("{node} sent another body than that of {key}");
-        return Err(Failure::InvalidProof(message));
+        return Err(Failure::invalid_proof(message));
     }
     let proven = proof::entry(&verified, &body);
     let file = verify::entry_file(&session.chain, receipt, body);
@@ -73,8 +73,9 @@ pub async fn applicant(
     serial: u64,
 ) -> Result<Proof, Failure> {
     let found = match of_applicant(session, lottery_id, serial).await {
-        Err(Failure::NotFound(node_message)) => {
-            return Err(absent(session, lottery_id, serial, &node_message).await?);
+        // An absence with a cause, such as a stale response, is explained already.
+        Err(failure) if failure.kind() == FailureKind::NotFound && failure.cause().is_none() => {
+            return Err(absent(session, lottery_id, serial, failure).await?);
         }
         found => found?,
     };
@@ -126,7 +127,7 @@ pub fn is_of(proof: &v1::ApplicantProof, lottery_id: &Hash, serial: u64) -> Resu
         return Ok(());
     }
     let message = format!("the proof is for another row than serial {serial} of {lottery_id}");
-    Err(Failure::InvalidProof(message))
+    Err(Failure::invalid_proof(message))
 }
 
 /// Whether the row that a node does not find is proven to be absent.
@@ -134,18 +135,18 @@ async fn absent(
     session: &Session,
     lottery_id: &Hash,
     serial: u64,
-    node_message: &str,
+    not_found: Failure,
 ) -> Result<Failure, Failure> {
     let key = lottery_id.as_bytes();
     let found: Option<v1::LotteryState> = session.map_message(lottery::NAMESPACE, key).await?;
     let node = session.node();
     Ok(match found {
-        None => Failure::NotFound(format!("there is no lottery {lottery_id}")),
-        Some(lottery) if lottery.rows <= serial => Failure::NotFound(format!(
+        None => Failure::not_found(format!("there is no lottery {lottery_id}")),
+        Some(lottery) if lottery.rows <= serial => Failure::not_found(format!(
             "lottery {lottery_id} has no serial {serial}: it has {} rows, counted from 0",
             lottery.rows
         )),
-        Some(_) => Failure::Unknown(node_message.to_owned()).map(|said| {
+        Some(_) => not_found.into_kind(FailureKind::Unknown).map(|said| {
             format!(
                 "{node} has no proof for serial {serial} of lottery {lottery_id}, although the lottery \
                  has this row. It said: {said}"

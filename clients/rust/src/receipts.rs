@@ -43,7 +43,7 @@ impl Session {
         let decoded = value.value.map(|bytes| canonical::decode(&bytes));
         let decoded = decoded.transpose().map_err(|error| {
             let key = hex::encode(key);
-            Failure::InvalidProof(format!("the map's {namespace} {key}: {error}"))
+            Failure::invalid_proof(format!("the map's {namespace} {key}: {error}"))
         })?;
         Ok((decoded, value.checkpoint))
     }
@@ -93,7 +93,7 @@ impl Session {
         let node = self.choice().nodes.url(link);
         let answer = match client.get_map_proof(request.clone()).await {
             Err(status) if status.code() == Code::NotFound => {
-                let failure = Failure::Unknown(format!(
+                let failure = Failure::unknown(format!(
                     "{node} says that the ledger has no such value, but does not prove it"
                 ))
                 .with_key(WRONG_ANSWER);
@@ -113,7 +113,7 @@ impl Session {
         let value = value.map_err(|error| false_proof(node, error))?;
         if value.namespace != request.namespace || value.key != request.key {
             let message = format!("{node} proved another key than the one requested");
-            return Err(Failure::InvalidProof(message).into());
+            return Err(Failure::invalid_proof(message).into());
         }
         self.record_checkpoint(&value.checkpoint);
         // So that `members_of` knows every epoch up to that of the value.
@@ -161,7 +161,7 @@ impl Session {
         };
         if !asked {
             let node = self.node();
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "{node} proved another entry, not {key}"
             )));
         }

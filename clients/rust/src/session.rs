@@ -35,7 +35,7 @@ use crate::age::{Age, is_old};
 use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
 use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::nodes::{CallError, Link, Nodes};
 use crate::not_grpc::NotGrpc;
 use crate::outbox::Outbox;
@@ -80,7 +80,7 @@ pub struct Session {
 pub fn read_genesis(path: &Path) -> Result<Chain, Failure> {
     let name = path.display();
     Chain::from_bytes(&file::read(path)?)
-        .map_err(|error| Failure::Failed(format!("{name} is not a valid genesis: {error}")))
+        .map_err(|error| Failure::failed(format!("{name} is not a valid genesis: {error}")))
 }
 
 /// Connects to a node, and checks that its genesis is the one that the settings pin.
@@ -114,18 +114,18 @@ async fn first_genesis(nodes: &Nodes, pinned: Hash) -> Result<(Link, Chain), Fai
                 Status::unavailable("no node is served below this path").into()
             }
             // Callers would take it for the answer to their own question.
-            Code::NotFound => Failure::Unknown(format!("{url} says that it has no genesis"))
+            Code::NotFound => Failure::unknown(format!("{url} says that it has no genesis"))
                 .with_key(WRONG_ANSWER)
                 .into(),
             _ => CallError::from(status),
         })?;
         let chain = Chain::from_bytes(&answer.into_inner().genesis).map_err(|error| {
-            Failure::InvalidProof(format!("{url} answered with an invalid genesis: {error}"))
+            Failure::invalid_proof(format!("{url} answered with an invalid genesis: {error}"))
         })?;
         if chain.id != pinned {
             let id = chain.id;
             let message = format!("{url} serves the ledger {id}, but you pinned {pinned}");
-            let failure = Failure::InvalidProof(message).because(Cause::OtherLedger);
+            let failure = Failure::invalid_proof(message).because(Cause::OtherLedger);
             return Err(CallError::Unproven(failure));
         }
         Ok(chain)
@@ -264,7 +264,7 @@ impl Session {
             return self.check_age(answer);
         }
         let (node, height) = (self.node(), answer.header().height);
-        let failure = Failure::Unknown(format!(
+        let failure = Failure::unknown(format!(
             "{node} answered as of block {height}, although it has shown a newer one"
         ))
         .with_key(NODE_BEHIND);
@@ -379,7 +379,7 @@ impl Session {
             nodes.use_link(link);
             match ask().await {
                 Ok(answer) if is_enough(&answer) => return Ok(answer),
-                Err(failure) if matches!(failure.kind(), Failure::Fork(_)) => return Err(failure),
+                Err(failure) if failure.kind() == FailureKind::Fork => return Err(failure),
                 _ => {}
             }
         }
@@ -529,7 +529,7 @@ impl Session {
             self.fetch_epochs_for(header, &[]).await?;
         }
         let proven = equivocation::verify(&self.chain.id, self.pinned().epochs(), evidence);
-        proven.map_err(|e| Failure::InvalidProof(e.to_string()).during(self.node()))
+        proven.map_err(|e| Failure::invalid_proof(e.to_string()).during(self.node()))
     }
 
     /// The membership changes that this session has verified, starting from the genesis.
@@ -561,7 +561,7 @@ impl Session {
 pub(crate) fn is_unproven(failure: &Failure) -> bool {
     matches!(
         failure.kind(),
-        Failure::InvalidProof(_) | Failure::QuorumNotMet(_)
+        FailureKind::InvalidProof | FailureKind::QuorumNotMet
     ) || failure.cause() == Some(&Cause::WrongAnswer)
 }
 
@@ -589,20 +589,20 @@ pub fn code_client(channel: Channel) -> CodeStatusServiceClient<Channel> {
 /// The failure for an invalid certificate.
 pub fn uncertified(error: CertifyError) -> Failure {
     match error {
-        CertifyError::QuorumNotMet { .. } => Failure::QuorumNotMet(error.to_string()),
+        CertifyError::QuorumNotMet { .. } => Failure::quorum_not_met(error.to_string()),
         CertifyError::Abandoned { .. } => {
-            Failure::InvalidProof(error.to_string()).with_key(HISTORY_CHANGED)
+            Failure::invalid_proof(error.to_string()).with_key(HISTORY_CHANGED)
         }
-        _ => Failure::InvalidProof(error.to_string()),
+        _ => Failure::invalid_proof(error.to_string()),
     }
 }
 
 /// The failure for a membership change that does not verify.
 pub(crate) fn invalid_epoch_change(error: &EpochError) -> Failure {
     if error.is_quorum_not_met() {
-        Failure::QuorumNotMet(error.to_string())
+        Failure::quorum_not_met(error.to_string())
     } else {
-        Failure::InvalidProof(error.to_string())
+        Failure::invalid_proof(error.to_string())
     }
 }
 
@@ -611,7 +611,7 @@ pub fn rejected(error: VerifyError) -> Failure {
     match error {
         VerifyError::Certificate(error) => uncertified(error),
         VerifyError::Members(error) => invalid_epoch_change(&error),
-        error => Failure::InvalidProof(error.to_string()),
+        error => Failure::invalid_proof(error.to_string()),
     }
 }
 
@@ -625,7 +625,7 @@ mod tests {
         assert_eq!(dropped.reason(), "INVALID_PROOF");
         assert_eq!(
             dropped.cause_key(),
-            Failure::Fork(String::new()).cause_key()
+            Failure::fork(String::new()).cause_key()
         );
     }
 

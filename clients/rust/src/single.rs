@@ -83,7 +83,7 @@ async fn first_live_attempt(
     let message = format!(
         "{node} says that this entry was submitted {MAX_ATTEMPTS} times in the last minutes"
     );
-    Err(Failure::Unknown(message))
+    Err(Failure::unknown(message))
 }
 
 /// Records an entry, given by the name of its kind and its fields, as `cairn entry new` lists them. Its
@@ -106,7 +106,7 @@ pub async fn draft_of(
     fields: Map<String, Value>,
     public: Option<bool>,
 ) -> Result<Draft, Failure> {
-    let kind = words::parse_kind(kind).map_err(Failure::Usage)?;
+    let kind = words::parse_kind(kind).map_err(Failure::usage)?;
     let genesis = &session.chain.genesis;
     let body = match kind.kind {
         EntryKind::LotteryOpen => {
@@ -125,7 +125,7 @@ pub async fn draft_of(
         }
         _ => read::body(kind, fields),
     };
-    let body = body.map_err(Failure::Usage)?.into();
+    let body = body.map_err(Failure::usage)?.into();
     let visibility = chosen_visibility(kind.kind, public);
     Ok(submit::draft(&session.chain, kind.kind, visibility, body))
 }

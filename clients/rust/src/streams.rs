@@ -95,7 +95,7 @@ impl<'a> Blocks<'a> {
         let (first, last) = (self.first_height, self.last_height);
         if first > last {
             let message = format!("{WHAT}: the first, {first}, is after the last, {last}");
-            return Err(Failure::Usage(message));
+            return Err(Failure::usage(message));
         }
         if self.next_height > last {
             return Ok(None);
@@ -156,7 +156,7 @@ impl<'a> Blocks<'a> {
         begun: Option<v1::Block>,
         part: Option<v1::Block>,
     ) -> Result<v1::Block, Failure> {
-        let part = part.ok_or_else(|| Failure::Failed("the node sent no block".to_owned()))?;
+        let part = part.ok_or_else(|| Failure::failed("the node sent no block"))?;
         let Some(mut block) = begun else {
             return Ok(part);
         };
@@ -170,7 +170,7 @@ impl<'a> Blocks<'a> {
         let has_too_many = outcomes > self.session.chain.limits().max_block_entries as usize;
         if !follows || has_too_many || proposal.encoded_len() > most {
             let message = "the node sent a part that does not continue the previous one";
-            return Err(Failure::InvalidProof(message.to_owned()));
+            return Err(Failure::invalid_proof(message.to_owned()));
         }
         proposal.entries.extend(entries);
         block.outcomes.extend(part.outcomes);
@@ -325,7 +325,7 @@ impl<'a> Checkpoints<'a> {
         let since = *self.old_since.get_or_insert_with(Instant::now);
         if self.ends_when_old && since.elapsed() >= self.session.timeout() {
             let (what, time) = (Self::WHAT, timestamp(as_of_ms));
-            return Err(Failure::Unknown(format!(
+            return Err(Failure::unknown(format!(
                 "{what}: no new certificate has arrived since {time}: the nodes are behind, or the ledger \
                  certifies nothing"
             )).with_key(NODE_BEHIND));

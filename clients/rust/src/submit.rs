@@ -61,12 +61,14 @@ pub fn sign_draft(
 #[doc(hidden)]
 pub fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
     let checked = kinds::of(kind).map_or(Ok(()), |kind| kind.check_body(body));
-    checked.map_err(|rejection| Failure::Refused {
-        reason: reject_reason(rejection.reason).to_owned(),
-        message: format!(
-            "the rules would reject this entry, so it was not signed: {}",
-            rejection_label(rejection.reason, &rejection.detail)
-        ),
+    checked.map_err(|rejection| {
+        Failure::refused(
+            reject_reason(rejection.reason),
+            format!(
+                "the rules would reject this entry, so it was not signed: {}",
+                rejection_label(rejection.reason, &rejection.detail)
+            ),
+        )
     })
 }
 
@@ -135,10 +137,10 @@ pub fn accepted(status: &v1::EntryStatus) -> Result<(), Failure> {
     }
     let (id, height) = (hex::encode(&status.entry_id), status.height);
     let rejection = rejection_label(status.reason(), &status.detail);
-    Err(Failure::Refused {
-        reason: reject_reason(status.reason()).to_owned(),
-        message: format!("entry {id} was rejected by the rules in block {height}: {rejection}"),
-    })
+    Err(Failure::refused(
+        reject_reason(status.reason()),
+        format!("entry {id} was rejected by the rules in block {height}: {rejection}"),
+    ))
 }
 
 /// A node's answer to a dry run, or its refusal of the entry.
@@ -194,13 +196,13 @@ impl Session {
         let answer = self.dry_run(entry).await?;
         match answer.reason() {
             v1::RejectReason::Unspecified => Ok(answer.awaited),
-            reason => Err(Failure::Refused {
-                reason: reject_reason(reason).to_owned(),
-                message: format!(
+            reason => Err(Failure::refused(
+                reject_reason(reason),
+                format!(
                     "the rules would reject this entry, so it was not submitted: {}",
                     rejection_label(reason, &answer.detail)
                 ),
-            }),
+            )),
         }
     }
 

@@ -26,7 +26,7 @@ pub async fn fetch(
         match with_statements(session, present, source, named).await? {
             Ok(next) => return compared(session, &next).await,
             Err(MembersChanged) if backoff.pause().await => {}
-            Err(error) => return Err(Failure::Unknown(error.to_string())),
+            Err(error) => return Err(Failure::unknown(error.to_string())),
         }
     }
 }
@@ -50,7 +50,7 @@ async fn with_statements(
     let newest = session.first_where(ask, is_enough).await?;
     let (chain, changes) = (&session.chain, session.epoch_changes());
     let next = NextTrust::from_nodes(present.cloned(), source, chain, &changes, &newest);
-    let mut next = next.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    let mut next = next.map_err(|error| Failure::invalid_proof(error.to_string()))?;
     named.iter().cloned().for_each(|key| next.name(key));
     if let Some(entries) = search(session, &newest).await {
         next.add_found(&entries);
@@ -59,7 +59,7 @@ async fn with_statements(
         let (receipt, proven) = session.map_receipt(key.namespace(), key.key()).await?;
         if proven.value.is_none() && named.contains(&key) {
             let message = format!("{key} is not recorded; the map proves it");
-            return Err(Failure::NotFound(message));
+            return Err(Failure::not_found(message));
         }
         Ok(receipt)
     };
@@ -94,7 +94,7 @@ async fn with_consistency(session: &Session, mut next: NextTrust) -> Result<Next
         });
         let proof = answer.await?.into_inner().proof.unwrap_or_default();
         next.add_consistency(&proof).map_err(|error| {
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "{} did not prove that its log extends that of the trust file: {error}",
                 session.node()
             ))
@@ -107,8 +107,8 @@ async fn with_consistency(session: &Session, mut next: NextTrust) -> Result<Next
 pub fn refused(refusal: &Refusal) -> Failure {
     let message = refusal.to_string();
     match refusal {
-        _ if refusal.is_fork() => Failure::Fork(message),
-        Refusal::Unusable(UpdateError::OtherLedger { .. }) => Failure::InvalidProof(message),
-        _ => Failure::Failed(message),
+        _ if refusal.is_fork() => Failure::fork(message),
+        Refusal::Unusable(UpdateError::OtherLedger { .. }) => Failure::invalid_proof(message),
+        _ => Failure::failed(message),
     }
 }

@@ -3,6 +3,7 @@
 //! Every other command fails in the session if the newest certificate is older than `--max-age`.
 
 use cairn_client::age::Age;
+use cairn_client::failure::FailureKind;
 use cairn_client::text::timestamp;
 
 use crate::exit::Failure;
@@ -74,7 +75,7 @@ pub fn apply(result: Result<(), Failure>, age: Age, max_age: MaxAge) -> Result<(
 fn depends_on_state(failure: &Failure) -> bool {
     let is_about_ledger = matches!(
         failure.kind(),
-        Failure::NotFound(_) | Failure::Refused { .. } | Failure::Failed(_)
+        FailureKind::NotFound | FailureKind::Refused | FailureKind::Failed
     );
     is_about_ledger && !failure.is_retryable()
 }

@@ -233,7 +233,7 @@ impl Subject {
             }
             Subject::Man { folder } => {
                 clap_mangen::generate_to(Cli::command(), &folder).map_err(|error| {
-                    Failure::Failed(format!("cannot write in {}: {error}", folder.display()))
+                    Failure::failed(format!("cannot write in {}: {error}", folder.display()))
                 })
             }
         }

@@ -1,21 +1,21 @@
 //! The exit code for each way in which a command can fail, and what to do next.
 
 use cairn_client::cause::Cause;
+use cairn_client::failure::FailureKind;
 use cairn_office::table::Asked;
 
 pub use cairn_client::failure::Failure;
 
 /// The exit code, as listed by `cairn --help`.
 pub fn code(failure: &Failure) -> u8 {
-    match failure {
-        Failure::Failed(_) | Failure::Refused { .. } | Failure::Unknown(_) => 1,
-        Failure::Usage(_) => 2,
-        Failure::NotFound(_) => 3,
-        Failure::Rejected(_) => 4,
-        Failure::InvalidProof(_) => 10,
-        Failure::QuorumNotMet(_) => 11,
-        Failure::Fork(_) => 12,
-        Failure::Caused { failure, .. } => code(failure),
+    match failure.kind() {
+        FailureKind::Failed | FailureKind::Refused | FailureKind::Unknown => 1,
+        FailureKind::Usage => 2,
+        FailureKind::NotFound => 3,
+        FailureKind::Rejected => 4,
+        FailureKind::InvalidProof => 10,
+        FailureKind::QuorumNotMet => 11,
+        FailureKind::Fork => 12,
     }
 }
 
@@ -49,42 +49,42 @@ pub fn flags_for(asked: &Asked, sheet_flag: &str) -> Option<String> {
 
 /// The failure's message, with the flags or the command that help.
 pub fn message(failure: &Failure) -> String {
-    let (what, hint) = match failure {
-        Failure::Caused { failure, cause } => {
-            let what = match **failure {
-                // The cause has the better advice.
-                Failure::Unknown(_) => failure.to_string(),
-                _ => message(failure),
-            };
-            (what, advice(cause))
-        }
-        Failure::Unknown(what) => {
-            let hint = "name other nodes with --node, or wait longer with --timeout";
-            (what.clone(), Some(hint.to_owned()))
-        }
-        failure => (
-            failure.to_string(),
-            flags_for(&Asked::by(failure), "--sheet"),
-        ),
-    };
-    let Some(hint) = hint else {
-        return what;
-    };
-    match what.split_once('\n') {
-        // The lines of the nodes are details.
-        Some((cause, nodes)) if is_about_nodes(failure) => format!("{cause}; {hint}\n{nodes}"),
-        // Behind a list, on a line of its own.
-        Some(_) => format!("{what}\n{hint}"),
-        None => format!("{}; {hint}", what.strip_suffix('.').unwrap_or(&what)),
+    let mut message = failure.to_string();
+    let is_unknown = failure.kind() == FailureKind::Unknown;
+    // A cause has better advice than this.
+    if is_unknown && failure.causes().is_empty() {
+        let hint = "name other nodes with --node, or wait longer with --timeout";
+        return with_hint_before_nodes(&message, hint);
+    }
+    for cause in failure.causes() {
+        let Some(hint) = advice(cause) else {
+            continue;
+        };
+        let is_tls = matches!(cause, Cause::Untrusted | Cause::NoClientCertificate);
+        message = if is_unknown || is_tls {
+            with_hint_before_nodes(&message, &hint)
+        } else {
+            with_hint(&message, &hint)
+        };
+    }
+    message
+}
+
+/// Appends a hint to a message. After a list, the hint gets a line of its own.
+fn with_hint(message: &str, hint: &str) -> String {
+    if message.contains('\n') {
+        format!("{message}\n{hint}")
+    } else {
+        format!("{}; {hint}", message.strip_suffix('.').unwrap_or(message))
     }
 }
 
-fn is_about_nodes(failure: &Failure) -> bool {
-    let is_tls = matches!(
-        failure.cause(),
-        Some(Cause::Untrusted | Cause::NoClientCertificate)
-    );
-    is_tls || matches!(failure.kind(), Failure::Unknown(_))
+/// Appends a hint to the first line of a message whose further lines describe one node each.
+fn with_hint_before_nodes(message: &str, hint: &str) -> String {
+    match message.split_once('\n') {
+        Some((summary, nodes)) => format!("{summary}; {hint}\n{nodes}"),
+        None => with_hint(message, hint),
+    }
 }
 
 fn advice(cause: &Cause) -> Option<String> {
@@ -150,6 +150,7 @@ fn advice(cause: &Cause) -> Option<String> {
             let lines = lines.join(",");
             format!("to confirm lines that are right as they stand, add --confirm-lines {lines}")
         }
+        Cause::Questions(tags) => return flags_for(&Asked::from_tags(tags), "--sheet"),
         Cause::TierNumbers => {
             "to say what a number means, add --tier-value NUMBER=NAME for each".to_owned()
         }
@@ -168,14 +169,14 @@ mod tests {
     #[test]
     fn exit_codes_and_reasons_are_those_that_help_lists() {
         let failures = [
-            (Failure::Failed("m".into()), 1, "FAILED"),
-            (Failure::Unknown("m".into()), 1, "FAILED"),
-            (Failure::Usage("m".into()), 2, "USAGE"),
-            (Failure::NotFound("m".into()), 3, "NOT_FOUND"),
-            (Failure::Rejected("m".into()), 4, "REJECTED"),
-            (Failure::InvalidProof("m".into()), 10, "INVALID_PROOF"),
-            (Failure::QuorumNotMet("m".into()), 11, "QUORUM_NOT_MET"),
-            (Failure::Fork("m".into()), 12, "FORK"),
+            (Failure::failed("m"), 1, "FAILED"),
+            (Failure::unknown("m"), 1, "FAILED"),
+            (Failure::usage("m"), 2, "USAGE"),
+            (Failure::not_found("m"), 3, "NOT_FOUND"),
+            (Failure::rejected("m"), 4, "REJECTED"),
+            (Failure::invalid_proof("m"), 10, "INVALID_PROOF"),
+            (Failure::quorum_not_met("m"), 11, "QUORUM_NOT_MET"),
+            (Failure::fork("m"), 12, "FORK"),
         ];
         for (failure, exit, reason) in failures {
             assert_eq!((code(&failure), failure.reason()), (exit, reason));
@@ -184,11 +185,11 @@ mod tests {
 
     #[test]
     fn each_cause_adds_its_advice() {
-        let failure = Failure::NotFound("m".into()).because(Cause::NoLottery);
+        let failure = Failure::not_found("m").because(Cause::NoLottery);
         let text = message(&failure.because(Cause::OldAnswer(0)));
         assert!(text.starts_with("m; list all lotteries"), "{text}");
         assert!(text.contains("--max-age"), "{text}");
-        let text = message(&Failure::Unknown("m".into()));
+        let text = message(&Failure::unknown("m"));
         assert!(
             text.starts_with("m; ") && text.contains("--timeout"),
             "{text}"

@@ -191,27 +191,26 @@ impl Global {
 
 /// Reads the file that a flag names.
 fn read(flag: &str, path: &Path) -> Result<Vec<u8>, Failure> {
-    text_file::read_pem(path).map_err(|error| Failure::Failed(format!("--{flag}: {error}")))
+    text_file::read_pem(path).map_err(|error| Failure::failed(format!("--{flag}: {error}")))
 }
 
 /// The chain id that the user pinned with --chain-id or --genesis.
 pub fn pinned_chain_id(global: &Global) -> Result<Hash, Failure> {
     let given = global.chain_id.as_deref().map(|text| {
         let hash = parse_hash(text);
-        hash.map_err(|what| Failure::Usage(format!("--chain-id {what}")))
+        hash.map_err(|what| Failure::usage(format!("--chain-id {what}")))
     });
     let file = global.genesis.as_deref().map(read_genesis);
     let file = file.map(|chain| chain.map(|chain| chain.id));
     match (given.transpose()?, file.transpose()?) {
-        (Some(given), Some(file)) if given != file => Err(Failure::Usage(format!(
+        (Some(given), Some(file)) if given != file => Err(Failure::usage(format!(
             "--chain-id is {given}, but the genesis file has the chain id {file}; use only one of \
              the two"
         ))),
         (Some(id), _) | (None, Some(id)) => Ok(id),
-        (None, None) => Err(Failure::Usage(
+        (None, None) => Err(Failure::usage(
             "which ledger do you trust? Add --chain-id HEX, the chain id that the institutions \
-             published, or --genesis FILE (or set CAIRN_CHAIN_ID or CAIRN_GENESIS)"
-                .to_owned(),
+             published, or --genesis FILE (or set CAIRN_CHAIN_ID or CAIRN_GENESIS)",
         )),
     }
 }

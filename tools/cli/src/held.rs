@@ -18,7 +18,7 @@ use crate::output::{count, entries, line, many, timestamp};
 /// evidence. It is not verified.
 pub fn read(path: &Path) -> Result<v1::Checkpoint, Failure> {
     let invalid = |why: String| {
-        Failure::InvalidProof(format!("{} is not a checkpoint: {why}", path.display()))
+        Failure::invalid_proof(format!("{} is not a checkpoint: {why}", path.display()))
     };
     let bytes = file::read(path)?;
     if let Ok(trust) = Trust::read(&bytes) {
@@ -37,7 +37,7 @@ pub fn read(path: &Path) -> Result<v1::Checkpoint, Failure> {
 /// Fails if the two certificates prove a rollback.
 pub fn check_no_rollback(a: &CertifiedCheckpoint, b: &CertifiedCheckpoint) -> Result<(), Failure> {
     rollback::between(a, b).map_or(Ok(()), |found| {
-        Err(Failure::Fork(format!(
+        Err(Failure::fork(format!(
             "{found}. Keep both checkpoints (cairn checkpoint show --out FILE, with a new file for \
              each node), and tell the members"
         )))
@@ -52,7 +52,7 @@ pub fn rollback_across_change(
 ) -> Option<Failure> {
     let known = epochs::Epochs::follow(&session.chain, &session.epoch_changes()).ok()?;
     let institutions = rollback::across_change(&session.chain, &known, held, newest)?;
-    Some(Failure::Fork(format!(
+    Some(Failure::fork(format!(
         "a rollback, or wrong clocks: it follows a change of members that the nodes no longer have; {} cosigned it, \
          and later block {}. Keep the file, and tell the members",
         institutions.join(", "),

@@ -110,7 +110,7 @@ pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
     let asked = Asked::by(&failure);
     match exit::flags_for(&asked, flag) {
         // The new failure asks nothing, so that `remedy` does not add `--sheet`.
-        Some(flags) if asked.sheet => Failure::Failed(format!("{failure}; {flags}")),
+        Some(flags) if asked.sheet => Failure::failed(format!("{failure}; {flags}")),
         _ => failure,
     }
 }
@@ -234,7 +234,8 @@ mod tests {
 
     #[test]
     fn a_further_list_names_only_its_own_flag_for_the_sheet() {
-        let asking = super::Failure::Failed("two sheets of flats".to_owned()).with_tags(&["sheet"]);
+        let question = cairn_client::cause::Cause::Questions(vec!["sheet"]);
+        let asking = super::Failure::failed("two sheets of flats").because(question);
         assert!(crate::exit::message(&asking).contains("add --sheet NAME"));
         let further = super::with_sheet_flag(asking, "--units-sheet");
         assert_eq!(

@@ -106,7 +106,7 @@ fn main() -> ExitCode {
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::Failed(format!("cannot start: {error}")));
+        .map_err(|error| Failure::failed(format!("cannot start: {error}")));
     let runtime = overwrite::check(&matches).and(runtime);
     match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
         Ok(()) => {

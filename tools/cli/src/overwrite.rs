@@ -38,7 +38,7 @@ pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
             .iter()
             .find(|(id, other)| other == path && is_input(id))
         {
-            return Err(Failure::Usage(format!(
+            return Err(Failure::usage(format!(
                 "--{} would overwrite {}, which is also the argument \"{}\"; nothing was written: choose another file",
                 output.replace('_', "-"),
                 path.display(),

@@ -46,15 +46,13 @@ pub fn new(key: &Path, from: Option<&Path>) -> Result<Zeroizing<String>, Failure
             let first = ask("New passphrase: ")?;
             if ask("The same again: ")? != first {
                 let message = "the two passphrases differ; no key was made";
-                return Err(Failure::Failed(message.to_owned()));
+                return Err(Failure::failed(message.to_owned()));
             }
             first
         }
     };
     match passphrase.is_empty() {
-        true => Err(Failure::Failed(
-            "the passphrase is empty; no key was made".to_owned(),
-        )),
+        true => Err(Failure::failed("the passphrase is empty; no key was made")),
         false => Ok(passphrase),
     }
 }
@@ -88,10 +86,10 @@ fn ask(question: &str) -> Result<Zeroizing<String>, Failure> {
     if !io::stdin().is_terminal() {
         let message = "there is no terminal to ask for the key's passphrase: name a file that contains \
                        it with --passphrase-file";
-        return Err(Failure::Usage(message.to_owned()));
+        return Err(Failure::usage(message.to_owned()));
     }
     let typed = rpassword::prompt_password(question);
-    let typed = typed.map_err(|error| Failure::Failed(format!("no passphrase: {error}")))?;
+    let typed = typed.map_err(|error| Failure::failed(format!("no passphrase: {error}")))?;
     Ok(Zeroizing::new(typed))
 }
 

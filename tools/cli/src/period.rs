@@ -1,6 +1,7 @@
 //! The flags that limit a list to a period. Dates are days of this machine's time zone.
 
 use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::failure::FailureKind;
 use cairn_client::text::date;
 use cairn_ledger::code::DAY_MS;
 use cairn_office::code::days::Days;
@@ -52,7 +53,7 @@ impl End {
     /// Adds advice to the error for an empty period.
     pub fn advise(self, failure: Failure) -> Failure {
         match (failure.kind(), self.to) {
-            (Failure::Usage(_), Some(Moment::Day(_))) => {
+            (FailureKind::Usage, Some(Moment::Day(_))) => {
                 failure.map(|message| format!("{message}; {INCLUDE}"))
             }
             _ => failure,

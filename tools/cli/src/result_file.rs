@@ -28,7 +28,7 @@ pub fn write(path: &Path, bytes: &[u8], is_restricted: bool) -> Result<(), Failu
     }
     let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     private_file::write(&target, |out| out.write_all(bytes))
-        .map_err(|error| Failure::Failed(format!("{name}: {error}")))?;
+        .map_err(|error| Failure::failed(format!("{name}: {error}")))?;
     output::note(format_args!(
         "note: {name} contains restricted data, so only you can read it; no erasure reaches this copy"
     ));

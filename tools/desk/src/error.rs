@@ -1,7 +1,7 @@
 //! Why a step was not taken, for people who read Chinese or English.
 
 use cairn_client::cause::Cause;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_office::language::Both;
 use cairn_office::terms::{CAUSE, REJECT_REASON};
 use cairn_proto::v1::RejectReason;
@@ -59,16 +59,13 @@ impl DeskError {
     pub fn rejected(reason: RejectReason, detail: &str) -> DeskError {
         let name = reason.as_str_name();
         let name = name.trim_start_matches("REJECT_REASON_");
-        DeskError::from(Failure::Refused {
-            reason: name.to_owned(),
-            message: format!("{name} {detail}"),
-        })
+        DeskError::from(Failure::refused(name, format!("{name} {detail}")))
     }
 
     /// The same error for a request that only reads, whose outcome cannot be in doubt.
     pub fn of_reading(self) -> DeskError {
         match self {
-            DeskError::Failed(failure, _) if matches!(failure.kind(), Failure::Unknown(_)) => {
+            DeskError::Failed(failure, _) if failure.kind() == FailureKind::Unknown => {
                 DeskError::Unreachable(failure)
             }
             error => error,
@@ -107,7 +104,7 @@ impl DeskError {
         let (DeskError::Failed(failure, _) | DeskError::Unreachable(failure)) = self else {
             return false;
         };
-        matches!(failure.kind(), Failure::Unknown(_))
+        failure.kind() == FailureKind::Unknown
             || matches!(
                 failure.cause(),
                 Some(Cause::Undecided(_) | Cause::NoNode | Cause::OldAnswer(_))
@@ -119,7 +116,7 @@ impl DeskError {
         let (DeskError::Failed(failure, _) | DeskError::Unreachable(failure)) = self else {
             return false;
         };
-        matches!(failure.kind(), Failure::Unknown(_))
+        failure.kind() == FailureKind::Unknown
             || matches!(failure.cause(), Some(Cause::OldAnswer(_)))
     }
 
@@ -140,10 +137,7 @@ mod tests {
 
     #[test]
     fn a_rejection_is_explained_in_both_languages() {
-        let refusal = DeskError::from(Failure::Refused {
-            reason: "NOTICE_PERIOD".to_owned(),
-            message: "too early".to_owned(),
-        });
+        let refusal = DeskError::from(Failure::refused("NOTICE_PERIOD", "too early"));
         let Both { zh, en } = refusal.headline();
         assert!(zh.contains("公示"), "{zh}");
         assert!(en.contains("public for as long"), "{en}");
@@ -153,7 +147,7 @@ mod tests {
 
     #[test]
     fn a_failure_gives_its_own_reason_in_chinese() {
-        let failure = || Failure::Failed("flat 7-701 is taken".to_owned());
+        let failure = || Failure::failed("flat 7-701 is taken");
         assert!(!DeskError::from(failure()).has_chinese_reason());
         let error = DeskError::from(failure().in_chinese("7-701 已被选定。").during("line 2"));
         assert!(error.has_chinese_reason());
@@ -162,21 +156,21 @@ mod tests {
 
     #[test]
     fn silence_is_unknown() {
-        let silent = DeskError::from(Failure::Unknown("no answer".to_owned()));
+        let silent = DeskError::from(Failure::unknown("no answer"));
         assert!(silent.is_unknown());
         assert!(silent.headline().en.contains("nothing is known"));
     }
 
     #[test]
     fn every_cause_of_the_client_has_a_chinese_text() {
-        let kinds = [
-            Failure::Failed,
-            Failure::Usage,
-            Failure::NotFound,
-            Failure::Rejected,
-            Failure::InvalidProof,
-            Failure::QuorumNotMet,
-            Failure::Fork,
+        let kinds: [fn(String) -> Failure; 7] = [
+            Failure::failed,
+            Failure::usage,
+            Failure::not_found,
+            Failure::rejected,
+            Failure::invalid_proof,
+            Failure::quorum_not_met,
+            Failure::fork,
         ];
         let reasons = kinds.map(|kind| kind(String::new()).reason());
         for key in cairn_client::cause_key::ALL.iter().chain(&reasons) {
@@ -189,14 +183,14 @@ mod tests {
 
     #[test]
     fn a_file_name_does_not_choose_the_headline() {
-        let broken = |name| Failure::InvalidProof("broken".to_owned()).during(name);
+        let broken = |name| Failure::invalid_proof("broken").during(name);
         let headline = |name| DeskError::from(broken(name)).headline();
         assert_eq!(headline("a (NODE_BEHIND).proof"), headline("a.proof"));
     }
 
     #[test]
     fn only_the_parser_blames_a_field() {
-        let quoting = Failure::Usage("no tier is called \"title\"".to_owned());
+        let quoting = Failure::usage("no tier is called \"title\"");
         assert!(
             DeskError::misfilled(quoting)
                 .headline()
@@ -210,7 +204,7 @@ mod tests {
         fields.insert("notice_ms".to_owned(), "title".into());
         let field = cairn_json::read::invalid_field(kind, &fields).expect("an invalid field");
         assert_eq!(field.name, "notice_ms");
-        let failure = Failure::Usage("title is no duration".to_owned()).about_field(Some(field));
+        let failure = Failure::usage("title is no duration").about_field(Some(field));
         assert!(
             DeskError::misfilled(failure)
                 .headline()

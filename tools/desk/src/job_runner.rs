@@ -211,7 +211,7 @@ impl JobRunner {
                         () = running.stop.notified() => Ok(Both::of("已停止等待。", "It no longer waits.")),
                     }
                 }),
-                Err(error) => Err(Failure::Failed(format!("cannot start: {error}")).into()),
+                Err(error) => Err(Failure::failed(format!("cannot start: {error}")).into()),
             };
             if outcome.is_err() {
                 running.failed_at.get_or_init(Instant::now);
@@ -219,7 +219,7 @@ impl JobRunner {
             *lock(&running.outcome) = Some(outcome);
             running.ended.notify_waiters();
         });
-        started.map_err(|error| Failure::Failed(format!("cannot start: {error}")))?;
+        started.map_err(|error| Failure::failed(format!("cannot start: {error}")))?;
         jobs.insert(key.to_owned(), job.clone());
         Ok(job)
     }

@@ -78,7 +78,7 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
     let desk = Arc::new(Desk::new(folder, &options)?);
     let listeners = access::listen().await;
     let listeners =
-        listeners.map_err(|error| Failure::Failed(format!("cannot listen: {error}")))?;
+        listeners.map_err(|error| Failure::failed(format!("cannot listen: {error}")))?;
     let port = listeners.first().and_then(|first| first.local_addr().ok());
     let access = Arc::new(Access::new(port.map_or(0, |address| address.port())));
     let page = access.write(desk.folder.path())?;

@@ -63,7 +63,7 @@ pub(crate) async fn transfer(
             .is_sorted_by(|a, b| a < b);
         let Some(last) = part.records.last().filter(|_| ascend) else {
             let message = "the node sent a part of its state that is empty or out of order";
-            return Err(Failure::InvalidProof(message.to_owned()));
+            return Err(Failure::invalid_proof(message.to_owned()));
         };
         last_key = last.key.clone();
         let size = |it: &v1::StateRecord| it.key.len() + it.value.len() + RECORD_BYTES;
@@ -74,20 +74,20 @@ pub(crate) async fn transfer(
         let stored = spawn_blocking(move || received.store(part.records).map(|()| received));
         received = (stored.await.map_err(lost_thread)?).map_err(unverified)?;
     }
-    let empty = || Failure::InvalidProof("the node sent an empty state".to_owned());
+    let empty = || Failure::invalid_proof("the node sent an empty state");
     let (chain, certified) = (session.chain.clone(), certified.ok_or_else(empty)?);
     let checked = spawn_blocking(move || Ok((received.verify(&chain, &certified)?, certified)));
     checked.await.map_err(lost_thread)?.map_err(unverified)
 }
 
 pub(crate) fn lost_thread(error: JoinError) -> Failure {
-    Failure::Failed(format!("a thread failed: {error}"))
+    Failure::failed(format!("a thread failed: {error}"))
 }
 
 fn unverified(error: StateError) -> Failure {
     match error {
-        StateError::Io(what) => Failure::Failed(what),
-        error => Failure::InvalidProof(format!(
+        StateError::Io(what) => Failure::failed(what),
+        error => Failure::invalid_proof(format!(
             "the node's state is not the certified one: {error}"
         )),
     }

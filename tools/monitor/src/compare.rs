@@ -155,7 +155,7 @@ pub(crate) async fn other_parent(
         Ok((hash, theirs)) if hash != ours => {
             fork(context, view, height, theirs).await.map(|()| None)
         }
-        Ok(_) => Ok(Some(Failure::InvalidProof(format!(
+        Ok(_) => Ok(Some(Failure::invalid_proof(format!(
             "block {} does not continue block {height}",
             height + 1
         )))),
@@ -165,7 +165,8 @@ pub(crate) async fn other_parent(
 
 /// The hash of the node's header at `height`, with its proof.
 async fn certified_branch(view: &View<'_>, height: u64) -> Result<(Hash, Branch), Failure> {
-    let invalid = |what: &str| Failure::InvalidProof(format!("its blocks from {height} on {what}"));
+    let invalid =
+        |what: &str| Failure::invalid_proof(format!("its blocks from {height} on {what}"));
     let mut blocks = Blocks::new(view.session, height, view.height());
     let (mut headers, mut hashes) = (Vec::new(), Vec::new());
     while headers.len() < MAX_UNCERTIFIED_BLOCKS
@@ -173,7 +174,7 @@ async fn certified_branch(view: &View<'_>, height: u64) -> Result<(Hash, Branch)
     {
         let bytes = message.block.unwrap_or_default().header;
         let header = header::read(&view.session.chain.id, &bytes);
-        let header = header.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+        let header = header.map_err(|error| Failure::invalid_proof(error.to_string()))?;
         let follows = hashes
             .last()
             .is_none_or(|parent: &Hash| header.parent_hash == parent.0[..]);

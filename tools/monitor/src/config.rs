@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::parse_hash;
 use cairn_client::{file, text};
 use cairn_json::duration;
@@ -156,11 +156,11 @@ impl Config {
     /// Reads a TOML file. Without one, all events go to the console.
     pub fn read(path: Option<&Path>) -> Result<Config, Failure> {
         let text = path.map(file::read_toml).transpose();
-        let text = text.map_err(|failure| Failure::Usage(failure.to_string()))?;
+        let text = text.map_err(|failure| failure.into_kind(FailureKind::Usage))?;
         let text = text.unwrap_or_default();
         let path = path.unwrap_or(Path::new(""));
         let config = Config::parse(&text, path.parent().unwrap_or(path));
-        config.map_err(|what| Failure::Usage(format!("{}: {what}", path.display())))
+        config.map_err(|what| Failure::usage(format!("{}: {what}", path.display())))
     }
 
     /// Relative paths begin in `folder`.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::progress::Progress;
 use cairn_client::system::now_ms;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -62,7 +62,7 @@ pub(crate) struct Context<'a> {
     /// Why the copy last failed to grow.
     pub trouble: RefCell<Option<Failure>>,
     /// The first false answer since the start.
-    pub invalid: RefCell<Option<String>>,
+    pub invalid: RefCell<Option<Failure>>,
     /// The names of the conditions that were reported and have not ended.
     pub conditions: RefCell<BTreeSet<String>>,
     pub flapping: RefCell<Flapping>,
@@ -181,7 +181,12 @@ impl Context<'_> {
     }
 
     /// Reports that a node sent `what`, such as blocks, that do not verify.
-    pub async fn invalid_answer(&self, peer: &Peer, what: &str, why: &str) -> Result<(), Failure> {
+    pub async fn invalid_answer(
+        &self,
+        peer: &Peer,
+        what: &str,
+        why: &Failure,
+    ) -> Result<(), Failure> {
         self.invalid_answer_of(&peer.address, what, why).await
     }
 
@@ -190,15 +195,15 @@ impl Context<'_> {
         &self,
         node: &str,
         what: &str,
-        why: &str,
+        why: &Failure,
     ) -> Result<(), Failure> {
-        let message = format!("{node} sent {what} that do not verify: {why}");
-        self.invalid
-            .borrow_mut()
-            .get_or_insert_with(|| message.clone());
+        let failure = why.clone().into_kind(FailureKind::InvalidProof);
+        let failure = failure.during(&format!("{node} sent {what} that do not verify"));
+        let message = failure.to_string();
+        self.invalid.borrow_mut().get_or_insert(failure);
         let (about, details) = (
             format!("{node}:{what}"),
-            json!({ "node": node, "error": why }),
+            json!({ "node": node, "error": why.to_string() }),
         );
         self.raise((EventType::InvalidAnswer, &about), None, message, details)
             .await

@@ -35,6 +35,6 @@ pub(crate) fn shortfall(context: &Context<'_>) -> Option<Failure> {
              --node, or run again when they answer. To accept a partial comparison, add --some-members",
             names.join(", ")
         );
-        Failure::Failed(message).because(Cause::Incomplete)
+        Failure::failed(message).because(Cause::Incomplete)
     })
 }

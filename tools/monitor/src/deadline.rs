@@ -55,7 +55,7 @@ impl<'a> Deadline<'a> {
                 continue;
             };
             let seconds = waited.as_secs();
-            break Err(Failure::Unknown(format!(
+            break Err(Failure::unknown(format!(
                 "the node has not sent {what} within {seconds} s{consequence}"
             )));
         };
@@ -108,7 +108,7 @@ impl WaitBudget {
         // An answer that is ready at once would pass even a timeout of zero.
         let left = self.left.checked_sub(began.elapsed());
         self.left = left.unwrap_or_default();
-        let too_slow = || Err(Failure::Unknown("the node sends too slowly".to_owned()));
+        let too_slow = || Err(Failure::unknown("the node sends too slowly"));
         left.and(answer).unwrap_or_else(too_slow)
     }
 

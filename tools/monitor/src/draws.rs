@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::Epochs;
@@ -62,7 +62,7 @@ async fn first_proof<'a, T, F: Future<Output = Result<T, Failure>>>(
         async move { (at, answer.await) }
     });
     let mut answers: FuturesUnordered<_> = answers.collect();
-    let mut failure = Failure::Unknown("no node is up to date".to_owned());
+    let mut failure = Failure::unknown("no node is up to date");
     while let Some((at, answer)) = answers.next().await {
         let peer = views[at].peer;
         match answer {
@@ -72,9 +72,7 @@ async fn first_proof<'a, T, F: Future<Output = Result<T, Failure>>>(
             }
             Err(why) => {
                 if is_invalid(&why) {
-                    context
-                        .invalid_answer(peer, PROOFS, &why.to_string())
-                        .await?;
+                    context.invalid_answer(peer, PROOFS, &why).await?;
                 }
                 failure = why.during(&peer.address);
             }
@@ -97,7 +95,7 @@ async fn state(
             if lottery.checkpoint.header().tree_size <= last_leaf {
                 let message =
                     format!("the node proves a state before the entry at leaf {last_leaf}");
-                return Err(Failure::Unknown(message));
+                return Err(Failure::unknown(message));
             }
             Ok(lottery)
         };
@@ -113,7 +111,7 @@ async fn state(
         if views.is_empty() {
             let message =
                 format!("{node}: the copy does not have the block of its state, {height}");
-            return Ok(Err(Failure::Unknown(message)));
+            return Ok(Err(Failure::unknown(message)));
         }
     }
 }
@@ -157,9 +155,9 @@ async fn check(
         );
         let drawing = move || draw(&chain, (lottery, voided), entries, names, epochs);
         let drawn = tokio::task::spawn_blocking(drawing).await;
-        match drawn.map_err(|error| Failure::Failed(error.to_string()))? {
+        match drawn.map_err(|error| Failure::failed(error.to_string()))? {
             Ok(()) => None,
-            Err(failure) if matches!(failure.kind(), Failure::Failed(_)) => return Err(failure),
+            Err(failure) if failure.kind() == FailureKind::Failed => return Err(failure),
             Err(failure) => {
                 let message = format!(
                     "members certified a state of the lottery \"{title}\" that its entries do not give: {failure}"
@@ -191,7 +189,7 @@ async fn proven_parts(
     for void in &lottery.state.voids {
         let key = attempt_key(&lottery.id, void.attempt);
         let state = session.map_message(ATTEMPT_NAMESPACE, &key).await?;
-        let lacking = || Failure::Unknown(format!("the node lacks attempt {}", void.attempt));
+        let lacking = || Failure::unknown(format!("the node lacks attempt {}", void.attempt));
         voided.push(state.ok_or_else(lacking)?);
     }
     let signatures = entries.iter().flat_map(|(_, entry)| &entry.signatures);
@@ -204,7 +202,7 @@ async fn proven_parts(
     // With a proof from before a key was registered, the draw would seem to break the rules.
     if let Some(key) = keys.iter().find(|key| names.get(key).is_empty()) {
         let message = format!("the node lacks the author of the key {}", hex::encode(key));
-        return Err(Failure::Unknown(message));
+        return Err(Failure::unknown(message));
     }
     Ok((voided, names))
 }
@@ -219,7 +217,7 @@ fn draw(
     let mut recorded = Vec::with_capacity(entries.len());
     for (leaf, signed) in entries {
         let invalid =
-            |what: String| Failure::InvalidProof(format!("the entry at leaf {leaf}: {what}"));
+            |what: String| Failure::invalid_proof(format!("the entry at leaf {leaf}: {what}"));
         let admitted = admission::admit(chain, signed).map_err(|it| invalid(it.to_string()))?;
         let entry = Recorded::of(leaf, &admitted, |key| names.id_of(key));
         recorded.extend(entry.map_err(|error| invalid(error.to_string()))?);

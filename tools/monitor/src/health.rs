@@ -138,16 +138,14 @@ impl Health {
         newest_ms: u64,
     ) -> Result<(), Failure> {
         let (node, limit) = (&peer.address[..], context.config.silence);
-        let failure = peer
-            .failure
-            .borrow()
-            .as_ref()
-            .map(|it| (it.to_string(), is_invalid(it)));
+        let failure = peer.failure.borrow().clone();
         match (failure, as_of_ms(peer)) {
-            (Some((why, true)), _) => context.invalid_answer(peer, CERTIFICATES, &why).await,
-            (Some((why, _)), _) if self.is_final || peer.answered_at.get().elapsed() > limit => {
+            (Some(why), _) if is_invalid(&why) => {
+                context.invalid_answer(peer, CERTIFICATES, &why).await
+            }
+            (Some(why), _) if self.is_final || peer.answered_at.get().elapsed() > limit => {
                 let message = format!("{node} does not answer, and is not compared: {why}");
-                let details = json!({ "node": node, "error": why });
+                let details = json!({ "node": node, "error": why.to_string() });
                 context
                     .raise((NodeUnreachable, node), None, message, details)
                     .await

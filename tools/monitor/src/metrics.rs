@@ -99,7 +99,7 @@ impl Metrics {
 
     /// Serves the metrics until the runtime ends. Returns the address, whose port may have been 0.
     pub async fn serve(&self, address: SocketAddr) -> Result<SocketAddr, Failure> {
-        let failed = |error| Failure::Failed(format!("cannot serve metrics at {address}: {error}"));
+        let failed = |error| Failure::failed(format!("cannot serve metrics at {address}: {error}"));
         let listener = TcpListener::bind(address).await.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         let registry = Arc::new(self.registry());

@@ -138,7 +138,7 @@ impl<'a> Monitor<'a> {
         let mut tip = copy.tip().await?;
         if !options.replays && tip.replay_stopped.is_none() {
             if tip.height() > 0 {
-                return Err(Failure::Usage(format!(
+                return Err(Failure::usage(format!(
                     "{} is replayed, and would lose its state. To follow without \
                      a replay, begin a new copy in another file",
                     path.display()
@@ -307,14 +307,13 @@ impl<'a> Monitor<'a> {
     fn unchecked(&self, unresumed: Option<Failure>) -> Option<Failure> {
         let context = &self.context;
         if !context.raised(EventType::NoRecentCertificate).is_empty() {
-            return Some(Failure::Failed(
+            return Some(Failure::failed(
                 "no node has a recent certificate, so it is unknown what has happened since; check this \
-                 machine's clock, then ask the members"
-                    .to_owned(),
+                 machine's clock, then ask the members",
             ));
         }
         let why = unresumed.filter(|_| !context.may_be_public())?;
-        Some(Failure::Failed(format!(
+        Some(Failure::failed(format!(
             "the rules are not checked after block {}, because a body is missing, and no node has sent its \
              state: {why}. Try again, or accept that with --no-replay",
             context.tip.borrow().replayed_height
@@ -334,7 +333,7 @@ async fn purge(context: &Context<'_>) -> Result<Option<Failure>, Failure> {
     let message = format!(
         "erased bodies may still be in the copy's files: {why}. Remove that cause, and run the monitor again"
     );
-    Ok(Some(Failure::Failed(message).because(Cause::Incomplete)))
+    Ok(Some(Failure::failed(message).because(Cause::Incomplete)))
 }
 
 async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure> {
@@ -346,10 +345,10 @@ async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure>
             .await?
         {
             return Ok(Some(match event_type {
-                Fork | HistoryLost | Rollback => Failure::Fork(event.message),
-                _ => Failure::InvalidProof(event.message),
+                Fork | HistoryLost | Rollback => Failure::fork(event.message),
+                _ => Failure::invalid_proof(event.message),
             }));
         }
     }
-    Ok(context.invalid.take().map(Failure::InvalidProof))
+    Ok(context.invalid.take())
 }

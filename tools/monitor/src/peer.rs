@@ -4,7 +4,7 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::time::{Duration, Instant};
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::nodes::Nodes;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
@@ -158,6 +158,6 @@ impl View<'_> {
 pub(crate) fn is_invalid(failure: &Failure) -> bool {
     matches!(
         failure.kind(),
-        Failure::InvalidProof(_) | Failure::QuorumNotMet(_)
+        FailureKind::InvalidProof | FailureKind::QuorumNotMet
     )
 }

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_client::streams::Blocks;
 use cairn_client::text::{count, many};
@@ -52,14 +52,13 @@ pub(crate) async fn resume(
     context: &Context<'_>,
     reach: impl AsyncFn(u64) -> Result<bool, Failure>,
 ) -> Result<Option<Failure>, Failure> {
-    let mut failure = Failure::Unknown("no node is up to date".to_owned());
+    let mut failure = Failure::unknown("no node is up to date");
     let views = context.peers.iter().filter_map(Peer::view);
     for view in views.filter(|view| !view.peer.has_diverged()) {
         let Some(why) = resume_from(context, &view, &reach).await? else {
             return Ok(None);
         };
         if is_invalid(&why) {
-            let why = why.to_string();
             context.invalid_answer(view.peer, RECORDS, &why).await?;
         }
         failure = why.during(&view.peer.address);
@@ -84,7 +83,7 @@ async fn resume_from(
     let is_old = height < context.tip.borrow().replayed_height;
     if is_old || !reach(height).await? || !context.has_block(&checkpoint).await? {
         let message = format!("the copy cannot go on from the block of its state, {height}");
-        return Ok(Some(Failure::Unknown(message)));
+        return Ok(Some(Failure::unknown(message)));
     }
     let mut replay = Replay {
         replayer: Replayer::new(context.copy.chain.clone()),
@@ -104,9 +103,10 @@ async fn resume_from(
     match catching_up.await {
         Ok((state, _appending)) => install(context, view.peer, state).await.map(|()| None),
         // Members, too, can be the cause of a block that the rules do not compute.
-        Err(why) => Ok(Some(Failure::Unknown(format!(
-            "replaying the blocks after its state: {why}"
-        )))),
+        Err(why) => {
+            let unknown = why.into_kind(FailureKind::Unknown);
+            Ok(Some(unknown.during("replaying the blocks after its state")))
+        }
     }
 }
 
@@ -145,7 +145,7 @@ impl Replay {
             let ours: Vec<Hash> = context.copy.with(ours).await?;
             if !batch.iter().map(|it| header_hash(&it.header)).eq(ours) {
                 let message = "the node sent other blocks than those in the copy";
-                return Err(Failure::Failed(message.to_owned()));
+                return Err(Failure::failed(message.to_owned()));
             }
             let chain = session.chain.clone();
             let replaying = spawn_blocking(move || {
@@ -198,6 +198,7 @@ pub(crate) async fn check_earlier_state(context: &Context<'_>) -> Result<(), Fai
     let Some((node, why)) = checked.await? else {
         return Ok(());
     };
+    let why = Failure::invalid_proof(why);
     context.invalid_answer_of(&node, RECORDS, &why).await?;
     for about in context.raised(EventType::RulesViolated) {
         let message = format!("the block was replayed on a false state from {node}");

@@ -175,9 +175,7 @@ async fn blame(context: &Context<'_>, peer: &Peer, fault: Fault) -> Result<(), F
         }
     };
     if is_invalid(&failure) || failure.cause() == Some(&Cause::WrongAnswer) {
-        context
-            .invalid_answer(peer, BLOCKS, &failure.to_string())
-            .await?;
+        context.invalid_answer(peer, BLOCKS, &failure).await?;
     } else if failure.is_retryable() {
         peer.rests_until.set(Instant::now() + SHORT_REST);
     }
@@ -201,7 +199,7 @@ async fn acquit_members(context: &Context<'_>) -> Result<(), Failure> {
     for (peer, dispute, _) in disputes(context) {
         if dispute.height <= context.height() {
             peer.dispute.replace(None);
-            let why = format!("block {}: {}", dispute.height, dispute.why);
+            let why = Failure::invalid_proof(format!("block {}: {}", dispute.height, dispute.why));
             context.invalid_answer(peer, BLOCKS, &why).await?;
             let about = dispute.header_hash.to_string();
             let message = format!(
@@ -235,7 +233,7 @@ async fn settle_disputes(context: &Context<'_>, waits: bool) -> Result<(), Failu
     let cause = format!("block {height} is certified, but the rules do not compute it: {why}");
     context
         .trouble
-        .replace(Some(Failure::InvalidProof(cause.clone())));
+        .replace(Some(Failure::invalid_proof(cause.clone())));
     if context.is_raised(EventType::RulesViolated, &about) {
         return Ok(());
     }

@@ -23,7 +23,7 @@ impl<S: Send + 'static> Worker<S> {
         let builder = thread::Builder::new().name(name.to_owned());
         let thread = builder.spawn(move || jobs.into_iter().for_each(|job| job(&state)));
         let thread =
-            thread.map_err(|it| Failure::Failed(format!("cannot start a thread: {it}")))?;
+            thread.map_err(|it| Failure::failed(format!("cannot start a thread: {it}")))?;
         let running = Some((sender, thread));
         Ok(Worker { running })
     }
@@ -38,7 +38,7 @@ impl<S: Send + 'static> Worker<S> {
         if let Some((sender, _)) = &self.running {
             let _ = sender.send(Box::new(move |state| drop(done.send(work(state)))));
         }
-        let lost = |_| Err(Failure::Failed("a thread of the monitor failed".to_owned()));
+        let lost = |_| Err(Failure::failed("a thread of the monitor failed"));
         async move { result.await.unwrap_or_else(lost) }
     }
 }

@@ -75,12 +75,12 @@ pub async fn add(
         return Ok(entry);
     };
     let key = hex::encode(key.public_key());
-    let refusal = Failure::Refused {
-        reason: reason.to_owned(),
-        message: format!(
+    let refusal = Failure::refused(
+        reason,
+        format!(
             "the rules do not ask for an approval by the key {key}, so the draft was not changed"
         ),
-    };
+    );
     Err(refusal.with_key(reason).map(|message| {
         format!("{message}. To see whose approval is missing, run: cairn entry check")
     }))

@@ -26,13 +26,13 @@ use crate::approvals;
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
 pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
     file::create(out, form::blank(kind).as_bytes())
-        .map_err(|error| Failure::Failed(format!("cannot write {}: {error}", out.display())))
+        .map_err(|error| Failure::failed(format!("cannot write {}: {error}", out.display())))
 }
 
 /// Reads a filled form: the kind of the entry, and its body.
 pub fn read_form(path: &Path) -> Result<(&'static Kind, Bytes), Failure> {
     let name = path.display();
-    form::read(&file::read_toml(path)?).map_err(|error| Failure::Failed(format!("{name}: {error}")))
+    form::read(&file::read_toml(path)?).map_err(|error| Failure::failed(format!("{name}: {error}")))
 }
 
 /// Fills in what a form may leave out, because it follows from its author: the hash of a value's name.
@@ -190,8 +190,8 @@ pub fn read_signed(path: &Path) -> Result<v1::SignedEntry, Failure> {
     read.map_err(|error| match is_form {
         true => {
             let message = format!("{name} is a form, not a draft; create and sign a draft first");
-            Failure::Failed(message).because(Cause::Form(path.to_owned()))
+            Failure::failed(message).because(Cause::Form(path.to_owned()))
         }
-        false => Failure::Failed(format!("{name} is not a signed entry: {error}")),
+        false => Failure::failed(format!("{name} is not a signed entry: {error}")),
     })
 }

@@ -45,7 +45,7 @@ pub async fn before(
     let newest = session.checkpoint().await?;
     let (edition, needed) = (newest.header().rules_version, ERASURE_OF_KINDS);
     if !needed.is_in(edition) {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "the ledger uses edition {edition} of the rules, and erasing a kind needs edition {}: see cairn rules \
              propose. Until then, name entries by their ids in the form of: cairn entry new body-erasure",
             needed.first_edition()
@@ -55,7 +55,7 @@ pub async fn before(
     // A mistyped year would erase everything.
     let now_ms = system::now_ms().max(newest.header().timestamp_ms + 1);
     if before_ms > now_ms {
-        return Err(Failure::Usage(format!(
+        return Err(Failure::usage(format!(
             "{time} has not come yet; to erase all bodies up to now, name {}",
             timestamp(now_ms)
         )));
@@ -63,7 +63,7 @@ pub async fn before(
     let last = last_block_before(session, newest, before_ms).await?;
     let Some(last) = last.filter(|last| last.height > 0) else {
         let message = format!("nothing was recorded before {time}, so there is nothing to erase");
-        return Err(Failure::Failed(message));
+        return Err(Failure::failed(message));
     };
     Ok(v1::BodyErasure {
         legal_basis,

@@ -27,7 +27,7 @@ pub fn document_hash(path: &Path) -> Result<Hash, Failure> {
     let mut hasher = blake3::Hasher::new();
     let hashed = own_file::open(path).and_then(|file| hasher.update_reader(file).map(drop));
     hashed.map_err(|error| {
-        Failure::Failed(format!("{}: {error}", path.display()))
+        Failure::failed(format!("{}: {error}", path.display()))
             .in_chinese("读不出这份文件。请重新选择。")
     })?;
     Ok(Hash(*hasher.finalize().as_bytes()))
@@ -169,7 +169,7 @@ async fn own_entry(
     let (time, leaf) = (ledger_time(state.timestamp_ms), state.leaf_index);
     let (document, author) = (hex::encode(document), hex::encode(&state.author));
     let message = format!("{document} was recorded before, at {time} as leaf {leaf} by {author}");
-    Err(Failure::Failed(message)
+    Err(Failure::failed(message)
         .in_chinese(format!(
             "这份文件此前已由另一家单位记入账本，在第 {leaf} 条。"
         ))

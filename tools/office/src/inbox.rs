@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::inbox::{self, Content, Credential, Received};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked, state_label};
@@ -49,7 +49,7 @@ pub fn read_file(chain_id: &Hash, path: &Path) -> Result<Content, Failure> {
     }
     let is_draft = file::read(path).map(|bytes| read_draft(&bytes).is_ok())?;
     if !is_draft && path.extension().is_none_or(|ending| ending != "draft") {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} is neither a draft nor a file with tags, and was not sent. Operators of nodes can read the inbox, \
              so hand over lists of people, receipts and documents in another way",
             path.display()
@@ -120,7 +120,7 @@ pub async fn sign(
     if found.known {
         match single::record(session, &found).await {
             // A node has called it submitted, although it lacks an approval.
-            Err(failure) if matches!(failure.kind(), Failure::QuorumNotMet(_)) => {}
+            Err(failure) if failure.kind() == FailureKind::QuorumNotMet => {}
             recorded => return recorded.map(Signed::Recorded),
         }
     }
@@ -160,7 +160,7 @@ pub async fn renew(
     author: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
     let envelope = drafts::envelope(expired)?;
-    let refused = |en: &str, zh: &str| Err(Failure::Failed(en.to_owned()).in_chinese(zh));
+    let refused = |en: &str, zh: &str| Err(Failure::failed(en.to_owned()).in_chinese(zh));
     if envelope.author != author.public_key()[..] {
         let en = "only the author of a draft can renew it";
         return refused(en, "只有起草单位才能重新起草。");

@@ -40,7 +40,7 @@ where
             return Ok(found);
         }
         if !backoff.pause().await {
-            return Err(Failure::NotFound(format!(
+            return Err(Failure::not_found(format!(
                 "{what} is recorded, but was not certified before the timeout"
             ))
             .with_key(NOT_CERTIFIED)

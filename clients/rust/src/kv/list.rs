@@ -128,7 +128,7 @@ impl Names<'_> {
             if page.verified.is_empty() {
                 let node = self.session.node();
                 let message = format!("{node} does not send leaf {first}, which is recorded");
-                return Err(Failure::Unknown(message));
+                return Err(Failure::unknown(message));
             }
             for entry in &page.verified {
                 self.take(entry).await?;
@@ -157,7 +157,7 @@ impl Names<'_> {
             let owner = self.session.first_where(ask, Option::is_some).await?;
             let owner = owner.ok_or_else(|| {
                 let (node, leaf) = (self.session.node(), entry.leaf_index);
-                Failure::Unknown(format!(
+                Failure::unknown(format!(
                     "{node} does not know the author of leaf {leaf} yet"
                 ))
             })?;

@@ -111,7 +111,7 @@ async fn read_version(
     options: ReadOptions<'_>,
     version: u64,
 ) -> Result<Proven, Failure> {
-    check_name(name).map_err(Failure::Usage)?;
+    check_name(name).map_err(Failure::usage)?;
     let of_author = |id: Hash| {
         let ask = move |link| Box::pin(of_node(session, link, id, name, options));
         let has_version =
@@ -131,7 +131,7 @@ async fn id_of(session: &Session, key: &Hash) -> Result<Hash, Failure> {
     let owner: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, &key.0).await?;
     let id = owner.and_then(|owner| Hash::from_slice(&owner.author));
     id.ok_or_else(|| {
-        Failure::NotFound(format!(
+        Failure::not_found(format!(
             "{key} is neither the id nor a key of an author; see them with: cairn author list"
         ))
     })
@@ -188,7 +188,7 @@ where
         if !patience.pause().await {
             let message = "the latest version is unknown, because the nodes that answer are behind one that has \
                            answered before, or do not prove an erasure; ask again later";
-            return Err(Failure::Unknown(message.to_owned()).with_key(OLD_ANSWER));
+            return Err(Failure::unknown(message.to_owned()).with_key(OLD_ANSWER));
         }
         answer = session.first_where(ask, covers).await?;
     }
@@ -225,7 +225,7 @@ async fn of_node(
     let mut proof = proof.unwrap_or_default();
     if proof.author != author.0[..] || proof.name != name {
         let message = format!("{node} proved another name than the one requested");
-        return Err(Failure::InvalidProof(message).into());
+        return Err(Failure::invalid_proof(message).into());
     }
     let mut verified = verified(session, link, &mut proof).await?;
     // The latest version is proven, and each page has to come nearer to the first, so this ends.
@@ -244,7 +244,7 @@ async fn of_node(
     }
     if is_history && !verified.has_all_versions() {
         let message = format!("{node} left out the first versions");
-        return Err(Failure::InvalidProof(message).into());
+        return Err(Failure::invalid_proof(message).into());
     }
     if let Some(key) = options.own_key {
         for page in &mut proof.pages {
@@ -279,11 +279,11 @@ async fn verified(
 /// Of a name without a value, an honest node proves that.
 fn without_proof(node: &str, status: Status) -> CallError {
     let failure = match status.code() {
-        Code::NotFound => Failure::Unknown(format!(
+        Code::NotFound => Failure::unknown(format!(
             "{node} says that the name has no value, but does not prove it"
         ))
         .with_key(WRONG_ANSWER),
-        Code::Unimplemented => Failure::Failed(format!(
+        Code::Unimplemented => Failure::failed(format!(
             "{node} has an older version, which cannot answer this; ask another node"
         ))
         .with_key(METHOD_UNKNOWN),

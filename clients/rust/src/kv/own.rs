@@ -33,7 +33,7 @@ pub(super) async fn add_bodies(
             "restricted values are read only over TLS, or on the node's own machine, and {node} is neither; name a \
              node with https://"
         );
-        return Err(Failure::Usage(message).into());
+        return Err(Failure::usage(message).into());
     }
     let channel = nodes.member_channel(link).await?;
     let mut member = channel.member.unwrap_or(0);
@@ -52,7 +52,7 @@ pub(super) async fn add_bodies(
         };
         if attempts == ATTEMPTS || answer.bodies.len() > left.len() {
             let message = format!("{node} does not send the bodies that it was asked for");
-            return Err(Failure::InvalidProof(message).into());
+            return Err(Failure::invalid_proof(message).into());
         }
         let (answered, rest) = left.split_at(answer.bodies.len());
         bodies.extend(answered.iter().copied().zip(answer.bodies));

@@ -113,9 +113,9 @@ fn check(writes: &[Write]) -> Result<(), Failure> {
     for Write { put, .. } in writes {
         let name = visible::escape(&put.name);
         put.check()
-            .map_err(|why| Failure::Usage(format!("\"{name}\" was not put; {why}")))?;
+            .map_err(|why| Failure::usage(format!("\"{name}\" was not put; {why}")))?;
         if !names.insert(&put.name) {
-            return Err(Failure::Usage(format!(
+            return Err(Failure::usage(format!(
                 "\"{name}\" is in the list twice, so nothing was put; put its values one after the other"
             )));
         }
@@ -479,5 +479,5 @@ fn behind(session: &Session) -> Failure {
         "the latest version is unknown, because {node} and the other nodes have no certificate from after this call \
          began, by this machine's clock; put the value again later: it is recorded once"
     );
-    Failure::Unknown(message).with_key(OLD_ANSWER)
+    Failure::unknown(message).with_key(OLD_ANSWER)
 }

@@ -61,6 +61,5 @@ pub(super) fn check_erasable(chain: &Chain) -> Result<(), Failure> {
 }
 
 pub(super) fn refused(key: &str, message: String) -> Failure {
-    let reason = key.to_owned();
-    Failure::Refused { reason, message }.with_key(key)
+    Failure::refused(key, message).with_key(key)
 }

@@ -4,8 +4,23 @@ use ed25519_dalek::{Signer as _, SigningKey};
 
 /// Why nothing was signed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{0}")]
-pub struct NotSigned(pub String);
+#[error("{message}")]
+pub struct NotSigned {
+    /// The reason in English.
+    pub message: String,
+    /// The reason in Chinese, if the signer has one.
+    pub chinese: Option<String>,
+}
+
+impl NotSigned {
+    /// An error with an English message only.
+    pub fn new(message: impl Into<String>) -> NotSigned {
+        NotSigned {
+            message: message.into(),
+            chinese: None,
+        }
+    }
+}
 
 /// A key of an author, wherever it is. A call may take as long as a person needs, for example to
 /// confirm on a device.

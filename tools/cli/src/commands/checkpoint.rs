@@ -136,7 +136,7 @@ async fn extends_held(
     let has = newest.header().height;
     if has < holds {
         let node = session.node();
-        return Err(Failure::NotFound(format!(
+        return Err(Failure::not_found(format!(
             "{node} is behind: it has certified block {has}, but {name} is of block {holds}"
         ))
         .with_key(NODE_BEHIND)
@@ -230,7 +230,7 @@ fn fork(a: &CertifiedCheckpoint, b: &CertifiedCheckpoint) -> Failure {
             signers.join(", ")
         )
     });
-    Failure::Fork(format!(
+    Failure::fork(format!(
         "two certified checkpoints contradict each other: {}; and {}. The members that cosigned \
          both misbehaved: keep both checkpoints (cairn checkpoint show --out FILE, once for each \
          node) and tell the members",
@@ -268,7 +268,7 @@ struct NodeCheckpoint {
 async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure> {
     if global.nodes.len() < 2 {
         let message = "compare needs at least two nodes: --node HOST:PORT --node HOST:PORT";
-        return Err(Failure::Usage(message.to_owned()));
+        return Err(Failure::usage(message.to_owned()));
     }
     let settings = global.settings()?;
     let answers = join_all(global.nodes.iter().map(|node| ask(&settings, node))).await;
@@ -309,7 +309,7 @@ async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure
     output::print(global, &comparison, Comparison::table);
     match comparison.not_compared.len() {
         0 => Ok(()),
-        silent => Err(Failure::Unknown(format!(
+        silent => Err(Failure::unknown(format!(
             "the comparison is incomplete: no answer from {silent} of {} nodes",
             global.nodes.len()
         ))),
@@ -328,7 +328,7 @@ fn too_few(named: usize, silent: &[NotCompared]) -> Failure {
     let line = |silent: &NotCompared| format!("\n  {}: {}", silent.node, silent.message);
     let lines: String = silent.iter().map(line).collect();
     let silent = silent.len();
-    Failure::Unknown(format!(
+    Failure::unknown(format!(
         "nothing was compared: two nodes are needed, but there is no answer from {silent} of {named}{lines}"
     ))
 }

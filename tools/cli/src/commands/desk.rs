@@ -26,9 +26,10 @@ pub struct Args {
 /// Runs the desk until nobody uses it.
 pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
     let home = std::env::home_dir().map(|home| home.join("Cairn"));
-    let folder = args.folder.or(home).ok_or_else(|| {
-        Failure::Usage("there is no home folder: name a folder with --folder".to_owned())
-    })?;
+    let folder = args
+        .folder
+        .or(home)
+        .ok_or_else(|| Failure::usage("there is no home folder: name a folder with --folder"))?;
     if global.client_certificate.is_some() {
         output::note("note: the desk uses no client certificate");
     }

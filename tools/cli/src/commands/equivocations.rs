@@ -132,7 +132,7 @@ fn verify(global: &Global, files: &[PathBuf]) -> Result<(), Failure> {
 fn verify_file(pinned: &Hash, path: &Path) -> Result<Report, Failure> {
     let (name, bytes) = (path.display().to_string(), file::read(path)?);
     let no_rollback =
-        |why: &str| Failure::InvalidProof(format!("{name} proves no rollback: {why}"));
+        |why: &str| Failure::invalid_proof(format!("{name} proves no rollback: {why}"));
     let evidence = rollback::read_file(pinned, &bytes);
     if let Some(evidence) = evidence.map_err(|error| no_rollback(&error.to_string()))? {
         let found = rollback::between(&evidence.lower, &evidence.higher);
@@ -144,7 +144,7 @@ fn verify_file(pinned: &Hash, path: &Path) -> Result<Report, Failure> {
         });
     }
     let (chain, proven) = equivocation::verify_file(pinned, &bytes).map_err(|error| {
-        Failure::InvalidProof(format!(
+        Failure::invalid_proof(format!(
             "{name} is not a file with proofs of equivocation: {error}"
         ))
     })?;

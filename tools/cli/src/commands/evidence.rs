@@ -77,9 +77,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                 (Some(hash), _) => hash,
                 (None, Some(file)) => document_hash(&file)?,
                 (None, None) => {
-                    return Err(Failure::Usage(
-                        "name the document: HASH or --file FILE".to_owned(),
-                    ));
+                    return Err(Failure::usage("name the document: HASH or --file FILE"));
                 }
             };
             show(global, &hash, is_typed).await
@@ -155,7 +153,7 @@ impl Record {
              with: cairn entry get {}",
             verified.leaf_index
         );
-        Err(Failure::Failed(message).because(Cause::Incomplete))
+        Err(Failure::failed(message).because(Cause::Incomplete))
     }
 }
 
@@ -227,7 +225,9 @@ async fn show(global: &Global, hash: &Hash, is_typed: bool) -> Result<(), Failur
                 }
                 false => "",
             };
-            Err(Failure::NotFound(format!("{hash} is not recorded{advice}")))
+            Err(Failure::not_found(format!(
+                "{hash} is not recorded{advice}"
+            )))
         }
     }
 }

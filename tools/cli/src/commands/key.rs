@@ -172,7 +172,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                 (true, Purpose::Network | Purpose::Cosign) => {
                     let message = "nobody can type a passphrase when a node starts: create its keys \
                                    without one";
-                    return Err(Failure::Usage(message.to_owned()));
+                    return Err(Failure::usage(message.to_owned()));
                 }
                 (true, _) => {
                     let passphrase = passphrase::new(&out, global.passphrase_file.as_deref())?;
@@ -222,16 +222,15 @@ fn in_token(module: &Path, public: Option<&Hash>) -> Result<Found, Failure> {
             format!("\n  {public}  {} in the token {}", found.label, found.token)
         });
         let message = "there are several keys; name one with --public-key:";
-        return Err(Failure::Usage(format!(
+        return Err(Failure::usage(format!(
             "{message}{}",
             all.collect::<String>()
         )));
     }
     found.pop().ok_or_else(|| {
-        Failure::NotFound(
+        Failure::not_found(
             "no token with this Ed25519 key is plugged in; plug it in, or make a key with the software of its \
-             manufacturer"
-                .to_owned(),
+             manufacturer",
         )
     })
 }

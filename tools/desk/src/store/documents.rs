@@ -50,7 +50,7 @@ pub fn save(folder: &Folder, upload: &Upload) -> Result<Document, Failure> {
     let hash = saved.map_or_else(|| document_hash(&upload.path), Ok)?;
     if hash == hash::plain(&[]) {
         let name = &upload.name;
-        let failure = Failure::Usage(format!("{name} is empty: choose the document again"));
+        let failure = Failure::usage(format!("{name} is empty: choose the document again"));
         return Err(failure.in_chinese(format!("“{name}”是空文件。请重新选择文件。")));
     }
     let dir = folder.documents().join(hash.to_string());

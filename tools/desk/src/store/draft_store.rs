@@ -106,7 +106,7 @@ impl StoredDraft {
                 draft_path(folder, id).display()
             );
             let zh = "收件箱里的这份草稿被换成了另一份。请向起草单位重新索取。";
-            return Err(Failure::Failed(message).in_chinese(zh));
+            return Err(Failure::failed(message).in_chinese(zh));
         }
         Ok(StoredDraft {
             id: *id,
@@ -165,7 +165,7 @@ pub fn save(
     if ledger != chain_id.as_bytes()[..] {
         let message = format!("this draft is for another ledger: {}", hex::encode(ledger));
         let zh = "这份草稿属于另一个账本。请与起草单位核对账本编号。";
-        return Err(Failure::Failed(message).in_chinese(zh));
+        return Err(Failure::failed(message).in_chinese(zh));
     }
     let id = entry_id(&entry);
     merge(folder, entry)?;

@@ -56,7 +56,7 @@ impl Folder {
         create(&path)?;
         folder_format::check_and_record(&path).map_err(|error| {
             let path = path.display();
-            Failure::Failed(error.to_string()).in_chinese(match error {
+            Failure::failed(error.to_string()).in_chinese(match error {
                 FormatError::Newer { .. } => {
                     format!("文件夹 {path} 已由更新版本的 Cairn 使用过。请改用新版本打开，其中的内容没有改动。")
                 }
@@ -245,7 +245,7 @@ pub fn create(path: &Path) -> Result<(), Failure> {
 /// The failure of a file.
 pub fn file_error(path: &Path, error: &dyn std::fmt::Display) -> Failure {
     let path = path.display();
-    Failure::Failed(format!("{path}: {error}")).in_chinese(format!(
+    Failure::failed(format!("{path}: {error}")).in_chinese(format!(
         "无法读写文件 {path}。请检查这个文件、它的权限和磁盘空间。"
     ))
 }

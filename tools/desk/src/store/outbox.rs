@@ -12,7 +12,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::submit::{entry_id, is_checked};
 use cairn_client::{drafts, system};
@@ -226,7 +226,7 @@ async fn outcome(session: &Session, kept: &Kept) -> Result<Option<Outcome>, Fail
         _ => match session.decide(&kept.entry, WaitFor::Certified).await {
             Ok(decided) => status = decided,
             Err(failure)
-                if matches!(failure.kind(), Failure::Unknown(_) | Failure::NotFound(_)) =>
+                if matches!(failure.kind(), FailureKind::Unknown | FailureKind::NotFound) =>
             {
                 return Err(failure);
             }

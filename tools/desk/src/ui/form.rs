@@ -99,7 +99,7 @@ impl Form {
     pub async fn read(folder: &Folder, sent: Sent) -> Result<Form, Failure> {
         let Sent { address, mut parts } = sent;
         let incomplete = |error: MultipartError| {
-            Failure::Failed(format!("the form did not arrive completely: {error}"))
+            Failure::failed(format!("the form did not arrive completely: {error}"))
                 .in_chinese("表格没有完整送达。请再试一次。")
         };
         let mut form = Form {
@@ -117,7 +117,7 @@ impl Form {
                     value.extend_from_slice(&chunk);
                     if value.len() > MAX_FIELD {
                         let message = format!("the field {name} is too long");
-                        return Err(Failure::Usage(message).in_chinese("有一项填写的内容太长。"));
+                        return Err(Failure::usage(message).in_chinese("有一项填写的内容太长。"));
                     }
                 }
                 let value = String::from_utf8_lossy(&value);
@@ -255,7 +255,7 @@ fn is_secret(field: &str) -> bool {
 fn refusal_of_key(folder: &Folder, file: &str) -> Failure {
     let keys = folder.keys();
     let keys = keys.display();
-    Failure::Usage(format!(
+    Failure::usage(format!(
         "{file} is a secret key. Keys do not pass through the browser: if the desk needs this one, put it into \
          {keys} yourself."
     ))

@@ -1,6 +1,6 @@
 //! Adds blocks to the copy. Their rows, the state after them and their events are one transaction.
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::FailureKind;
 use cairn_ledger::apply;
 use cairn_ledger::blocks::Cursor;
 use cairn_ledger::chain::Chain;
@@ -95,7 +95,7 @@ fn write(
                         details = replayed.1;
                         OrderStates::Replayed(&state)
                     }
-                    Err(failure) if matches!(failure.kind(), Failure::InvalidProof(_)) => {
+                    Err(failure) if failure.kind() == FailureKind::InvalidProof => {
                         return Ok(Some((at, failure.to_string())));
                     }
                     Err(failure) => return Err(CopyError::Replay(failure)),

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_ledger::state::StateError;
 use rusqlite::ErrorCode;
 
@@ -48,7 +48,11 @@ impl CopyError {
     /// The failure of the copy at `path`.
     pub fn of(self, path: &Path) -> Failure {
         let name = path.display();
-        Failure::Failed(match self {
+        Failure::failed(match self {
+            CopyError::Replay(failure) => {
+                let failure = failure.into_kind(FailureKind::Failed);
+                return failure.during(&format!("the copy {name}"));
+            }
             CopyError::Refused(why) => format!("{name} {why}"),
             error if error.is_damage() => format!(
                 "the copy {name} is damaged: {error}. It was not changed: restore it from a backup, \

@@ -75,7 +75,7 @@ impl Limit {
             return Ok(());
         }
         let (mebibytes, why) = (self.bytes >> 20, &self.why);
-        Err(Failure::Failed(format!(
+        Err(Failure::failed(format!(
             "the node's state has more than the {mebibytes} MiB {why}"
         )))
     }

@@ -172,7 +172,7 @@ impl TemporaryState {
             );
             db.execute_batch(&setup).map(|()| db)
         };
-        let failed = |error| Failure::Failed(format!("cannot create a temporary file: {error}"));
+        let failed = |error| Failure::failed(format!("cannot create a temporary file: {error}"));
         Ok(TemporaryState(DiskState::new(open().map_err(failed)?)))
     }
 }

@@ -224,7 +224,7 @@ impl<'a> Sender<'a> {
         let name = &self.output.name;
         let message = format!("{name} did not take the event {id}, which is kept for it: {why}");
         self.set_waiting(message.clone());
-        Failure::Failed(message)
+        Failure::failed(message)
     }
 
     /// Tells the check for failing outputs why this one has not taken its next event.

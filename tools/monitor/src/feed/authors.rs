@@ -52,7 +52,7 @@ pub(super) async fn prove(
         authors.ids.extend(id.map(|id| (key.to_bytes(), id)));
     }
     for (id, author) in lookup::all(session, height, NAMESPACE, withheld).await? {
-        let lacking = || Failure::Unknown(format!("the node's map lacks the author {id}"));
+        let lacking = || Failure::unknown(format!("the node's map lacks the author {id}"));
         let author = author.ok_or_else(lacking)?;
         authors.withheld.insert(id.to_bytes(), author);
     }

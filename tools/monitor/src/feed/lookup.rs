@@ -29,7 +29,7 @@ pub(super) async fn all<M: Message + Default + Described>(
         let (value, checkpoint) = session.proven_message(namespace, &key.0).await?;
         let proven = checkpoint.header().height;
         if proven < height {
-            return Err(Failure::Unknown(format!(
+            return Err(Failure::unknown(format!(
                 "the node has sent block {height}, but answers from the map of block {proven}"
             )));
         }

@@ -197,8 +197,8 @@ impl<'a> Feed<'a> {
             .is_some_and(|it| it.checkpoint.is_some())
         {
             true => Ok(()),
-            false => Err(Failure::InvalidProof(
-                "the node sent blocks that do not lead to a certificate".to_owned(),
+            false => Err(Failure::invalid_proof(
+                "the node sent blocks that do not lead to a certificate",
             )),
         }
     }
@@ -275,7 +275,7 @@ impl<'a> Feed<'a> {
         let ids: BTreeSet<Hash> = entries.filter_map(order_of).collect();
         let mut states: BTreeMap<Hash, v1::OrderState> = BTreeMap::new();
         for (id, state) in lookup::all(self.session, height, ORDER_NAMESPACE, ids).await? {
-            let lacking = || Failure::Unknown(format!("the node's map lacks the order {id}"));
+            let lacking = || Failure::unknown(format!("the node's map lacks the order {id}"));
             states.insert(id, state.ok_or_else(lacking)?);
         }
         for block in &mut blocks {

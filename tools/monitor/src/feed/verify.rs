@@ -130,7 +130,7 @@ fn verify_block(
     Received { block, checkpoint }: Received,
     replay: Replay,
 ) -> Result<Verified, Fault> {
-    let invalid = |what: String| Fault::Node(Failure::InvalidProof(what));
+    let invalid = |what: String| Fault::Node(Failure::invalid_proof(what));
     let height = cursor.header().height + 1;
     let entries = cursor.advance(&block).map_err(|error| match error {
         BlockError::Parent(_) => Fault::OtherParent,

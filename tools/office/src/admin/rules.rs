@@ -37,7 +37,7 @@ impl Rules {
         let rules_version = self.version + 1;
         // An agreed change can be postponed even by a program that does not know the new rules.
         if rules_version > NEWEST_RULES && self.next.is_none() {
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "the ledger uses rules {}, the newest version that this program knows; to propose \
                  a newer one, install a newer version of Cairn",
                 self.version

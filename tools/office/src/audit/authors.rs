@@ -170,5 +170,5 @@ async fn fetch(session: &Session, id: Bytes, origin: Origin) -> Result<Registere
 }
 
 fn behind(session: &Session, what: &str) -> Failure {
-    Failure::Unknown(format!("{} does not have {what} yet", session.node()))
+    Failure::unknown(format!("{} does not have {what} yet", session.node()))
 }

@@ -36,7 +36,7 @@ impl Bodies {
         };
         for (at, entry) in proposal.entries.iter_mut().enumerate() {
             let envelope = canonical::decode::<v1::Envelope>(&entry.envelope)
-                .map_err(|error| Failure::InvalidProof(error.to_string()))?;
+                .map_err(|error| Failure::invalid_proof(error.to_string()))?;
             if envelope.body_len == 0 || !entry.body.is_empty() {
                 continue;
             }
@@ -67,11 +67,11 @@ impl Bodies {
         let body = match cairn_client::file::own_file::read(&path) {
             Ok(body) => body,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(Failure::Failed(format!("cannot read {name}: {error}"))),
+            Err(error) => return Err(Failure::failed(format!("cannot read {name}: {error}"))),
         };
         if hash::plain(&body).0[..] != envelope.body_hash[..] {
             let message = format!("{name} is not the signed body of entry {id}");
-            return Err(Failure::Failed(message));
+            return Err(Failure::failed(message));
         }
         Ok(Some(body.into()))
     }

@@ -75,7 +75,7 @@ async fn order(session: &Session, id: &Bytes) -> Result<Order, Failure> {
     let state = session.map_message(ORDER_NAMESPACE, id).await?;
     let state: v1::OrderState = state.ok_or_else(|| {
         let id = hex::encode(id);
-        Failure::InvalidProof(format!(
+        Failure::invalid_proof(format!(
             "the map has no order {id}, but the code refers to it"
         ))
     })?;
@@ -94,7 +94,7 @@ fn matches(state: &v1::CodeState, order: &Order) -> Result<(), Failure> {
         return Ok(());
     }
     let (sequence, id) = (state.sequence, hex::encode(&state.order_id));
-    Err(Failure::InvalidProof(format!(
+    Err(Failure::invalid_proof(format!(
         "state {sequence} of the code does not match the order {id}"
     )))
 }
@@ -113,7 +113,7 @@ async fn states_of(
     let node = session.node();
     if value.namespace != NAMESPACE || value.key != code.0[..] {
         let message = format!("{node} proved another key than the code");
-        return Err(Failure::InvalidProof(message));
+        return Err(Failure::invalid_proof(message));
     }
     session.check_not_outdated(&value.checkpoint)?;
     let Some(bytes) = &value.value else {
@@ -133,7 +133,7 @@ async fn states_of(
     }
     let states = history::verify(&current, &earlier);
     let states = states.map_err(|error| {
-        let failure = Failure::InvalidProof(error.to_string());
+        let failure = Failure::invalid_proof(error.to_string());
         failure.during(&format!("the history of code {code} by {node}"))
     })?;
     let file = v1::ProofFile {
@@ -190,7 +190,7 @@ mod tests {
             state(v1::CodeStatus::Red, 2_000),
         ] {
             let rejected = matches(&other, &order);
-            assert!(matches!(rejected, Err(Failure::InvalidProof(_))));
+            assert!(rejected.is_err_and(|failure| failure.reason() == "INVALID_PROOF"));
         }
     }
 }

@@ -84,7 +84,7 @@ async fn writer(
         several @ [first, ..] => {
             let listed = Vec::from_iter(several.iter().copied().map(describe)).join("\n  ");
             let name = &first.author.name;
-            Err(Failure::Failed(format!(
+            Err(Failure::failed(format!(
                 "several authors that are called \"{name}\" have put values; name one of them by its id:\n  {listed}"
             )))
         }
@@ -97,7 +97,7 @@ pub async fn choose(session: &Session, author: &AuthorKey, role: Role) -> Result
         && let several @ [_, _, ..] = &candidates(session, name, role).await?[..]
     {
         let listed = Vec::from_iter(several.iter().map(describe)).join("\n  ");
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "several authors are called \"{name}\"; specify one of them by its id:\n  {listed}"
         )));
     }

@@ -169,7 +169,7 @@ async fn read_batch(
 }
 
 fn lost_thread(error: JoinError) -> Failure {
-    Failure::Failed(format!("a thread of the replay failed: {error}"))
+    Failure::failed(format!("a thread of the replay failed: {error}"))
 }
 
 /// The block's proposal, with all signatures verified. This needs no state, so another thread can do
@@ -200,7 +200,7 @@ impl Replayer {
 
     /// Applies the block after the last one in `state`, and returns its header.
     ///
-    /// Fails with [`Failure::InvalidProof`] if the rules compute another block, which is then not
+    /// Fails with [`Failure::invalid_proof`] if the rules compute another block, which is then not
     /// stored. Any other failure is one of the state.
     pub fn block(
         &self,
@@ -219,7 +219,7 @@ impl Replayer {
         block: &v1::Block,
         proposal: &Proposal,
     ) -> Result<(v1::Header, Vec<String>), Failure> {
-        let unreadable = |error: StateError| Failure::Failed(error.to_string());
+        let unreadable = |error: StateError| Failure::failed(error.to_string());
         let caches = Caches {
             map: &self.map,
             rosters: &self.rosters,
@@ -233,7 +233,7 @@ impl Replayer {
         };
         let applied = applied.map_err(|error| match error {
             ApplyError::State(error) => unreadable(error),
-            error => Failure::InvalidProof(error.to_string()),
+            error => Failure::invalid_proof(error.to_string()),
         })?;
         compare(&applied, block)?;
         store_and_erase(state, applied.writes).map_err(unreadable)?;
@@ -270,7 +270,7 @@ fn store_and_erase<S: Store>(state: &mut S, writes: Writes) -> Result<(), StateE
 fn last_height(target: &CertifiedCheckpoint, until: Option<u64>) -> Result<u64, Failure> {
     let newest = target.header().height;
     match until {
-        Some(until) if until > newest => Err(Failure::NotFound(format!(
+        Some(until) if until > newest => Err(Failure::not_found(format!(
             "block {until} is not certified yet; the newest certified block is {newest}"
         ))),
         Some(until) => Ok(until),
@@ -341,16 +341,16 @@ impl<S: Store> Replay<S> {
         let chain_id = &self.replayer.chain.id;
         let header = header::read(chain_id, &certificate.header);
         let epoch = header
-            .map_err(|error| Failure::InvalidProof(error.to_string()))?
+            .map_err(|error| Failure::invalid_proof(error.to_string()))?
             .epoch;
         let members = members::recorded(&self.state, epoch);
-        let members = members.map_err(|error| Failure::Failed(error.to_string()))?;
+        let members = members.map_err(|error| Failure::failed(error.to_string()))?;
         let members = members.unwrap_or_default();
         let certified = checkpoint::certify(chain_id, &members, certificate);
         let certified = certified.map_err(uncertified)?;
         let height = certified.header().height;
         let ours = apply::header_at(&self.state, height);
-        let ours = ours.map_err(|error| Failure::Failed(error.to_string()))?;
+        let ours = ours.map_err(|error| Failure::failed(error.to_string()))?;
         let ours = ours.map(|bytes| checkpoint::header_hash(&bytes));
         if ours != Some(certified.header_hash()) {
             return Err(certificate_mismatch(&certified, ours));
@@ -369,7 +369,7 @@ impl<S: Store> Replay<S> {
         }
         Err(if self.certified.contains(&height) {
             let (a, b) = (computed, self.target.header_hash());
-            Failure::Fork(format!(
+            Failure::fork(format!(
                 "the headers {a} and {b} are both certified at this height"
             ))
         } else {
@@ -381,14 +381,14 @@ impl<S: Store> Replay<S> {
 fn certificate_mismatch(certified: &CertifiedCheckpoint, ours: Option<Hash>) -> Failure {
     let (hash, height) = (certified.header_hash(), certified.header().height);
     let ours = ours.map_or("none".to_owned(), |hash| hash.to_string());
-    Failure::InvalidProof(format!(
+    Failure::invalid_proof(format!(
         "members certified the header {hash} at height {height}, but the replay computed {ours}"
     ))
 }
 
 fn decode_header(block: &v1::Block) -> Result<v1::Header, Failure> {
     let decoded = canonical::decode(&block.header);
-    decoded.map_err(|error| Failure::InvalidProof(format!("the header is malformed: {error}")))
+    decoded.map_err(|error| Failure::invalid_proof(format!("the header is malformed: {error}")))
 }
 
 /// Compares a computed block with the node's block.
@@ -396,7 +396,7 @@ fn compare(computed: &Applied, block: &v1::Block) -> Result<(), Failure> {
     if computed.outcomes != block.outcomes {
         let pairs = computed.outcomes.iter().zip(&block.outcomes);
         let same = pairs.take_while(|(a, b)| a == b).count();
-        return Err(Failure::InvalidProof(format!(
+        return Err(Failure::invalid_proof(format!(
             "the outcomes differ, starting with number {}: {} computed, {} received",
             same + 1,
             computed.outcomes.len(),
@@ -408,7 +408,7 @@ fn compare(computed: &Applied, block: &v1::Block) -> Result<(), Failure> {
     }
     let theirs = decode_header(block)?;
     let fields = differing_fields(&computed.header, &theirs).join(", ");
-    Err(Failure::InvalidProof(format!(
+    Err(Failure::invalid_proof(format!(
         "the headers differ in: {fields}"
     )))
 }

@@ -210,7 +210,7 @@ impl<'a> Plan<'a> {
 
     fn unproven(&self, height: u64, why: impl std::fmt::Display) -> Failure {
         let node = self.session.node();
-        Failure::InvalidProof(format!("{node} did not prove block {height}: {why}"))
+        Failure::invalid_proof(format!("{node} did not prove block {height}: {why}"))
     }
 
     /// A stream from `first` on, for a reader that has read so many blocks.
@@ -359,7 +359,7 @@ impl<'a> Reader<'a> {
         }
         if height >= plan.last_height() && !self.cursor.is_certified_by(&plan.newest) {
             let (one, other) = (self.cursor.header_hash(), plan.newest.header_hash());
-            return Err(Failure::Fork(format!(
+            return Err(Failure::fork(format!(
                 "the headers {one} and {other} are both certified at height {height}"
             )));
         }

@@ -40,7 +40,7 @@ impl<'a> Search<'a> {
     ) -> Result<Search<'a>, Failure> {
         if let Some(to_ms) = filter.to_ms.filter(|to_ms| *to_ms <= filter.since_ms) {
             let (since, to) = (timestamp(filter.since_ms), timestamp(to_ms));
-            return Err(Failure::Usage(format!(
+            return Err(Failure::usage(format!(
                 "the period from {since} to {to} is empty, because its end is not part of it"
             )));
         }
@@ -167,7 +167,7 @@ impl<'a> Search<'a> {
         let similar = nearest(names, typed).or(containing);
         let similar = similar.map_or(String::new(), |name| format!(", but one is \"{name}\""));
         let message = format!("no author is called \"{typed}\"{similar}; {LIST}");
-        Err(Failure::NotFound(message))
+        Err(Failure::not_found(message))
     }
 }
 
@@ -177,5 +177,5 @@ const LIST: &str = "cairn author list shows all authors";
 async fn author_id(session: &Session, key: &Hash) -> Result<Hash, Failure> {
     let signer = Signers::new(session).find(key.as_bytes()).await?;
     let id = signer.and_then(|signer| Hash::from_slice(&signer.id));
-    id.ok_or_else(|| Failure::NotFound(format!("{key} is no id or key of an author; {LIST}")))
+    id.ok_or_else(|| Failure::not_found(format!("{key} is no id or key of an author; {LIST}")))
 }

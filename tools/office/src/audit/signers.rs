@@ -60,7 +60,7 @@ impl<'a> Signers<'a> {
     pub async fn of_entry(&mut self, key: &[u8]) -> Result<Signer, Failure> {
         self.find(key).await?.ok_or_else(|| {
             let (node, key) = (self.session.node(), hex::encode(key));
-            Failure::Unknown(format!(
+            Failure::unknown(format!(
                 "{node} knows no author with the key {key}, which signed an entry"
             ))
         })

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::json::kv as json;
 use cairn_client::kv::{self, Version};
 use cairn_client::session::Session;
@@ -141,7 +141,7 @@ impl<'a> Values<'a> {
             match kv::latest(self.session, subjects).await {
                 Ok(proven) => return Ok(proven),
                 Err(failure) => match failure.kind() {
-                    Failure::InvalidProof(_) | Failure::Fork(_) => return Err(failure),
+                    FailureKind::InvalidProof | FailureKind::Fork => return Err(failure),
                     _ => self.unproven = Some(failure),
                 },
             }

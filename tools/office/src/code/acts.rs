@@ -78,7 +78,7 @@ pub async fn proven(
 fn check_period(asked: &Asked) -> Result<(), Failure> {
     match asked.to_ms.filter(|to_ms| *to_ms <= asked.from_ms) {
         None => Ok(()),
-        Some(to_ms) => Err(Failure::Usage(format!(
+        Some(to_ms) => Err(Failure::usage(format!(
             "the period from {} to {} is empty, because its end is not part of it",
             timestamp(asked.from_ms),
             timestamp(to_ms)
@@ -113,7 +113,7 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
             (english, format!("{id} 不是任何发码部门的 ID，请核对。"))
         }
     };
-    Err(Failure::NotFound(english).in_chinese(chinese))
+    Err(Failure::not_found(english).in_chinese(chinese))
 }
 
 /// Fetches the part that begins at `from_ms`, with its checkpoint if it is the last.
@@ -139,12 +139,12 @@ async fn part(
     if value.namespace != ACTS_OF_NAMESPACE || value.key != asked.authority.0[..] {
         let node = session.node();
         let message = format!("{node} proved the acts of another authority");
-        return Err(Failure::InvalidProof(message));
+        return Err(Failure::invalid_proof(message));
     }
     session.check_not_outdated(&value.checkpoint)?;
     let log = match value.value {
         Some(bytes) => canonical::decode(&bytes)
-            .map_err(|error| Failure::InvalidProof(format!("an authority's log: {error}")))?,
+            .map_err(|error| Failure::invalid_proof(format!("an authority's log: {error}")))?,
         None => acts::nothing(),
     };
     let header = value.checkpoint.header();
@@ -155,7 +155,7 @@ async fn part(
     // A quiet ledger makes no blocks, but its members renew the certificate of the newest one.
     let latest_ms = value.checkpoint.latest_as_of_ms();
     if end_ms > whole_ms.max(latest_ms) && age::is_old(latest_ms, system::now_ms()) {
-        return Err(Failure::NotFound(format!(
+        return Err(Failure::not_found(format!(
             "the newest certified block of {} is of {}: it cannot prove yet what happened until \
              {}; name an earlier end, or ask another node",
             session.node(),
@@ -168,10 +168,10 @@ async fn part(
     let to_ms = acts::shown_until(&log, end_ms, &range);
     if to_ms <= from_ms && from_ms < end_ms {
         let message = format!("{} sends only the first acts of one block", session.node());
-        return Err(Failure::Failed(message).because(Cause::WrongAnswer));
+        return Err(Failure::failed(message).because(Cause::WrongAnswer));
     }
     let whole = acts::verify_window(&log, as_of_ms, from_ms, to_ms, &range);
-    let whole = whole.map_err(|error: WindowError| Failure::InvalidProof(error.to_string()))?;
+    let whole = whole.map_err(|error: WindowError| Failure::invalid_proof(error.to_string()))?;
     let acts = Acts {
         acts: whole.to_vec(),
         to_ms,

@@ -70,7 +70,7 @@ pub async fn contested_order(session: &Session, code: &Hash) -> Result<Hash, Fai
     order.ok_or_else(|| {
         let message = "this code is green and under no order, so there is nothing to appeal; for an \
                        earlier order, name its id";
-        let none = Failure::NotFound(message.to_owned());
+        let none = Failure::not_found(message.to_owned());
         none.in_chinese("这是绿码，没有可以申诉的赋码决定。")
     })
 }

@@ -158,7 +158,7 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
             ),
         );
         return Err(told
-            .into_failure(Failure::Failed)
+            .into_failure(Failure::failed)
             .during(&path.display().to_string()));
     }
     let codes = codes.into_iter().zip(salts);
@@ -328,7 +328,7 @@ pub(super) fn create_locked(
 }
 
 fn file_error(path: &Path, what: impl Display) -> Failure {
-    Failure::Failed(format!("{}: {what}", path.display()))
+    Failure::failed(format!("{}: {what}", path.display()))
 }
 
 /// Returns the result of `read` if no line was invalid.

@@ -87,7 +87,7 @@ impl Handout {
     /// browsers.
     pub fn read(chain_id: &Hash, codes: &Path, page: &str) -> Result<Handout, Failure> {
         let page = page_address(page).map_err(|error| {
-            Failure::Usage(format!("the address of the page: {error}"))
+            Failure::usage(format!("the address of the page: {error}"))
                 .in_chinese("查询网址不对。请在设置中填写，例如 https://health.example。")
         })?;
         let issued = codes_file::read_new(codes)?;
@@ -168,7 +168,7 @@ impl Handout {
         let sheets: Option<Vec<String>> = sheets.into_iter().collect();
         let sheets = sheets.ok_or_else(|| {
             let message = "not all codes are on the ledger yet; finish issuing them, or try again";
-            Failure::Failed(message.to_owned())
+            Failure::failed(message.to_owned())
                 .in_chinese("有的健康码还没有记入账本。请先完成发放，或稍后再试。")
         })?;
         Ok(paper::document(TITLE, &sheets))
@@ -257,6 +257,6 @@ fn read_names(
 }
 
 fn cannot_write(path: &Path, error: &std::io::Error) -> Failure {
-    Failure::Failed(format!("cannot write {}: {error}", path.display()))
+    Failure::failed(format!("cannot write {}: {error}", path.display()))
         .in_chinese("无法写入文件。请检查磁盘空间。")
 }

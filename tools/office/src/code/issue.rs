@@ -242,7 +242,7 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
     let salted = codes.iter().any(|code| code.salt.is_some());
     if salted != people.is_some() {
         let how = if salted { "with" } else { "without" };
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{path} exists, and was written {how} holders; to continue with its codes, issue them \
              {how} holders again; for new codes, choose another file"
         ))
@@ -254,7 +254,7 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
         } else {
             "for new codes, choose another file"
         };
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{path} exists, with {} instead of {asked}; to continue with them, ask for \
              {found}; {next}",
             many(found, "code")
@@ -407,7 +407,7 @@ fn same_region(what: &Issue, state: &v1::CodeState) -> Result<(), Failure> {
     if *region == what.region {
         return Ok(());
     }
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "{path} has codes that are issued for the region {region}; to continue with them, name that region; \
          for new codes, choose another file"
     ))
@@ -423,7 +423,7 @@ fn same_holder(
 ) -> Result<(), Failure> {
     let bound = holder.map(|holder| holder.to_bytes()).unwrap_or_default();
     match state {
-        Some(state) if state.holder != bound => Err(Failure::Failed(format!(
+        Some(state) if state.holder != bound => Err(Failure::failed(format!(
             "code {} is issued already, but for another holder than this list names; use the list \
              of holders of the run that wrote the file of codes, or choose another file, and specify this one \
              with --issued",

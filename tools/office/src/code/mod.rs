@@ -21,7 +21,7 @@ pub mod renew;
 pub mod states;
 
 use cairn_client::cause::Cause;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::system;
@@ -48,7 +48,7 @@ pub fn check_complete(remainders: impl IntoIterator<Item = Option<String>>) -> R
     if remainders.is_empty() {
         return Ok(());
     }
-    Err(Failure::Failed(remainders.join("\n")).because(Cause::Incomplete))
+    Err(Failure::failed(remainders.join("\n")).because(Cause::Incomplete))
 }
 
 /// The present time, rounded down to a multiple of `step_ms`; before it, the multiple that a slightly
@@ -64,7 +64,7 @@ fn can_continue_after(failure: &Failure) -> bool {
     failure.is_retryable()
         || matches!(
             failure.kind(),
-            Failure::Failed(_) | Failure::InvalidProof(_)
+            FailureKind::Failed | FailureKind::InvalidProof
         )
         || failure.refused_for() == Some(reject_reason(RejectReason::Expired))
 }

@@ -90,13 +90,10 @@ pub async fn check_edition(session: &Session) -> Result<(), Failure> {
         return Ok(());
     }
     let (found, needed) = (edition.number(), RENEWALS.first_edition());
-    Err(Failure::Refused {
-        reason: "EDITION_TOO_EARLY".to_owned(),
-        message: format!(
+    Err(Failure::refused("EDITION_TOO_EARLY", format!(
             "EDITION_TOO_EARLY: the ledger uses edition {found} of the rules, and renewals need {needed}; its members can change to \
              that, and until then you can issue new codes"
-        ),
-    }
+        ))
     .in_chinese(format!(
         "账本使用第 {found} 版规则，续期需要第 {needed} 版。请联系成员机构升级；在此之前只能发放新的健康码。"
     )))
@@ -187,7 +184,7 @@ async fn settle(
                 let message = format!(
                     "the code in line {line} was restricted when its entry was recorded, and is free again"
                 );
-                return Err(Failure::Failed(message).in_chinese(format!(
+                return Err(Failure::failed(message).in_chinese(format!(
                     "第 {line} 行的健康码在续期时状态有变。请再点一次“继续”。"
                 )));
             }
@@ -258,7 +255,7 @@ impl Renewed {
             lines.finish().map(drop)
         });
         written.map_err(|error| {
-            Failure::Failed(format!("cannot write {}: {error}", path.display()))
+            Failure::failed(format!("cannot write {}: {error}", path.display()))
                 .in_chinese("无法写入未续期的名单。请检查磁盘空间。")
         })
     }
@@ -270,14 +267,11 @@ mod tests {
 
     #[test]
     fn another_run_is_advised_only_if_it_can_help() {
-        let refused = |reason: &str| Failure::Refused {
-            reason: reason.to_owned(),
-            message: reason.to_owned(),
-        };
+        let refused = |reason: &str| Failure::refused(reason, reason);
         for (failure, can_help) in [
             (refused("OUTSIDE_MANDATE"), false),
             (refused("EXPIRED"), true),
-            (Failure::Unknown("no answer".to_owned()), true),
+            (Failure::unknown("no answer"), true),
         ] {
             let message = interrupted(failure).to_string();
             assert_eq!(message.contains("again"), can_help, "{message}");

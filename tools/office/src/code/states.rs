@@ -68,7 +68,7 @@ async fn since(
             return Ok(states);
         }
         if !backoff.pause().await {
-            return Err(Failure::Unknown(format!(
+            return Err(Failure::unknown(format!(
                 "{} proves the codes only as of block {found}, and the result is in block {height}: \
                  it is recorded, but its effect is unknown here; ask for the codes again later, or \
                  another node",
@@ -151,7 +151,7 @@ async fn proven_page(
     if answer.proofs.len() != codes.len() {
         let (node, asked, found) = (session.node(), codes.len(), answer.proofs.len());
         let message = format!("{node} returned {found} proofs for {asked} codes");
-        return Err(Failure::InvalidProof(message));
+        return Err(Failure::invalid_proof(message));
     }
     let pairs = codes.iter().zip(&answer.proofs);
     let states = pairs.map(|(code, proof)| {
@@ -168,7 +168,7 @@ async fn proven_page(
 /// The failure for a code that is proven to be absent.
 pub fn never_issued(code: &Hash, checkpoint: &CertifiedCheckpoint) -> Failure {
     let height = checkpoint.header().height;
-    Failure::NotFound(format!(
+    Failure::not_found(format!(
         "code {code} was not issued; the certified map of block {height} proves it"
     ))
 }
@@ -179,5 +179,5 @@ pub fn decode(code: &[u8], value: &[u8]) -> Result<v1::CodeState, Failure> {
 }
 
 fn rejected(code: &[u8], error: &dyn std::fmt::Display) -> Failure {
-    Failure::InvalidProof(format!("code {}: {error}", hex::encode(code)))
+    Failure::invalid_proof(format!("code {}: {error}", hex::encode(code)))
 }

@@ -191,7 +191,7 @@ impl Problems {
     /// The failure that lists the invalid lines of `file` and says that nothing was submitted.
     pub fn into_failure(self, file: &Path) -> Failure {
         let file = ListSource::named(file).path;
-        let failure = self.listed().into_failure(Failure::Failed);
+        let failure = self.listed().into_failure(Failure::failed);
         let failure = failure.during(&file.display().to_string());
         self.causes.into_iter().fold(failure, Failure::because)
     }

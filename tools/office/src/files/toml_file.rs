@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer};
 pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
     let name = path.display();
     file::text_file::parse_toml(&file::read_toml(path)?).map_err(|mistake| {
-        Failure::Failed(format!("{name}: {mistake}"))
+        Failure::failed(format!("{name}: {mistake}"))
             .in_chinese("这个文件的格式不对，或不是所需要的名片。请向对方重新索取。")
     })
 }

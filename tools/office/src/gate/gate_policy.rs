@@ -16,7 +16,7 @@ use toml::value::Datetime;
 pub fn read(path: &Path) -> Result<GatePolicy, Failure> {
     let name = path.display();
     let policy = parse(&file::read_toml(path)?);
-    policy.map_err(|mistake| Failure::Usage(format!("the policy {name}: {mistake}")))
+    policy.map_err(|mistake| Failure::usage(format!("the policy {name}: {mistake}")))
 }
 
 fn parse(text: &str) -> Result<GatePolicy, Mistake> {

@@ -49,10 +49,10 @@ pub struct RejectedOrder {
 pub fn read(path: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
     let name = path.display();
     let trust = Trust::read(&file::read(path)?)
-        .map_err(|error| Failure::InvalidProof(format!("{name}: {error}")))?;
+        .map_err(|error| Failure::invalid_proof(format!("{name}: {error}")))?;
     let found = trust.own().chain().id;
     match pinned {
-        Some(pinned) if *pinned != found => Err(Failure::InvalidProof(format!(
+        Some(pinned) if *pinned != found => Err(Failure::invalid_proof(format!(
             "{name} is of the ledger {found}, and you pinned {pinned}"
         ))),
         _ => Ok(trust),
@@ -74,7 +74,7 @@ pub fn check_searched(next: &Renewed, has_named: bool) -> Result<(), Failure> {
         return Ok(());
     }
     let message = "the trust file was written, but it may lack recent rejections and recognitions";
-    Err(Failure::Failed(message.to_owned()).because(Cause::Incomplete))
+    Err(Failure::failed(message.to_owned()).because(Cause::Incomplete))
 }
 
 /// Like [`export`], and names these recognitions: a region, and the chain id of the other ledger.
@@ -215,7 +215,7 @@ fn replace(locked: &Locked, next: &NextTrust) -> Result<Renewed, Failure> {
         Ok(renewed) => renewed,
         Err(Refusal::Conflict { alarm, .. }) => {
             let found = keep(locked, &alarm)?;
-            return Err(Failure::Fork(format!(
+            return Err(Failure::fork(format!(
                 "{found}. {name} stays as it is, and gates go on with it. If the institutions confirm the other \
                  history, put a new file in its place by hand"
             )));
@@ -235,7 +235,7 @@ fn replace(locked: &Locked, next: &NextTrust) -> Result<Renewed, Failure> {
         "{found}. {name} was renewed all the same, so that gates stay open"
     )];
     lines.extend(renewed.notices.iter().map(ToString::to_string));
-    Err(Failure::Fork(lines.join("; ")))
+    Err(Failure::fork(lines.join("; ")))
 }
 
 /// The file beside the trust file `path` that has the evidence of a rollback. Gates raise an alarm while it exists.
@@ -247,7 +247,7 @@ pub(super) fn evidence_path(path: &Path) -> PathBuf {
 fn keep(trust: &Locked, alarm: &Alarm) -> Result<String, Failure> {
     let path = evidence_path(trust.path());
     let not_kept = |why: String| {
-        Failure::Fork(format!(
+        Failure::fork(format!(
             "{alarm}. Keep {} as evidence: {why}",
             trust.path().display()
         ))
@@ -281,5 +281,5 @@ pub(super) fn write(locked: &Locked, trust: &Path, bytes: &[u8]) -> Result<(), F
         file.write_all(bytes)
     });
     let name = locked.path().display();
-    written.map_err(|error| Failure::Failed(format!("cannot write {name}: {error}")))
+    written.map_err(|error| Failure::failed(format!("cannot write {name}: {error}")))
 }

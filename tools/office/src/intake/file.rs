@@ -26,7 +26,7 @@ pub struct JournalFile {
 
 /// A failure with the file's name and the problem.
 fn file_error(path: &Path, what: impl std::fmt::Display) -> Failure {
-    Failure::Failed(format!("{}: {what}", path.display()))
+    Failure::failed(format!("{}: {what}", path.display()))
 }
 
 /// The failure for a record that may not be on disk.

@@ -115,7 +115,7 @@ pub async fn sync(
     let chain = session.chain.id;
     if file.journal.opened.chain_id != chain.to_bytes() {
         let theirs = hex::encode(&file.journal.opened.chain_id);
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} is for the ledger {theirs}, but this node serves {chain}; ask a node of that ledger",
             file.path().display()
         )));

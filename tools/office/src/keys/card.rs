@@ -94,7 +94,7 @@ pub(crate) fn of_keys(
 /// Fails unless other members can dial the address. A member that only dials out may have none.
 pub(crate) fn check_address(address: &str) -> Result<(), Failure> {
     if !address.is_empty() {
-        Address::to_dial(address).map_err(|error| Failure::Failed(error.to_string()))?;
+        Address::to_dial(address).map_err(|error| Failure::failed(error.to_string()))?;
     }
     Ok(())
 }
@@ -102,7 +102,7 @@ pub(crate) fn check_address(address: &str) -> Result<(), Failure> {
 /// Writes a card with these tables `[[author]]` to a new file.
 pub(crate) fn write(member: &Card, authors: &[toml::Table], out: &Path) -> Result<(), Failure> {
     let failed = |error: &dyn std::fmt::Display| {
-        Failure::Failed(format!("cannot write {}: {error}", out.display()))
+        Failure::failed(format!("cannot write {}: {error}", out.display()))
     };
     let author = authors.to_vec();
     let text = toml::to_string(&CardFile { member, author }).map_err(|error| failed(&error))?;
@@ -135,7 +135,7 @@ pub fn read(path: &Path) -> Result<Contents, Failure> {
     let CardFile::<Member, Author> { member, author } = toml_file::read(path)?;
     // Otherwise an institution could bring in a key under another one's name.
     if let Some(other) = author.iter().find(|it| it.name != member.institution) {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{}: an author is named \"{}\", but a card's authors have the name of its institution, \"{}\"; list \
              other authors in the plan",
             path.display(),

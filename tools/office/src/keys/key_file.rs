@@ -73,7 +73,7 @@ fn generate(purpose: Purpose) -> Result<Secret, Failure> {
     let secret = SeedSecret::from_key_material(&material[..]);
     secret
         .map(|secret| Secret::new(secret.to_bytes()))
-        .map_err(|error| Failure::Failed(error.to_string()))
+        .map_err(|error| Failure::failed(error.to_string()))
 }
 
 /// The author key in `path`, which can be in a token. Asks for its passphrase or PIN, unless the token has
@@ -166,7 +166,7 @@ pub fn open(path: &Path) -> Result<KeyFile, Failure> {
 }
 
 fn failed(path: &Path, what: impl fmt::Display) -> Failure {
-    Failure::Failed(format!("{} {what}", path.display()))
+    Failure::failed(format!("{} {what}", path.display()))
 }
 
 #[cfg(test)]

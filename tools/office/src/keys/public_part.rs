@@ -28,7 +28,7 @@ impl PublicPart {
     pub fn of(purpose: Purpose, secret: Secret, file: &Path) -> Result<PublicPart, Failure> {
         let invalid = |error: &dyn Display| {
             let file = file.display();
-            Failure::Failed(format!("{file} contains no valid {purpose} key: {error}"))
+            Failure::failed(format!("{file} contains no valid {purpose} key: {error}"))
         };
         let mut part = PublicPart::default();
         match purpose {

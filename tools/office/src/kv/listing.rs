@@ -51,7 +51,7 @@ pub fn check_complete(unlisted: &[Unlisted]) -> Result<(), Failure> {
         .map(|Unlisted { name, why }| format!("\n  \"{name}\" is left out, because {why}"));
     let lines = String::from_iter(lines);
     let message = format!("the file lacks these values; read each with cairn kv get:{lines}");
-    Err(Failure::Failed(message).because(Cause::Incomplete))
+    Err(Failure::failed(message).because(Cause::Incomplete))
 }
 
 /// The content of such a file.

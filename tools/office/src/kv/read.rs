@@ -50,7 +50,7 @@ impl List {
         let (table, columns) = open(list, encoding, headings)?;
         table.main_column(headings.name()).map_err(unread)?;
         let left_out = left_out(&table, &columns, is_public);
-        let left_out = left_out.map_err(|why| Failure::Failed(format!("{file}: {why}")))?;
+        let left_out = left_out.map_err(|why| Failure::failed(format!("{file}: {why}")))?;
 
         let mut reader = Reader::new(&columns, &list.reading, is_public);
         let rows = table.body_noting(columns.name, &mut reader.problems);
@@ -63,7 +63,7 @@ impl List {
             return Err(reader.into_problems().into_failure(&list.path));
         }
         if reader.writes.is_empty() {
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "{file} has no row below its header, so nothing was put"
             )));
         }
@@ -160,11 +160,11 @@ fn open(
     receipts::refuse(first.as_bytes())
         .and(codes_file::refuse(names))
         .map_err(|what| {
-            Failure::Failed(format!("{}: {what}; nothing was put", list.path.display()))
+            Failure::failed(format!("{}: {what}; nothing was put", list.path.display()))
         })?;
     let found = Columns::find(table, headings);
     found.map_err(|error| match error {
-        TableError::ColumnMissing { .. } => Failure::Failed(format!(
+        TableError::ColumnMissing { .. } => Failure::failed(format!(
             "{}; name the columns with --name-column and --value-column",
             error.failure(&list.path)
         )),

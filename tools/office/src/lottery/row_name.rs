@@ -28,7 +28,7 @@ pub fn serials_in(lottery: &Proven, rows: &[RowName]) -> Result<Vec<u64>, Failur
 /// The failure for a row that the roster does not have.
 pub(super) fn absent(lottery: &Proven, row: RowName) -> Failure {
     let why = no_such_row(&lottery.state, row);
-    Failure::NotFound(format!("lottery {} has no {row}: {why}", lottery.id))
+    Failure::not_found(format!("lottery {} has no {row}: {why}", lottery.id))
         .in_chinese(format!("名单上没有编号 {}。请核对编号。", row.value()))
 }
 

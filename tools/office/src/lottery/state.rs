@@ -5,7 +5,7 @@ use std::time::Duration;
 use cairn_client::age::is_old;
 use cairn_client::authors::Names;
 use cairn_client::cause::Cause;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Patience, Session};
 use cairn_client::text::ledger_time;
@@ -61,18 +61,18 @@ impl Proven {
     ) -> Result<Proven, Failure> {
         let Some(bytes) = value.value else {
             let height = value.checkpoint.header().height;
-            let absent = Failure::NotFound(format!(
+            let absent = Failure::not_found(format!(
                 "there is no lottery {id}; the certified map of block {height} proves it"
             ))
             .in_chinese("账本上没有这次摇号。");
             return Err(absent.because(Cause::NoLottery));
         };
         let state: v1::LotteryState = canonical::decode(&bytes).map_err(|error| {
-            Failure::InvalidProof(format!("the state of lottery {id} is malformed: {error}"))
+            Failure::invalid_proof(format!("the state of lottery {id} is malformed: {error}"))
         })?;
         let newest = value.checkpoint.header().rules_version;
         if state.rules_version > newest {
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "the state of lottery {id} names edition {} of the rules, but its block has edition {newest}",
                 state.rules_version
             )));
@@ -115,7 +115,7 @@ impl Proven {
             let found = Proven::read(session, id).await;
             let behind = match &found {
                 Ok(lottery) => !has_reached(&lottery.state, stage),
-                Err(failure) => matches!(failure.kind(), Failure::NotFound(_)),
+                Err(failure) => failure.kind() == FailureKind::NotFound,
             };
             if !behind {
                 return found;
@@ -139,7 +139,7 @@ impl Proven {
             match Proven::read(session, id).await {
                 Ok(lottery) => Ok(holds(&lottery.state).then_some(lottery)),
                 // A node that is behind may not know the lottery yet.
-                Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => Ok(None),
+                Err(failure) if failure.kind() == FailureKind::NotFound => Ok(None),
                 Err(failure) => Err(failure),
             }
         };
@@ -147,9 +147,9 @@ impl Proven {
             .await
             .map_err(|failure| {
                 let failure = failure.during(&format!("lottery {id}"));
-                match failure {
-                    Failure::NotFound(_) => failure.because(Cause::StateOf(*id)),
-                    failure => failure,
+                match (failure.kind(), failure.cause()) {
+                    (FailureKind::NotFound, None) => failure.because(Cause::StateOf(*id)),
+                    _ => failure,
                 }
             })
     }
@@ -164,7 +164,7 @@ impl Proven {
     pub fn identity_rule(&self) -> Result<IdentityRule, Failure> {
         let rule = &self.rules()?.identity_rule;
         IdentityRule::named(rule).ok_or_else(|| {
-            Failure::Failed(format!(
+            Failure::failed(format!(
                 "this program does not know the lottery's identity rule \"{rule}\"; install a \
                  newer version"
             ))
@@ -230,7 +230,7 @@ impl Proven {
         let now_ms = self.old_since_ms(now_ms).unwrap_or(now_ms);
         let moment = Moment::of(&self.checkpoint, now_ms);
         let wait = schedule::waits_for(chain, &self.state, &moment);
-        wait.map_err(|error| Failure::InvalidProof(format!("lottery {}: {error}", self.id)))
+        wait.map_err(|error| Failure::invalid_proof(format!("lottery {}: {error}", self.id)))
     }
 
     /// Those whose contribution is still to come, or did not come.
@@ -247,7 +247,7 @@ impl Proven {
         let message = format!(
             "lottery {id} has no winners: its current attempt was not drawn, or was voided"
         );
-        let none = Failure::NotFound(message)
+        let none = Failure::not_found(message)
             .in_chinese("还没有中签者：这一次还没有摇号，或已作废。")
             .because(Cause::StateOf(id));
         Err(none)
@@ -262,7 +262,7 @@ impl Proven {
         let id = self.id;
         let message =
             format!("lottery {id} has no winners: an objection against the whole draw was upheld");
-        let none = Failure::NotFound(message)
+        let none = Failure::not_found(message)
             .in_chinese("对整次摇号的异议成立，这次摇号无效，没有中签者。");
         Err(none)
     }
@@ -280,7 +280,7 @@ impl Proven {
             "the notice period of lottery {id} lasts until {until}: the roster is public and can be \
              corrected, and the seed cannot begin before. Run the same command again after that"
         );
-        Err(Failure::Failed(message).in_chinese("公示期还没有结束。请等公示期满再做这一步。"))
+        Err(Failure::failed(message).in_chinese("公示期还没有结束。请等公示期满再做这一步。"))
     }
 
     /// Fails if the lottery is in another stage.
@@ -296,7 +296,7 @@ impl Proven {
         );
         let wanted = stage_label(wanted);
         let message = format!("lottery {id} is {is}, but this step needs it to be {wanted}");
-        let failure = Failure::Failed(message)
+        let failure = Failure::failed(message)
             .in_chinese(zh)
             .because(Cause::StateOf(id));
         Err(failure)
@@ -304,7 +304,7 @@ impl Proven {
 
     fn incomplete(&self, part: &str) -> Failure {
         let id = self.id;
-        Failure::InvalidProof(format!("the proven state of lottery {id} has no {part}"))
+        Failure::invalid_proof(format!("the proven state of lottery {id} has no {part}"))
     }
 }
 

@@ -96,7 +96,7 @@ pub fn completing<'a>(
 ) -> Result<Option<&'a v1::BeaconChain>, Failure> {
     seed_beacon(chain, rules).map_err(|_| {
         let beacon = hex::encode(&rules.beacon);
-        Failure::InvalidProof(format!(
+        Failure::invalid_proof(format!(
             "the rules name the beacon {beacon}, which the genesis does not list"
         ))
     })

@@ -67,7 +67,7 @@ impl Both {
         }
     }
 
-    /// A failure of this `kind`, such as `Failure::Usage`. Its message is the English text, and
+    /// A failure of this `kind`, such as `Failure::usage`. Its message is the English text, and
     /// [`Failure::chinese`] returns the Chinese one.
     pub fn into_failure(self, kind: impl FnOnce(String) -> Failure) -> Failure {
         kind(self.en).in_chinese(self.zh)

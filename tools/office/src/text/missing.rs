@@ -104,7 +104,7 @@ fn erased_by(
         }
         Ok(value.flatten())
     });
-    let erased = erased.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    let erased = erased.map_err(|error| Failure::invalid_proof(error.to_string()))?;
     Ok((erased, lacking.into_inner()))
 }
 
@@ -128,7 +128,7 @@ impl fmt::Display for Missing {
 
 impl From<Missing> for Failure {
     fn from(missing: Missing) -> Failure {
-        let failure = Failure::Failed(missing.to_string());
+        let failure = Failure::failed(missing.to_string());
         match missing {
             Missing::Withheld => failure.because(Cause::Withheld),
             Missing::NotSent => failure.because(Cause::WrongAnswer),

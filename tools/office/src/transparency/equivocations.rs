@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::file;
 use cairn_client::session::{Session, ledger_client};
 use cairn_ledger::equivocation::{self, Proven};
@@ -41,7 +41,7 @@ pub async fn list(session: &Session) -> Result<Listed, Failure> {
                 listed.proven.push(proven);
                 listed.records.push(record);
             }
-            Err(failure) if !matches!(failure.kind(), Failure::InvalidProof(_)) => {
+            Err(failure) if failure.kind() != FailureKind::InvalidProof => {
                 return Err(failure);
             }
             Err(failure) if at < first_len => listed.skipped.push(failure.to_string()),

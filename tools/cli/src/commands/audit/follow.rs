@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::mpsc::{SyncSender, sync_channel};
 
+use cairn_client::failure::FailureKind;
 use cairn_client::progress::Progress;
 use cairn_monitor::{Config, Console, Event, Monitor, Options, Summary};
 use clap::Args;
@@ -63,7 +64,7 @@ impl Follow {
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         // With exit code 2, a service manager knows that another start will not help.
         let settings = global.settings().map_err(|failure| match failure.kind() {
-            Failure::Failed(_) => Failure::Usage(failure.to_string()),
+            FailureKind::Failed => failure.into_kind(FailureKind::Usage),
             _ => failure,
         })?;
         let mut options = Options::new(self.copy, Config::read(self.config.as_deref())?);

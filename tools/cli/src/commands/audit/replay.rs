@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
 use cairn_client::cause::Cause;
+use cairn_client::failure::FailureKind;
 use cairn_client::progress::Progress;
 use cairn_client::session::{self, Session};
 use cairn_ledger::{apply, header};
@@ -97,7 +98,7 @@ struct Incomplete {
 async fn skip_gap(global: &Global, session: &Session, replayed: u64) -> Result<(), Failure> {
     let (state, certified) = match certified_state(session).await {
         Ok(found) => found,
-        Err(failure) if matches!(failure.kind(), Failure::InvalidProof(_)) => return Err(failure),
+        Err(failure) if failure.kind() == FailureKind::InvalidProof => return Err(failure),
         Err(failure) => {
             output::note(format_args!(
                 "note: the node's state was not verified: {failure}"
@@ -109,7 +110,7 @@ async fn skip_gap(global: &Global, session: &Session, replayed: u64) -> Result<(
         .ok()
         .flatten();
     let last = header::read(&session.chain.id, &last.unwrap_or_default());
-    let last = last.map_err(|error| Failure::Failed(error.to_string()))?;
+    let last = last.map_err(|error| Failure::failed(error.to_string()))?;
     let result = Incomplete {
         ok: false,
         not_replayed: Gap::between(&last, certified.header()),

@@ -91,8 +91,8 @@ impl Report {
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let ending = self.out.extension().and_then(|ending| ending.to_str());
         if ending.is_some_and(|ending| ending.eq_ignore_ascii_case("pdf")) {
-            return Err(Failure::Usage(
-                "--out: the report is HTML; name a file that ends with .html, and print it to PDF in a browser".to_owned(),
+            return Err(Failure::usage(
+                "--out: the report is HTML; name a file that ends with .html, and print it to PDF in a browser",
             ));
         }
         let (settings, subject) = (global.settings()?, self.subject()?);

@@ -96,7 +96,7 @@ fn listed(args: &CheckIn) -> Result<List, Failure> {
     }
     let mut seen = BTreeSet::new();
     match args.codes.iter().find(|code| !seen.insert(**code)) {
-        Some(twice) => Err(Failure::Usage(format!("the code {twice} is listed twice"))),
+        Some(twice) => Err(Failure::usage(format!("the code {twice} is listed twice"))),
         None => Ok(List::given(&args.codes)),
     }
 }

@@ -191,7 +191,7 @@ async fn hand_out(
         if inputs.any(|input| is_same_file(input, links)) {
             let links = links.display();
             let message = format!("--links would overwrite {links}; choose another file");
-            return Err(Failure::Usage(message));
+            return Err(Failure::usage(message));
         }
         handout.write_links(links)?;
     }
@@ -226,7 +226,7 @@ fn people(args: &Issue) -> Result<People, Failure> {
     let people = codes_file::holders(&list, column)?;
     let holders = people.len() as u64;
     match args.count {
-        Some(requested) if requested != holders => Err(Failure::Usage(format!(
+        Some(requested) if requested != holders => Err(Failure::usage(format!(
             "--count is {requested}, but --holders has {holders} rows; omit --count"
         ))),
         _ => Ok(People::Holders(people)),

@@ -49,7 +49,7 @@ pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
     let certificate = Certificate::of(&proven.checkpoint);
     let state = proven.mandate.ok_or_else(|| {
         let message = format!("{authority} had no mandate for {region}; the map proves it");
-        Failure::NotFound(message)
+        Failure::not_found(message)
     })?;
     let mandate = state.mandate.unwrap_or_default();
     let rule = proven.rule;

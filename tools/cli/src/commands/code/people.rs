@@ -64,7 +64,7 @@ impl Issued {
         note_people(&list, &what, &lines);
         if matched.list.codes.is_empty() && problems.is_empty() {
             let from = from.display();
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "{from}: no code was found for anybody, so nothing was submitted"
             )));
         }

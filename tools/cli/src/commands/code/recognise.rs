@@ -132,7 +132,7 @@ impl Signers {
             (Some(_), Some(path)) => Some(key_file::author(path)?),
             (Some(role), None) => {
                 let role = words::bare(role.as_str_name(), "ROLE_");
-                return Err(Failure::QuorumNotMet(format!(
+                return Err(Failure::quorum_not_met(format!(
                     "the mandate requires the approval of an author with the role {role}, so nothing was \
                      submitted; add --approver-key FILE, or --draft FILE for an approver on another machine"
                 )));
@@ -173,7 +173,7 @@ async fn begin(
     let not_after_ms = days.resolve(until);
     if not_after_ms <= system::now_ms() {
         let until = timestamp(not_after_ms);
-        return Err(Failure::Usage(format!("--until {until} is in the past")));
+        return Err(Failure::usage(format!("--until {until} is in the past")));
     }
     let statuses = list::all(args.statuses.clone()).into_iter();
     let statuses = statuses.map(CodeStatus::from);

@@ -60,7 +60,7 @@ pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
     {
         let out = out.display();
         let message = format!("--not-renewed would overwrite {out}; choose another file");
-        return Err(Failure::Usage(message));
+        return Err(Failure::usage(message));
     }
     let authority = key_file::author(&args.key)?;
     let (mut problems, list) = (Problems::default(), (&*args.from, &args.workbook));

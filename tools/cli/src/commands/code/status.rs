@@ -47,7 +47,7 @@ pub async fn run(global: &Global, args: Status) -> Result<(), Failure> {
     }
     let now_ms = args.now_ms.unwrap_or_else(system::now_ms);
     let facts = CodeFacts::of(&value, now_ms)
-        .map_err(|error| Failure::InvalidProof(format!("code {}: {error}", args.code)))?
+        .map_err(|error| Failure::invalid_proof(format!("code {}: {error}", args.code)))?
         .ok_or_else(|| states::never_issued(&args.code, &value.checkpoint))?;
     let view = WithFacts::new(
         StatusView::of(&args.code, &facts, &value, proof_bytes),

@@ -152,10 +152,9 @@ impl DraftView {
     /// Describes a draft.
     fn of(context: &Context, entry: &v1::SignedEntry) -> Result<DraftView, Failure> {
         let envelope = drafts::envelope(entry)?;
-        let unknown =
-            || Failure::Failed("the draft is of a kind that this program does not know".to_owned());
+        let unknown = || Failure::failed("the draft is of a kind that this program does not know");
         let kind = kinds::of(envelope.kind()).ok_or_else(unknown)?;
-        let unreadable = |error| Failure::Failed(format!("the draft's body: {error}"));
+        let unreadable = |error| Failure::failed(format!("the draft's body: {error}"));
         let names = &context.names;
         let named = |(field, id): (&'static str, Bytes)| {
             let name = Some(names.get(&id)).filter(|name| !name.is_empty());
@@ -300,12 +299,12 @@ fn confirm(
     if !output::is_interactive() {
         let message = "not signed: there is no terminal for the confirmation; read the draft with cairn \
              entry show or cairn inbox show, and add --yes";
-        return Err(Failure::Usage(message.to_owned()));
+        return Err(Failure::usage(message.to_owned()));
     }
     print_draft(global, context, entry)?;
     match output::ask("Sign this?") {
         true => Ok(()),
-        false => Err(Failure::Failed("not signed".to_owned())),
+        false => Err(Failure::failed("not signed")),
     }
 }
 

@@ -181,10 +181,9 @@ impl List {
             self.with_body = false;
         }
         if is_table && self.with_body {
-            return Err(Failure::Usage(
+            return Err(Failure::usage(
                 "a table has no room for bodies; add --format csv or --format jsonl, or read one \
-                 entry with cairn entry get"
-                    .to_owned(),
+                 entry with cairn entry get",
             ));
         }
         let session = session::connect(&global.settings()?).await?;

@@ -223,13 +223,13 @@ async fn status(global: &Global, session: &Session, id: &Hash) -> Result<(), Fai
         v1::EntryState::Committed | v1::EntryState::Certified => Ok(()),
         v1::EntryState::Rejected => {
             let reason = view.reason.unwrap_or_default();
-            Err(Failure::Failed(format!(
+            Err(Failure::failed(format!(
                 "entry {id} was rejected by the rules: {reason}"
             )))
         }
         // The key tells this from a proven absence.
         _ => Err(
-            Failure::NotFound(format!("entry {id} is not committed: {}", view.state))
+            Failure::not_found(format!("entry {id} is not committed: {}", view.state))
                 .with_key("ENTRY_NOT_FOUND"),
         ),
     }
@@ -245,10 +245,9 @@ async fn submit(
     let drafts: Vec<_> = drafts.collect::<Result<_, _>>()?;
     let is_restart = |entry| epochs::restart_of(entry).is_ok();
     if drafts.iter().any(is_restart) {
-        return Err(Failure::Usage(
+        return Err(Failure::usage(
             "a disaster recovery cannot be submitted: each new node loads it with cairn-node restore \
-             --restart DRAFT"
-                .to_owned(),
+             --restart DRAFT",
         ));
     }
     let mut entries = Vec::new();

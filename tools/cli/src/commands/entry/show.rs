@@ -4,6 +4,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
+use cairn_client::failure::FailureKind;
 use cairn_client::session::{EntryKey, Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
@@ -154,7 +155,7 @@ pub async fn receipt(
     key: EntryKey,
 ) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
     let (failure, id) = match (session.receipt(key).await, key) {
-        (Err(failure), EntryKey::Id(id)) if matches!(failure.kind(), Failure::NotFound(_)) => {
+        (Err(failure), EntryKey::Id(id)) if failure.kind() == FailureKind::NotFound => {
             (failure, id)
         }
         (result, _) => return result,

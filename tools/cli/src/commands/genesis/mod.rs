@@ -222,7 +222,7 @@ fn check(global: &Global, file: &Path) -> Result<(), Failure> {
         let pinned = pinned_chain_id(global)?;
         if pinned != chain.id {
             let (file, id) = (file.display(), chain.id);
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "{file} is the genesis of {id}, not of {pinned}"
             )));
         }

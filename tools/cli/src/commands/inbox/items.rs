@@ -40,8 +40,8 @@ impl Item {
     pub fn into_draft(self) -> Result<SharedDraft, Failure> {
         match self {
             Item::Draft(draft) => Ok(draft),
-            Item::Tags(..) => Err(Failure::Usage(
-                "these are tags, not a draft; save them with: cairn inbox get".to_owned(),
+            Item::Tags(..) => Err(Failure::usage(
+                "these are tags, not a draft; save them with: cairn inbox get",
             )),
         }
     }
@@ -80,10 +80,10 @@ pub fn find(mut items: Vec<Item>, prefix: &str) -> Result<Item, Failure> {
     items.retain(|item| item.id().to_string().starts_with(prefix));
     match (items.pop(), items.is_empty()) {
         (Some(item), true) => Ok(item),
-        (Some(_), false) => Err(Failure::Usage(format!(
+        (Some(_), false) => Err(Failure::usage(format!(
             "several ids begin with {prefix}; take the complete one from: cairn inbox list -o json"
         ))),
-        (None, _) => Err(Failure::NotFound(format!(
+        (None, _) => Err(Failure::not_found(format!(
             "this key's inbox has nothing with the id {prefix}; a draft is deleted when it is recorded, or after \
              seven days. See: cairn inbox list"
         ))),

@@ -170,7 +170,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             {
                 let message = "you have signed this draft, and a signature cannot be taken back; its author can \
                                withdraw it with: cairn inbox withdraw";
-                return Err(Failure::Failed(message.to_owned()));
+                return Err(Failure::failed(message.to_owned()));
             }
             let content = inbox::about_draft(&draft.entry, DraftAction::Refuse, &reason);
             mailbox.send(global, content).await
@@ -274,7 +274,7 @@ async fn get(global: &Global, item: &Chosen, out: PathBuf) -> Result<(), Failure
                     "{} exists, and has no tags; choose another file",
                     out.display()
                 );
-                return Err(Failure::Failed(message));
+                return Err(Failure::failed(message));
             }
             office::write_tags(&mailbox.session.chain.id, &tags, &out)?;
         }
@@ -288,12 +288,12 @@ async fn sign(global: &Global, item: &Chosen, yes: bool) -> Result<(), Failure> 
     // Another author could make a draft whose id begins with the same few digits.
     if yes && item.id.len() < items::LISTED_ID {
         let message = "--yes needs at least the 16 digits of the id that cairn inbox list prints";
-        return Err(Failure::Usage(message.to_owned()));
+        return Err(Failure::usage(message.to_owned()));
     }
     let (mailbox, draft) = Mailbox::draft(global, item).await?;
     if draft.is_withdrawn {
         let message = "not signed: its author has withdrawn this draft";
-        return Err(Failure::Failed(message.to_owned()));
+        return Err(Failure::failed(message.to_owned()));
     }
     let (session, id) = (&mailbox.session, entry_id(&draft.entry));
     entry::confirm_draft(global, session, &draft.entry, yes).await?;
@@ -327,7 +327,7 @@ async fn renew(global: &Global, item: &Chosen) -> Result<(), Failure> {
     let expired = items::find(all.clone(), &item.id)?.into_draft()?;
     if expired.is_withdrawn {
         let message = "this draft was withdrawn; make a new one";
-        return Err(Failure::Failed(message.to_owned()));
+        return Err(Failure::failed(message.to_owned()));
     }
     let content = |entry: &v1::SignedEntry| {
         let envelope = drafts::envelope(entry).ok()?;
@@ -338,7 +338,7 @@ async fn renew(global: &Global, item: &Chosen) -> Result<(), Failure> {
         let is_other = other.entry.envelope != expired.entry.envelope;
         if is_open && is_other && content(&other.entry) == content(&expired.entry) {
             let id = entry_id(&other.entry);
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "this draft was renewed already, as {id}"
             )));
         }

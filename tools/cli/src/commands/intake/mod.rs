@@ -198,7 +198,7 @@ impl Test {
         if self.codes == ["-"] {
             let mut scans = Scans::new(io::stdin().lock());
             let failed =
-                |error: io::Error| Failure::Failed(format!("cannot read the codes: {error}"));
+                |error: io::Error| Failure::failed(format!("cannot read the codes: {error}"));
             while let Some(text) = scans.next_text().map_err(failed)? {
                 record(&text)?;
             }

@@ -66,7 +66,7 @@ impl Args {
             output::note(format_args!("warning: {AUTHOR_REVOKED}"));
         }
         let link = kv::link(page, &session.chain.id, &name.author, &name.name);
-        let too_long = || Failure::Usage("the link is too long for a QR code".to_owned());
+        let too_long = || Failure::usage("the link is too long for a QR code");
         let qr = Qr::of(&link).ok_or_else(too_long)?;
         if let Some(path) = &self.png {
             result_file::write(path, &qr.png(), false)?;

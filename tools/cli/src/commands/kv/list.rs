@@ -55,7 +55,7 @@ impl Args {
         let is_out = |path: &Path| self.out.as_deref().map(resolved) == Some(resolved(path));
         if (self.restricted_out.as_ref()).is_some_and(|path| is_stdout(path) || is_out(path)) {
             let message = "restricted values need a file of their own; name another one with --restricted-out";
-            return Err(Failure::Usage(message.to_owned()));
+            return Err(Failure::usage(message.to_owned()));
         }
         let session = session::connect(&global.settings()?).await?;
         let mut listing = self.list(global, &session).await.map_err(never_absent)?;
@@ -74,7 +74,7 @@ impl Args {
         let mut left_out = Vec::new();
         if let Some(path) = &self.restricted_out {
             if listing.withheld > 0 {
-                return Err(Failure::Failed(format!(
+                return Err(Failure::failed(format!(
                     "no file was written, because the node withholds {}; add --read-own and --key, or ask an auditor listener",
                     many(listing.withheld, "restricted value")
                 )));
@@ -180,7 +180,7 @@ fn csv(
     link: Link<'_>,
     left_out: &mut Vec<Unlisted>,
 ) -> Result<Vec<u8>, Failure> {
-    let failed = |error: io::Error| Failure::Failed(format!("the list was not written: {error}"));
+    let failed = |error: io::Error| Failure::failed(format!("the list was not written: {error}"));
     let mut file = ListingFile::new(is_public, link.is_some()).map_err(failed)?;
     for (name, latest) in values {
         let value = latest.content.value().map_or(&[][..], |value| value);

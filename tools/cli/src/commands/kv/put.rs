@@ -198,7 +198,7 @@ impl Args {
         if self.value.as_deref() == Some("-") {
             let message = "to take the value from standard input, write --file -. To put the text \"-\", pass it \
                            that way, too";
-            return Err(Failure::Usage(message.to_owned()));
+            return Err(Failure::usage(message.to_owned()));
         }
         let value = match &self.file {
             Some(path) => without_secret(path)?,
@@ -210,7 +210,7 @@ impl Args {
             is_public: self.public,
             if_version: self.if_version,
         };
-        put.check().map_err(Failure::Usage)?;
+        put.check().map_err(Failure::usage)?;
         Ok(List {
             writes: vec![put.into()],
             left_out: Vec::new(),
@@ -229,7 +229,7 @@ fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
         path
     }
     .display();
-    let refused = |what: &dyn Display| Failure::Failed(format!("{name}: {what}; nothing was put"));
+    let refused = |what: &dyn Display| Failure::failed(format!("{name}: {what}; nothing was put"));
     let bytes = match is_input {
         true => scanner::read(path).map_err(|error| refused(&error))?,
         false => file::read(path)?,

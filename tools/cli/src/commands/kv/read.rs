@@ -63,7 +63,7 @@ impl Get {
         };
         let bytes = latest.content.value().ok_or_else(|| {
             let (file, why) = (path.display(), value(&latest.content));
-            Failure::Failed(format!(
+            Failure::failed(format!(
                 "{file} was not written, because the value is {why}"
             ))
         })?;
@@ -101,7 +101,7 @@ impl Name {
         }
         match name.latest() {
             Some(_) => Ok(name),
-            None => Err(Failure::NotFound(absence(&name))),
+            None => Err(Failure::not_found(absence(&name))),
         }
     }
 

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use cairn_client::author_search::AuthorKey;
+use cairn_client::failure::FailureKind;
 use cairn_client::session::Session;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
@@ -51,7 +52,7 @@ pub async fn id_of(
 /// Exit code 3 is for the proven absence of a value, and not for a mistyped author or a node's word.
 pub fn never_absent(failure: Failure) -> Failure {
     match failure.kind() {
-        Failure::NotFound(_) => Failure::Failed(format!("{failure}; so the value is unknown")),
+        FailureKind::NotFound => Failure::failed(format!("{failure}; so the value is unknown")),
         _ => failure,
     }
 }

@@ -105,9 +105,7 @@ impl Submit {
             (Some(path), ..) => key_file::seed(path).map(Source::Own),
             (_, Some(path), _) => Source::file(path),
             (.., Some(url)) => Ok(Source::Relay(url.clone())),
-            (None, None, None) => Err(Failure::Usage(
-                "use --beacon-key, --from-file or --url".to_owned(),
-            )),
+            (None, None, None) => Err(Failure::usage("use --beacon-key, --from-file or --url")),
         }
     }
 }

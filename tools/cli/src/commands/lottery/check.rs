@@ -71,9 +71,8 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
             return Ok(());
         }
         if args.offline {
-            return Err(Failure::Usage(
-                "--offline needs --genesis FILE, and a receipt that was written with --with-proof"
-                    .to_owned(),
+            return Err(Failure::usage(
+                "--offline needs --genesis FILE, and a receipt that was written with --with-proof",
             ));
         }
     }
@@ -151,14 +150,14 @@ async fn find_applicant(
     let Some((receipts, row)) = args.receipts.as_ref().zip(row) else {
         let id = args.receipt.to_str().filter(|id| parse_hash(id).is_ok());
         if id.is_some() && !args.receipt.exists() {
-            return Err(Failure::Usage(
-                "a lottery's id also needs the applicant: --receipts FILE --number N".to_owned(),
+            return Err(Failure::usage(
+                "a lottery's id also needs the applicant: --receipts FILE --number N",
             ));
         }
         return Ok(ReceiptFile::read(&args.receipt)?.into());
     };
     let id = args.receipt.to_str().unwrap_or_default();
-    let id = parse_hash(id).map_err(|what| Failure::Usage(format!("the id {what}")))?;
+    let id = parse_hash(id).map_err(|what| Failure::usage(format!("the id {what}")))?;
     let serial = match row {
         RowName::Serial(serial) => serial,
         RowName::Number(_) => {

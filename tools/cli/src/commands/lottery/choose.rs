@@ -119,7 +119,7 @@ impl Choose {
                 let row = RowName::Number(number);
                 let choice = Choice::checked(row, ChoiceResult::Chosen, &unit)?;
                 if let Some(offer) = &offer {
-                    offer.check(&choice).map_err(Failure::Failed)?;
+                    offer.check(&choice).map_err(Failure::failed)?;
                 }
                 vec![choice]
             }

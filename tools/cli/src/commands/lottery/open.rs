@@ -170,7 +170,7 @@ fn confirm(global: &Global) -> Result<(), Failure> {
     let is_script = global.output != Format::Table || !output::is_interactive();
     match is_script || output::ask("Nobody can change these rules later. Sign them?") {
         true => Ok(()),
-        false => Err(Failure::Failed("not signed".to_owned())),
+        false => Err(Failure::failed("not signed")),
     }
 }
 
@@ -181,8 +181,8 @@ async fn compose(
 ) -> Result<(v1::SignedEntry, v1::LotteryOpen), Failure> {
     // clap requires both if there is no draft.
     let (Some(path), Some(key)) = (&args.rules, &args.organiser_key) else {
-        return Err(Failure::Usage(
-            "use --rules with --organiser-key, or --draft".to_owned(),
+        return Err(Failure::usage(
+            "use --rules with --organiser-key, or --draft",
         ));
     };
     let organiser = key_file::author(key)?;

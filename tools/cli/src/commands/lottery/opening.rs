@@ -72,7 +72,7 @@ impl OpeningView {
         let beacon = match rules.beacon.is_empty() {
             true => None,
             false => Some(beacon::named(chain, &rules.beacon).ok_or_else(|| {
-                Failure::Failed(format!(
+                Failure::failed(format!(
                     "the rules name the beacon {}, which the ledger's genesis does not list, so \
                      all nodes would reject them; see: cairn genesis show",
                     hex::encode(&rules.beacon)

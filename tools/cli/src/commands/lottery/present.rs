@@ -71,7 +71,7 @@ pub async fn run(global: &Global, args: Present) -> Result<(), Failure> {
         let code = present(&file, &holder, &shop, attempt, signed_at_ms);
         let view = RedemptionCodeView::of(&file, &shop, (attempt, row), &code);
         let qr = Qr::of(&view.code);
-        let qr = qr.ok_or_else(|| Failure::Failed("too long for a QR code".to_owned()))?;
+        let qr = qr.ok_or_else(|| Failure::failed("too long for a QR code"))?;
         write(args.png.as_deref(), || qr.png())?;
         write(args.svg.as_deref(), || qr.svg().into_bytes())?;
         print(global, &args, &view, &qr);
@@ -87,15 +87,15 @@ fn holder(args: &Present, file: &ReceiptFile) -> Result<SigningKey, Failure> {
     let path = args.receipt.display();
     let own = args.holder_key.as_deref().map(key_file::signing_key);
     present::holder(&file.receipt, own.transpose()?).map_err(|why| match why {
-        NoHolder::Unregistered => Failure::Failed(format!(
+        NoHolder::Unregistered => Failure::failed(format!(
             "{path} has no holder key: the row was registered without one, so its prize cannot be \
              redeemed"
         )),
-        NoHolder::OwnKey => Failure::Usage(format!(
+        NoHolder::OwnKey => Failure::usage(format!(
             "{path} contains no secret. If you registered your own key, name its file with \
              --holder-key; otherwise use the first receipt that you got"
         )),
-        NoHolder::OtherKey(key) => Failure::Failed(format!(
+        NoHolder::OtherKey(key) => Failure::failed(format!(
             "this is not the holder key of {path}, which is {}; name the file of that key with \
              --holder-key",
             hex::encode(key)
@@ -106,9 +106,8 @@ fn holder(args: &Present, file: &ReceiptFile) -> Result<SigningKey, Failure> {
 /// The shop's id. Only a name needs a node.
 async fn shop(global: &Global, args: &Present, file: &ReceiptFile) -> Result<Hash, Failure> {
     match &args.shop {
-        AuthorKey::Id(id) if ed25519::public_key(&id.0).is_none() => Err(Failure::Usage(
-            "--shop is not an author key; the shop can print its key with: cairn key show shop.key"
-                .to_owned(),
+        AuthorKey::Id(id) if ed25519::public_key(&id.0).is_none() => Err(Failure::usage(
+            "--shop is not an author key; the shop can print its key with: cairn key show shop.key",
         )),
         AuthorKey::Id(id) => Ok(*id),
         name => crate::author::id(&connect(global, file).await?, name, Role::PointOfSale).await,
@@ -198,5 +197,5 @@ fn write(path: Option<&Path>, bytes: impl FnOnce() -> Vec<u8>) -> Result<(), Fai
         reason = "a result, which does not depend on the old content"
     )]
     let written = private_file::write_lazily(path, |file| file.write_all(&bytes()));
-    written.map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
+    written.map_err(|error| Failure::failed(format!("{}: {error}", path.display())))
 }

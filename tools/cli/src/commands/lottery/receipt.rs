@@ -72,7 +72,7 @@ pub struct Issue {
 pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     if let Some(list) = &args.for_audit {
         let copied = receipts::without_secrets(&args.id, &args.receipts, list);
-        let copied = copied.map_err(|error| Failure::Failed(error.to_string()))?;
+        let copied = copied.map_err(|error| Failure::failed(error.to_string()))?;
         Facts::default()
             .with("lottery_id", args.id.to_string())
             .with("receipts", copied)
@@ -81,7 +81,7 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
         return Ok(());
     }
     let about = Lines::open(&args.receipts, &args.id).map(|lines| lines.about);
-    let about = about.map_err(|error| Failure::Failed(error.to_string()))?;
+    let about = about.map_err(|error| Failure::failed(error.to_string()))?;
     let session = match args.with_proof || args.number.is_some() || about.needs_state {
         true => Some(session::connect(&global.settings()?).await?),
         false => None,
@@ -154,9 +154,7 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
                 .with("folder", folder.display().to_string())
         }
         _ => {
-            return Err(Failure::Usage(
-                "use --serial and --out, or --all".to_owned(),
-            ));
+            return Err(Failure::usage("use --serial and --out, or --all"));
         }
     };
     facts.with("with_proof", args.with_proof).print(global);
@@ -180,5 +178,5 @@ fn note_files(issued: &Issued, lottery: Option<&v1::LotteryState>) {
 }
 
 fn failed(path: &Path, why: &dyn std::fmt::Display) -> Failure {
-    Failure::Failed(format!("{}: {why}", path.display()))
+    Failure::failed(format!("{}: {why}", path.display()))
 }

@@ -71,13 +71,11 @@ impl Source {
                 (Chain::clone(&session.chain), record, started)
             }
             (None, None) => {
-                return Err(Failure::Usage(
-                    "name the lottery: ID or --from FILE".to_owned(),
-                ));
+                return Err(Failure::usage("name the lottery: ID or --from FILE"));
             }
         };
         match self.id {
-            Some(id) if id != record.lottery.id => Err(Failure::Failed(format!(
+            Some(id) if id != record.lottery.id => Err(Failure::failed(format!(
                 "the record is for lottery {}, not {id}",
                 record.lottery.id
             ))),
@@ -100,7 +98,7 @@ pub async fn run(global: &Global, args: Recompute) -> Result<(), Failure> {
     let history = History::of(&chain, &record)?;
     if !history.is_drawn() {
         let (id, stage) = (record.lottery.id, stage_label(record.lottery.state.stage()));
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "lottery {id} is {stage}, and was not drawn yet; see: cairn lottery show {id}"
         )));
     }

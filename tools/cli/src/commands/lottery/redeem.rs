@@ -58,12 +58,12 @@ pub async fn run(global: &Global, args: Redeem) -> Result<(), Failure> {
             Ok(())
         }
         (None, Some(path)) => scan(global, &till, path).await,
-        (None, None) => Err(Failure::Usage("use --code or --scan".to_owned())),
+        (None, None) => Err(Failure::usage("use --code or --scan")),
     }
 }
 
 async fn scan(global: &Global, till: &Till, path: &Path) -> Result<(), Failure> {
-    let failed = |error: std::io::Error| Failure::Failed(format!("{}: {error}", path.display()));
+    let failed = |error: std::io::Error| Failure::failed(format!("{}: {error}", path.display()));
     let mut scans = Scans::new(scanner::open(path).map_err(failed)?);
     let mut tally = Tally::default();
     while let Some(typed) = scans.next_text().map_err(failed)? {
@@ -153,13 +153,10 @@ mod tests {
         let here = RedemptionView::rejected("V50", &Failure::from(Rejection::Expired(90)));
         assert_eq!(here.reason.as_deref(), Some("REDEMPTION_CODE_EXPIRED"));
         assert!(!here.redeemed && here.row.is_none());
-        let ledger = Failure::Refused {
-            reason: "REDEMPTION_TWICE".to_owned(),
-            message: "AS_OFTEN the ledger rejected it".to_owned(),
-        };
+        let ledger = Failure::refused("REDEMPTION_TWICE", "AS_OFTEN the ledger rejected it");
         let ledger = RedemptionView::rejected("", &ledger.during("at the till"));
         assert_eq!(ledger.reason.as_deref(), Some("REDEMPTION_TWICE"));
-        let lost = Failure::NotFound("no node answers".to_owned());
+        let lost = Failure::not_found("no node answers");
         let lost = RedemptionView::rejected("", &lost);
         assert_eq!(lost.reason.as_deref(), Some("NOT_FOUND"));
     }

@@ -174,7 +174,7 @@ impl Register {
 /// Reads the secret for salts and holder keys.
 fn read_salt_seed(path: &Path) -> Result<[u8; 32], Failure> {
     let file_error =
-        |what: &dyn std::fmt::Display| Failure::Failed(format!("{}: {what}", path.display()));
+        |what: &dyn std::fmt::Display| Failure::failed(format!("{}: {what}", path.display()));
     let text = cairn_client::file::read_text(path)?;
     let seed = parse_hash(text.trim());
     seed.map(|seed| seed.0)

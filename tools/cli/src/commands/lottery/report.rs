@@ -69,8 +69,8 @@ fn parse_form(text: &str) -> Result<Form, String> {
 pub async fn run(global: &Global, args: Report) -> Result<(), Failure> {
     let form = args.form.unwrap_or_default();
     if args.part.is_some() && !form.has_parts() {
-        return Err(Failure::Usage(
-            "only the forms 5 and 3 have parts; add --form 5".to_owned(),
+        return Err(Failure::usage(
+            "only the forms 5 and 3 have parts; add --form 5",
         ));
     }
     let (chain, record, _) = args.source.read(global).await?;

@@ -162,7 +162,7 @@ pub async fn dice(global: &Global, args: Dice) -> Result<(), Failure> {
     if given.callers.is_empty() && !given.digits.iter().all(|digit| (1..=6).contains(digit)) {
         let message =
             "dice are 1 to 6 each; if applicants called the digits, name them with --callers";
-        return Err(Failure::Usage(message.to_owned()));
+        return Err(Failure::usage(message.to_owned()));
     }
     let notary = key_file::author(&args.notary_key)?;
     let session = session::connect(&global.settings()?).await?;

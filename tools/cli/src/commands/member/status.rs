@@ -28,11 +28,11 @@ pub(super) async fn status(global: &Global) -> Result<(), Failure> {
     output::print(global, &view, StatusView::table);
     if let Some([one, other]) = &status.fork {
         let message = format!("{one} and {other} show different certified blocks of one height");
-        return Err(Failure::Fork(message).because(Cause::TwoLogs));
+        return Err(Failure::fork(message).because(Cause::TwoLogs));
     }
     match view.healthy {
         true => Ok(()),
-        false => Err(Failure::Failed(format!(
+        false => Err(Failure::failed(format!(
             "not healthy, or unknown: {}",
             view.unhealthy().join("; ")
         ))),

@@ -47,7 +47,7 @@ pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
     let pass = pass(&session, &args, &receipt)?;
     let now_ms = clock::now_after(value.checkpoint.latest_as_of_ms(), "the proof")?;
     let view = Shown::of(&pass, &value, now_ms)
-        .map_err(|error| Failure::InvalidProof(format!("code {}: {error}", args.code)))?;
+        .map_err(|error| Failure::invalid_proof(format!("code {}: {error}", args.code)))?;
     let qr = code_of(Qr::of_long(&view.pass))?;
     write(args.png.as_deref(), || qr.png())?;
     write(args.svg.as_deref(), || qr.svg().into_bytes())?;
@@ -70,11 +70,11 @@ pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
 
 fn pass(session: &Session, args: &Show, receipt: &v1::MapReceipt) -> Result<Pass, Failure> {
     let pass = Pass::of_receipt(&session.chain, receipt).map_err(|error| match error {
-        PackError::NeverIssued => Failure::NotFound(format!(
+        PackError::NeverIssued => Failure::not_found(format!(
             "code {} was never issued, so it has no pass; the map proves it",
             args.code
         )),
-        error => Failure::Failed(error.to_string()),
+        error => Failure::failed(error.to_string()),
     })?;
     Ok(match args.salt {
         Some(salt) => pass.with_salt(salt.0),
@@ -83,7 +83,7 @@ fn pass(session: &Session, args: &Show, receipt: &v1::MapReceipt) -> Result<Pass
 }
 
 fn code_of(qr: Option<Qr>) -> Result<Qr, Failure> {
-    qr.ok_or_else(|| Failure::Failed("too long for a QR code".to_owned()))
+    qr.ok_or_else(|| Failure::failed("too long for a QR code"))
 }
 
 fn write(path: Option<&Path>, bytes: impl FnOnce() -> Vec<u8>) -> Result<(), Failure> {
@@ -93,7 +93,7 @@ fn write(path: Option<&Path>, bytes: impl FnOnce() -> Vec<u8>) -> Result<(), Fai
         reason = "a result, which does not depend on the old content"
     )]
     let written = private_file::write_lazily(path, |file| file.write_all(&bytes()));
-    written.map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
+    written.map_err(|error| Failure::failed(format!("{}: {error}", path.display())))
 }
 
 fn text(shown: &Shown) -> String {

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use cairn_client::failure::FailureKind;
 use cairn_client::{file, system};
 use cairn_ledger::code::DAY_MS;
 use cairn_office::running_gate::{RunningGate, Warning};
@@ -107,7 +108,8 @@ async fn renew_once(global: &Global, shared: &Shared, path: &Path) -> Result<(),
     let before = file::read(path).ok();
     let renewed = trust::renew(&session, path).await;
     // After a rollback, this names what the gate has lost. A changed file ends the gate's own warning.
-    if let Err(failure @ Failure::Fork(_)) = &renewed
+    if let Err(failure) = &renewed
+        && failure.kind() == FailureKind::Fork
         && file::read(path).ok() != before
     {
         output::note(format_args!("note: {failure}"));

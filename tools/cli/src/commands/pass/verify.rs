@@ -77,7 +77,7 @@ pub async fn run(global: &Global, args: &Verify) -> Result<(), Failure> {
     if global.output == Format::Table {
         shared.warn(now_ms());
     }
-    ended.map_err(|error| Failure::Failed(format!("cannot verify the passes: {error}")))?
+    ended.map_err(|error| Failure::failed(format!("cannot verify the passes: {error}")))?
 }
 
 fn verify_one(
@@ -87,7 +87,7 @@ fn verify_one(
     now_ms: u64,
     id_card: Option<&str>,
 ) -> Result<(), Failure> {
-    check_id_card(id_card).map_err(|error| Failure::Usage(error.to_string()))?;
+    check_id_card(id_card).map_err(|error| Failure::usage(error.to_string()))?;
     let text = scanned(text);
     let outcome = Outcome::of(gate, &text, now_ms, id_card);
     let warnings = gate.warnings(now_ms);
@@ -102,7 +102,7 @@ fn verify_one(
     );
     match outcome {
         Outcome::Pass(Verdict::Accepted(_)) => Ok(()),
-        Outcome::Pass(Verdict::Rejected { why, .. }) => Err(Failure::Rejected(why.to_string())),
+        Outcome::Pass(Verdict::Rejected { why, .. }) => Err(Failure::rejected(why.to_string())),
         Outcome::Change(_) => Err(no_pass(true)),
     }
 }
@@ -113,7 +113,7 @@ fn no_pass(has_change: bool) -> Failure {
         true => "no pass was shown, only a change of members",
         false => "no pass was shown: the input is empty",
     };
-    Failure::Rejected(why.to_owned())
+    Failure::rejected(why.to_owned())
 }
 
 /// What the input had.
@@ -133,15 +133,15 @@ fn verify_input(
 ) -> Result<(), Failure> {
     let path = from.unwrap_or(Path::new("-"));
     let input = scanner::open(path)
-        .map_err(|error| Failure::Failed(format!("cannot read {}: {error}", path.display())))?;
+        .map_err(|error| Failure::failed(format!("cannot read {}: {error}", path.display())))?;
     let totals = verify_all(global, shared, input, now_ms)
-        .map_err(|error| Failure::Failed(format!("cannot read the passes: {error}")))?;
+        .map_err(|error| Failure::failed(format!("cannot read the passes: {error}")))?;
     if totals.passes == 0 {
         return Err(no_pass(totals.has_change));
     }
     match totals.rejected {
         0 => Ok(()),
-        rejected => Err(Failure::Rejected(format!(
+        rejected => Err(Failure::rejected(format!(
             "{} of {} passes were rejected",
             count(rejected),
             count(totals.passes)

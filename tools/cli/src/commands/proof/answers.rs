@@ -44,7 +44,7 @@ struct CheckpointView {
 impl Answered {
     /// Reads the answers, and finds what they lack.
     pub async fn read(global: &Global, text: &str) -> Result<Answered, Failure> {
-        let mut answers = grpc_json::read(text).map_err(Failure::InvalidProof)?;
+        let mut answers = grpc_json::read(text).map_err(Failure::invalid_proof)?;
         let has_node = global.nodes != [DEFAULT_NODE];
         let connect = async || session::connect(&global.settings()?).await;
         let chain = match (&answers.file.genesis, &global.genesis) {
@@ -135,17 +135,17 @@ impl Answered {
 
 fn of_pinned(global: &Global, genesis: &[u8]) -> Result<Chain, Failure> {
     let (pinned, chain) = (pinned_chain_id(global)?, Chain::from_bytes(genesis));
-    let chain = chain.map_err(|error| Failure::InvalidProof(format!("the genesis: {error}")))?;
+    let chain = chain.map_err(|error| Failure::invalid_proof(format!("the genesis: {error}")))?;
     match chain.id {
         id if id == pinned => Ok(chain),
-        id => Err(Failure::InvalidProof(format!(
+        id => Err(Failure::invalid_proof(format!(
             "the proof starts from the ledger {id}; you pinned {pinned}"
         ))),
     }
 }
 
 fn missing(what: &str, method: &str, flags: &str) -> Failure {
-    Failure::Usage(format!(
+    Failure::usage(format!(
         "this answer can only be verified with {what}; append the answer of {method} to the file, or add \
          {flags}"
     ))
@@ -183,14 +183,14 @@ fn extends(
     held::check_no_rollback(older, newer)?;
     let (old, new) = (older.header(), newer.header());
     if new.height < old.height {
-        return Err(Failure::Usage(format!(
+        return Err(Failure::usage(format!(
             "its block {} is older than the held block {}; swap the files, or ask a node that is not behind",
             new.height, old.height
         )));
     }
     if history::exclude_each_other(older, newer) {
         let (one, other) = (older.header_hash(), newer.header_hash());
-        return Err(Failure::Fork(format!(
+        return Err(Failure::fork(format!(
             "the certified headers {one} and {other} contradict each other; keep both files, and tell the \
              members"
         )));
@@ -198,7 +198,7 @@ fn extends(
     let (old_size, new_size) = (old.tree_size, new.tree_size);
     let hint = format!("GetCheckpoint must be called with {{\"old_size\": {old_size}}}");
     if proof.is_none() && (1..new_size).contains(&old_size) {
-        return Err(Failure::Usage(format!(
+        return Err(Failure::usage(format!(
             "it has no consistency proof: {hint}"
         )));
     }
@@ -214,7 +214,7 @@ fn extends(
         )
     });
     verified.map_err(|error| {
-        Failure::InvalidProof(format!(
+        Failure::invalid_proof(format!(
             "it does not prove that the log of {new_size} entries extends the held one: {error}; {hint}"
         ))
     })

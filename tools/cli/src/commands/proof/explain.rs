@@ -101,12 +101,12 @@ impl Explanation {
         let recorded = recorded_hash(file).ok_or_else(|| {
             let message =
                 "--file is only for proofs that a document was recorded as evidence; omit it";
-            Failure::Usage(message.to_owned())
+            Failure::usage(message.to_owned())
         })?;
         let (found, name) = (document_hash(document)?, document.display());
         if recorded != found.0[..] {
             let recorded = hex::encode(recorded);
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "{name} is not the recorded document: its hash is {found}, and the proof is for \
                  {recorded}"
             )));
@@ -372,7 +372,7 @@ fn presence(
 
 fn decode<M: prost::Message + Default + Described>(value: &Bytes) -> Result<M, Failure> {
     let decoded = canonical::decode(value);
-    decoded.map_err(|error| Failure::InvalidProof(format!("the map's value: {error}")))
+    decoded.map_err(|error| Failure::invalid_proof(format!("the map's value: {error}")))
 }
 
 /// The status when the proof was the latest, and at `now_ms` if the time has changed it since.

@@ -309,7 +309,7 @@ impl Verify {
                 true => "; or it is newer than this program: try a later version",
                 false => "",
             };
-            return Err(Failure::InvalidProof(format!("{name}: {error}{newer}")));
+            return Err(Failure::invalid_proof(format!("{name}: {error}{newer}")));
         };
         let answered = Answered::read(global, &text).await;
         let answered = answered.map_err(|failure| failure.during(&name))?;
@@ -319,7 +319,7 @@ impl Verify {
         }
         let has_document = self.document.is_some() && !global.defaults.has("file");
         if has_document || self.steps || self.receipts.is_some() || self.salt.is_some() {
-            return Err(Failure::Usage(format!(
+            return Err(Failure::usage(format!(
                 "{name} is a checkpoint; omit the flags for entries, documents and applicants"
             )));
         }
@@ -329,10 +329,9 @@ impl Verify {
 
     fn explain(&self, global: &Global, chain: &Chain, file: &v1::ProofFile) -> Result<(), Failure> {
         if self.held.is_some() && !global.defaults.has("held") {
-            return Err(Failure::Usage(
+            return Err(Failure::usage(
                 "--held is only for an answer of GetCheckpoint; with a node, use cairn checkpoint \
-                 show --held"
-                    .to_owned(),
+                 show --held",
             ));
         }
         let name = self.file.display().to_string();
@@ -347,11 +346,12 @@ impl Verify {
             explanation.match_document(file, document)?;
         }
         if self.steps {
-            let receipt = file.receipt.as_ref().ok_or_else(|| {
-                Failure::Usage("--steps is only for proofs of entries; omit it".to_owned())
-            })?;
+            let receipt = file
+                .receipt
+                .as_ref()
+                .ok_or_else(|| Failure::usage("--steps is only for proofs of entries; omit it"))?;
             let steps = verify::steps(chain, receipt);
-            explanation.steps = steps.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+            explanation.steps = steps.map_err(|error| Failure::invalid_proof(error.to_string()))?;
         }
         output::print(global, &explanation.with_facts(), |all| all.table());
         note_restarts(file);
@@ -365,7 +365,7 @@ impl Verify {
             if self.receipts.is_some() || pair.is_some() {
                 let message = "only an applicant's proof can be opened; omit --receipts, --salt \
                                and --identity";
-                return Err(Failure::Usage(message.to_owned()));
+                return Err(Failure::usage(message.to_owned()));
             }
             return Ok(None);
         };
@@ -420,7 +420,7 @@ fn explain_file(
         (None, None, None, Some(proof)) => explain::kv(chain, proof),
         _ => {
             let message = "does not contain exactly one proof";
-            Err(Failure::InvalidProof(message.to_owned()))
+            Err(Failure::invalid_proof(message.to_owned()))
         }
     }
 }

@@ -43,7 +43,7 @@ impl PartView<'_> {
     }
 
     fn qr(&self) -> Result<Qr, Failure> {
-        Qr::of_long(self.text).ok_or_else(|| Failure::Failed("too long for a QR code".to_owned()))
+        Qr::of_long(self.text).ok_or_else(|| Failure::failed("too long for a QR code"))
     }
 
     #[expect(
@@ -68,7 +68,7 @@ pub async fn run(global: &Global, args: Changes) -> Result<(), Failure> {
     let mut shown = change::shown(&session.chain.id, &session.epoch_changes());
     let restart = shown.first().map_or(epoch, |first| first.epoch - 1);
     if (1..=restart).contains(&args.from_epoch) {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "epoch {restart} began with a disaster recovery, which no gate learns by scanning: give the gate a new trust \
              file, with cairn trust export"
         )));
@@ -76,7 +76,7 @@ pub async fn run(global: &Global, args: Changes) -> Result<(), Failure> {
     shown.retain(|change| change.epoch >= args.from_epoch);
     if shown.is_empty() {
         let message = format!("there is no change to scan: the ledger is in epoch {epoch}");
-        return Err(Failure::NotFound(message));
+        return Err(Failure::not_found(message));
     }
     for part in shown.iter().flat_map(PartView::all_of) {
         match &args.png {

@@ -155,7 +155,7 @@ pub async fn draft(
         let fields = inputs::read(&desk.folder, &form, (kind.body)(), &mut documents)?;
         let body = cairn_json::read::body(kind, fields.clone()).map_err(|error| {
             let field = cairn_json::read::invalid_field(kind, &fields);
-            DeskError::misfilled(Failure::Usage(error).about_field(field))
+            DeskError::misfilled(Failure::usage(error).about_field(field))
         })?;
         let session = desk.connect().await?.at_any_age();
         let own = keys::authors(&session, &desk.keys()).await?;

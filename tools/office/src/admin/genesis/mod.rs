@@ -46,7 +46,7 @@ pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
         Some(plan) => plan.display().to_string(),
         None => "the cards".to_owned(),
     };
-    let failed = |problem: String| Failure::Failed(format!("{whose}: {problem}"));
+    let failed = |problem: String| Failure::failed(format!("{whose}: {problem}"));
     let plan = match &from.plan {
         Some(path) => toml_file::read(path)?,
         None => Plan::named(from.name),
@@ -59,7 +59,7 @@ pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
         .map_err(|error| failed(error.to_string()))?;
     file::create(out, &bytes).map_err(|error| {
         let out = out.display();
-        Failure::Failed(match error.kind() {
+        Failure::failed(match error.kind() {
             ErrorKind::AlreadyExists => {
                 format!("{out} exists already; choose another file, or remove it first")
             }

@@ -51,7 +51,7 @@ pub fn compare(
     if let Some(unused) = (accepted.iter()).find(|key| others.iter().all(|it| it.0 != &key[..]))
         && problems.is_empty()
     {
-        return Err(Failure::Usage(format!(
+        return Err(Failure::usage(format!(
             "--accept {}: the genesis has no such further key under your name; correct it, or leave it out",
             hex::encode(unused)
         )));
@@ -63,7 +63,7 @@ pub fn compare(
     }));
     match problems.is_empty() {
         true => Ok(matches),
-        false => Err(Failure::InvalidProof(format!(
+        false => Err(Failure::invalid_proof(format!(
             "the genesis does not match your card:\n  {}\nStart no node with it. Tell the other institutions, and \
              send your card to its maker again",
             problems.join("\n  ")

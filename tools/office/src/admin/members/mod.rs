@@ -71,7 +71,7 @@ pub struct Edits {
 
 /// The members that certify the next block.
 pub async fn in_force(session: &Session) -> Result<v1::MemberSet, Failure> {
-    let missing = || Failure::InvalidProof("the map contains no members".to_owned());
+    let missing = || Failure::invalid_proof("the map contains no members");
     let state = session.map_message(members::NAMESPACE, &[]).await?;
     let state: v1::MembershipState = state.ok_or_else(missing)?;
     let epoch = state.epoch.to_be_bytes();
@@ -113,7 +113,7 @@ pub(crate) fn check_addresses(
     next: &v1::MemberSet,
 ) -> Result<(), Failure> {
     address::check_members(&next.members, &in_force.members)
-        .map_err(|error| Failure::Failed(error.to_string()))
+        .map_err(|error| Failure::failed(error.to_string()))
 }
 
 /// The member set that a draft proposes. Fails if the members have changed since.
@@ -132,7 +132,7 @@ pub fn proposed(
     };
     let next = next.unwrap_or_default();
     if next.epoch != in_force.epoch + 1 {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "the draft is for epoch {}, but the members are in epoch {} now; draft the change \
              again, and have it signed again",
             next.epoch.saturating_sub(1),

@@ -76,7 +76,7 @@ impl Plan {
     /// Applies the plan to the member set `set`.
     pub(super) fn next(self, mut set: v1::MemberSet) -> Result<v1::MemberSet, Failure> {
         set.epoch += 1;
-        let none = |raft_id| Failure::Failed(format!("no member has raft_id {raft_id}"));
+        let none = |raft_id| Failure::failed(format!("no member has raft_id {raft_id}"));
         for raft_id in self.remove {
             let at = set.members.iter().position(|m| m.raft_id == raft_id);
             set.members.remove(at.ok_or_else(|| none(raft_id))?);
@@ -111,7 +111,7 @@ impl Rotate {
             members.retain(|m| m.office_key == card.office_key || m.seed_key == card.seed_key);
         }
         let [member] = members[..] else {
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "{}: no single member is named \"{}\"; see the names with cairn member show, or name the \
                  member's raft_id in a plan",
                 path.display(),

@@ -1,7 +1,7 @@
 //! Makes or withdraws a prepared change of members. One office can do either, because enough offices
 //! have signed the preparation.
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::{clock, drafts};
@@ -67,9 +67,8 @@ async fn end(
 ) -> Result<Ended, Failure> {
     let members = in_force(session).await?;
     let Some(next) = current(session, &members).await? else {
-        return Err(Failure::NotFound(
-            "no change of members is prepared in the certified blocks; one that was made already is undone only by another change"
-                .to_owned(),
+        return Err(Failure::not_found(
+            "no change of members is prepared in the certified blocks; one that was made already is undone only by another change",
         ));
     };
     let changes = differences(&members, &next);
@@ -105,13 +104,13 @@ async fn explain(
 ) -> Failure {
     let is_overtaken = match failure.kind() {
         // One signature is too few only for a change that is no longer prepared.
-        Failure::QuorumNotMet(_) => {
+        FailureKind::QuorumNotMet => {
             failure.cause_key() == reject_reason(RejectReason::ApprovalMissing)
         }
         // Nothing can be prepared while a change is pending, so that change came after the preparation.
-        Failure::Refused { reason, .. } => [STALE, NOT_PREPARED, RejectReason::MembershipPending]
+        FailureKind::Refused => [STALE, NOT_PREPARED, RejectReason::MembershipPending]
             .map(reject_reason)
-            .contains(&reason.as_str()),
+            .contains(&failure.cause_key()),
         // Without a refusal, this office's own entry may have ended it.
         _ => return failure,
     };
@@ -122,7 +121,7 @@ async fn explain(
     // Nodes refuse as soon as the other entry is recorded, which is before they can prove it.
     let proven = wait::certified(session, "the other entry", read).await;
     proven.unwrap_or_else(|failure| match failure.kind() {
-        Failure::InvalidProof(_) | Failure::Fork(_) => failure,
+        FailureKind::InvalidProof | FailureKind::Fork => failure,
         _ => refusal(NOT_PREPARED, "the node says that the change is no longer prepared, but no certificate shows yet whether it was activated, withdrawn or replaced"),
     })
 }
@@ -162,5 +161,5 @@ async fn ended_by_other(
 fn refusal(reason: RejectReason, what: &str) -> Failure {
     let reason = reject_reason(reason).to_owned();
     let message = format!("{what} ({reason}); see: cairn member show");
-    Failure::Refused { reason, message }
+    Failure::refused(reason, message)
 }

@@ -52,7 +52,7 @@ pub async fn proposal(
         [(_, rekey)] if is_unchanged && !prepare => {
             Ok((EntryKind::AuthorRekey, canonical::encode(rekey)))
         }
-        [(card, rekey), ..] => Err(Failure::Failed(format!(
+        [(card, rekey), ..] => Err(Failure::failed(format!(
             "{} has a new office key, which is replaced by an entry of its own. First fill in the form of \
              cairn entry new author-rekey with\n  author = \"{}\"\n  public_key = \"{}\"\nand have it recorded. \
              Then run this command again for the rest",
@@ -102,7 +102,7 @@ async fn rotate(
         }
     }
     if *set == before && rekey.is_none() {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} has no key that is new to the ledger: its rotation was made already, or it has former keys, \
              which are never used again. Make new ones with cairn member rekey",
             card.display()

@@ -51,7 +51,7 @@ pub type Seen<'a> = &'a (dyn Fn(&str, &Result<u64, Failure>) + Sync);
 pub fn check_unused(out: &Path) -> Result<(), Failure> {
     match out.exists() {
         false => Ok(()),
-        true => Err(Failure::Failed(format!(
+        true => Err(Failure::failed(format!(
             "{} exists already, and all institutions must sign the same disaster recovery. If no node has \
              started with it, remove it first",
             out.display()
@@ -122,8 +122,8 @@ async fn newest(
             let session = session::connect(&settings.alone(node, ANSWERS_WITHIN)).await?;
             let block = session.checkpoint().await?;
             if session.has_only_replicas().await {
-                return Err(Failure::Usage(
-                    "it is a replica, which has no blocks to continue from".to_owned(),
+                return Err(Failure::usage(
+                    "it is a replica, which has no blocks to continue from",
                 ));
             }
             Ok::<_, Failure>((session, block))
@@ -145,6 +145,6 @@ async fn newest(
             }
         }
     }
-    let none = || Failure::Usage("no node is named".to_owned()).because(Cause::NoNode);
+    let none = || Failure::usage("no node is named").because(Cause::NoNode);
     newest.ok_or_else(|| failure.unwrap_or_else(none))
 }

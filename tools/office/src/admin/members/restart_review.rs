@@ -157,6 +157,6 @@ pub fn check_key(
             restart.base_height,
             ledger_time(restart.base_timestamp_ms)
         );
-        Failure::Refused { reason, message }
+        Failure::refused(reason, message)
     })
 }

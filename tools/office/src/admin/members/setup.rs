@@ -194,7 +194,7 @@ fn key_path(keys: &KeyFiles, purpose: Purpose) -> Result<&Path, Failure> {
         Purpose::Cosign => Ok(&keys.cosign),
         Purpose::Seed => Ok(&keys.seed),
         Purpose::Author => Ok(&keys.office),
-        Purpose::Tag => Err(Failure::Usage("a card has no tag key".to_owned())),
+        Purpose::Tag => Err(Failure::usage("a card has no tag key")),
     }
 }
 
@@ -202,13 +202,13 @@ fn key_path(keys: &KeyFiles, purpose: Purpose) -> Result<&Path, Failure> {
 fn create_folder(out: &Path) -> Result<KeyFiles, Failure> {
     let name = out.display();
     if cairn_platform::volume::contents(out).is_ok_and(|files| !files.is_empty()) {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{name} is not empty, and keys are never overwritten; choose a new folder"
         )));
     }
     let node_keys = out.join(NODE).join("keys");
     cairn_platform::create_private_folder(&node_keys)
-        .map_err(|error| Failure::Failed(format!("cannot create {name}: {error}")))?;
+        .map_err(|error| Failure::failed(format!("cannot create {name}: {error}")))?;
     Ok(KeyFiles {
         network: node_keys.join("network.key"),
         cosign: node_keys.join("cosign.key"),
@@ -219,7 +219,7 @@ fn create_folder(out: &Path) -> Result<KeyFiles, Failure> {
 
 fn create_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     file::create(path, bytes)
-        .map_err(|error| Failure::Failed(format!("cannot write {}: {error}", path.display())))
+        .map_err(|error| Failure::failed(format!("cannot write {}: {error}", path.display())))
 }
 
 /// The text of `node.toml`.

@@ -36,7 +36,7 @@ pub(super) async fn write(
         let mut search = Search::new(session, &filter, &()).await?;
         loop {
             let found = search.next().await?.ok_or_else(|| {
-                Failure::Unknown(format!(
+                Failure::unknown(format!(
                     "the map has the appeal {newest}, but no search has found it; try again"
                 ))
             })?;
@@ -110,7 +110,7 @@ async fn outcome(
     let state: Option<v1::AppealState> =
         session.map_message(APPEAL_NAMESPACE, &appeal.id.0).await?;
     let unknown = || {
-        Failure::Unknown(format!(
+        Failure::unknown(format!(
             "the map has no appeal {} yet; try again",
             appeal.id
         ))

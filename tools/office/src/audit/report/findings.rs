@@ -138,7 +138,7 @@ async fn period_of(session: &Session, hash: &Hash) -> Result<(u64, Option<u64>),
         return Ok((proven.checkpoint.header().timestamp_ms, None));
     };
     let record: v1::EvidenceState = canonical::decode(&value)
-        .map_err(|error| Failure::InvalidProof(format!("the record of the document: {error}")))?;
+        .map_err(|error| Failure::invalid_proof(format!("the record of the document: {error}")))?;
     Ok((record.timestamp_ms, Some(record.timestamp_ms + 1)))
 }
 

@@ -105,7 +105,7 @@ pub fn write(list: &Path, left_out: &[LeftOut]) -> Result<PathBuf, Failure> {
     };
     let mut path = list.with_extension("left-out.csv");
     let failed = |path: &Path, error: io::Error| {
-        Failure::Failed(format!("cannot write {}: {error}", path.display()))
+        Failure::failed(format!("cannot write {}: {error}", path.display()))
     };
     let content = content(left_out).map_err(|error| failed(&path, error))?;
     for number in 2_u64.. {

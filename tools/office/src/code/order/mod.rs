@@ -286,7 +286,7 @@ impl Job<'_> {
         if exists {
             let signed = drafts::read(path)?;
             if signed.envelope != signed_order.entry.envelope {
-                return Err(Failure::Failed(format!(
+                return Err(Failure::failed(format!(
                     "{file} is the draft of another order; choose a new file for the draft"
                 )));
             }
@@ -300,7 +300,7 @@ impl Job<'_> {
         if !exists {
             let created = file::create(path, &entry::write_draft(&signed_order.entry));
             let synced = created.and_then(|()| file::sync_folder(path));
-            synced.map_err(|error| Failure::Failed(format!("cannot write {file}: {error}")))?;
+            synced.map_err(|error| Failure::failed(format!("cannot write {file}: {error}")))?;
         }
         // The authority should not learn of these codes only after the approval.
         if let Some(left_out) = left_out::remainder(&signed_order.left_out) {
@@ -308,7 +308,7 @@ impl Job<'_> {
         }
         let awaited = awaited.join("; ");
         let message = format!("the order needs the approval of {awaited}; the draft is {file}");
-        Err(Failure::QuorumNotMet(message).because(cause::Cause::Awaited(path.clone())))
+        Err(Failure::quorum_not_met(message).because(cause::Cause::Awaited(path.clone())))
     }
 
     /// Fails if the resume file belongs to another order.
@@ -350,7 +350,7 @@ impl Job<'_> {
         let differs = |root: Hash| root != changes_root(current_changes(&selection.codes));
         if self.what.reviewed.is_some_and(differs) {
             let message = "nothing was signed, because codes may have changed since the order's review; draft it again";
-            return Err(Failure::Failed(message.to_owned())
+            return Err(Failure::failed(message.to_owned())
                 .in_chinese("核对之后，健康码可能有变化，所以没有签名。请重新起草。"));
         }
         if let Some(warning) = selection.warning() {

@@ -58,7 +58,7 @@ impl Outcome {
         height: u64,
     ) -> Result<Outcome, Failure> {
         let effect = state.effect.as_ref().ok_or_else(|| {
-            Failure::InvalidProof(format!("the order {id} is complete and not in effect"))
+            Failure::invalid_proof(format!("the order {id} is complete and not in effect"))
         })?;
         Ok(Outcome {
             leaf_index: state.leaf_index,

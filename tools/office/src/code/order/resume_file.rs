@@ -75,7 +75,7 @@ impl SignedOrder {
     /// The signed envelope.
     pub fn envelope(&self) -> Result<v1::Envelope, Failure> {
         canonical::decode(&self.entry.envelope)
-            .map_err(|error| Failure::Failed(format!("the order's envelope: {error}")))
+            .map_err(|error| Failure::failed(format!("the order's envelope: {error}")))
     }
 
     /// Reads a resume file. None if it does not exist.
@@ -83,10 +83,10 @@ impl SignedOrder {
         let name = file.path().display();
         let text = match own_file::read(file.path()) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            read => read.map_err(|error| Failure::Failed(format!("{name}: {error}")))?,
+            read => read.map_err(|error| Failure::failed(format!("{name}: {error}")))?,
         };
         let signed_order = SignedOrder::parse(&text).map_err(|what| {
-            Failure::Failed(format!(
+            Failure::failed(format!(
                 "{name} is not the resume file of an order ({what}); use the file that an earlier \
                  run wrote, or choose a new one"
             ))
@@ -141,7 +141,7 @@ impl SignedOrder {
             serde_json::to_writer(&mut *out, &fields)?;
             writeln!(out)
         });
-        written.map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
+        written.map_err(|error| Failure::failed(format!("{}: {error}", path.display())))
     }
 
     /// Replaces the approvals by that of `approver`. This does not change the order's id: an order
@@ -169,7 +169,7 @@ impl SignedOrder {
         }
         let path = file.path();
         fs::remove_file(path)
-            .map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
+            .map_err(|error| Failure::failed(format!("{}: {error}", path.display())))
     }
 
     /// Checks that the file contains this order. Sequence numbers are not compared,
@@ -179,7 +179,7 @@ impl SignedOrder {
         let another = "for a new order, choose another resume file";
         if self.chain_id != *request.chain_id {
             let (theirs, this) = (self.chain_id, request.chain_id);
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "{name} contains an order on the ledger {theirs}, but this is {this}; {another}"
             )));
         }
@@ -200,7 +200,7 @@ impl SignedOrder {
         if differs.is_empty() {
             return Ok(());
         }
-        Err(Failure::Failed(format!(
+        Err(Failure::failed(format!(
             "{name} contains another order than this one; different: {}. To continue the order in the \
              file, give the same order again; {another}",
             differs.join(", ")
@@ -210,7 +210,7 @@ impl SignedOrder {
     fn differences(&self, request: &OrderRequest<'_>) -> Result<Vec<&'static str>, Failure> {
         let envelope = self.envelope()?;
         let held: v1::StatusOrder = canonical::decode(&self.entry.body)
-            .map_err(|error| Failure::Failed(format!("the order's body: {error}")))?;
+            .map_err(|error| Failure::failed(format!("the order's body: {error}")))?;
         let order = request.order;
         let pairs = [
             ("the authority's key", envelope.author == request.author[..]),

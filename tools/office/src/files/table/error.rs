@@ -145,14 +145,16 @@ impl TableError {
     /// The failure for the list with this path, which it names.
     pub fn failure(&self, path: &Path) -> Failure {
         let file = ListSource::named(path).path;
-        let failure = self.told().into_failure(Failure::Failed);
+        let failure = self.told().into_failure(Failure::failed);
         let failure = failure.during(&file.display().to_string());
         match self {
             TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
             TableError::Workbook(WorkbookError::Doubtful(_, lines)) => {
                 failure.because(Cause::Doubtful(lines.clone()))
             }
-            TableError::Workbook(WorkbookError::Undecided(_, tags)) => failure.with_tags(tags),
+            TableError::Workbook(WorkbookError::Undecided(_, tags)) => {
+                failure.because(Cause::Questions(tags.clone()))
+            }
             _ => failure,
         }
     }

@@ -1,5 +1,6 @@
 //! Names what a workbook hides, and asks whether it belongs to the list.
 
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 
 use super::sheet::Workbook;
@@ -39,10 +40,19 @@ pub struct Asked {
 impl Asked {
     /// What `failure` asks.
     pub fn by(failure: &Failure) -> Asked {
+        let tags = failure.causes().iter().find_map(|cause| match cause {
+            Cause::Questions(tags) => Some(tags.as_slice()),
+            _ => None,
+        });
+        Asked::from_tags(tags.unwrap_or_default())
+    }
+
+    /// What a [`Cause::Questions`] with these tags asks.
+    pub fn from_tags(tags: &[&str]) -> Asked {
         let parts = Part::ALL.iter().copied();
         Asked {
-            sheet: failure.has_tag(SHEET_TAG),
-            parts: parts.filter(|it| failure.has_tag(it.key())).collect(),
+            sheet: tags.contains(&SHEET_TAG),
+            parts: parts.filter(|part| tags.contains(&part.key())).collect(),
         }
     }
 }

@@ -32,12 +32,12 @@ pub(super) fn login_error(error: &Error, length: Option<usize>, rules: &PinRules
         RvError::PinLocked => {
             let message = "the token is locked after too many wrong PINs: unlock it with the software of its \
                            manufacturer, and its PUK";
-            return Failure::Failed(message.to_owned()).because(Cause::PinLocked);
+            return Failure::failed(message.to_owned()).because(Cause::PinLocked);
         }
         RvError::UserAlreadyLoggedIn => {
             let message = "the token stays logged in, and so does not check the PIN: end other programs \
                            that use it, or unplug it and plug it in again";
-            return Failure::Failed(message.to_owned()).in_chinese(
+            return Failure::failed(message.to_owned()).in_chinese(
                 "令牌仍处于登录状态，不会核对 PIN 码。请关闭使用它的其他程序，或拔下令牌再插上。",
             );
         }
@@ -56,13 +56,13 @@ pub(super) fn login_error(error: &Error, length: Option<usize>, rules: &PinRules
     if rules.is_last_try {
         message.push_str("; another wrong PIN locks the token");
     }
-    Failure::Failed(message).because(Cause::WrongPin)
+    Failure::failed(message).because(Cause::WrongPin)
 }
 
 /// Nobody has typed the PIN.
 pub(super) fn no_pin() -> Failure {
     let message = "the PIN is empty, and was not given to the token";
-    Failure::Failed(message.to_owned()).because(Cause::WrongPin)
+    Failure::failed(message.to_owned()).because(Cause::WrongPin)
 }
 
 /// Whether the same PIN must not be tried again.
@@ -76,12 +76,12 @@ pub(super) fn absent(public: &[u8; 32]) -> Failure {
         "the token with the key {} is not plugged in: plug it in, and try again",
         hex::encode(public)
     );
-    Failure::Failed(message).because(Cause::NoToken)
+    Failure::failed(message).because(Cause::NoToken)
 }
 
 /// A key wants the PIN for each signature, and its module offers no way to give it.
 pub(super) fn cannot_repeat_pin(error: &Error) -> Failure {
-    Failure::Failed(format!(
+    Failure::failed(format!(
         "this key wants the PIN for each signature (CKA_ALWAYS_AUTHENTICATE), which works only with a module \
          that signs in parts: use a key that wants the PIN once ({error})"
     )).in_chinese("这个密钥每次签名都要 PIN 码，而令牌的模块不支持。请使用只要求输入一次 PIN 码的密钥。")
@@ -90,7 +90,7 @@ pub(super) fn cannot_repeat_pin(error: &Error) -> Failure {
 /// Why a module was not loaded.
 pub(super) fn load_error(module: &Path, error: &Error) -> Failure {
     let (name, folder) = (module.display(), folder_of(module).display());
-    Failure::Failed(match error {
+    Failure::failed(match error {
         Error::LibraryLoading(_) if module.is_file() => format!(
             "{name} cannot be loaded ({error}): if it is the token's PKCS#11 module, it may need libraries \
              beside it; add {folder} to the variable {LIBRARY_PATH}, and start this program again. It must \
@@ -104,15 +104,18 @@ pub(super) fn load_error(module: &Path, error: &Error) -> Failure {
     }).in_chinese("无法加载令牌的 PKCS#11 模块。请核对文件的位置；模块可能还需要它旁边的其他库。")
 }
 
-/// The error of a signer. The message stays whole, because its Chinese text is found by it.
+/// The error of a signer, in both languages.
 pub(super) fn not_signed(failure: &Failure) -> NotSigned {
-    NotSigned(failure.to_string())
+    NotSigned {
+        message: failure.to_string(),
+        chinese: failure.chinese(),
+    }
 }
 
 /// Any other error of a token.
 pub(super) fn token_error(error: &Error) -> Failure {
     let message = format!("the token does not answer ({error}): check that it is plugged in");
-    Failure::Failed(message).because(Cause::NoToken)
+    Failure::failed(message).because(Cause::NoToken)
 }
 
 #[cfg(test)]

@@ -80,7 +80,7 @@ fn absolute(module: &Path) -> Result<PathBuf, Failure> {
     let path = std::path::absolute(module).ok();
     let path = path.filter(|path| module.is_absolute() || path.is_file());
     path.ok_or_else(|| {
-        Failure::Failed(format!(
+        Failure::failed(format!(
             "there is no file {} in the working directory: name the PKCS#11 module with its whole path",
             module.display()
         ))
@@ -168,7 +168,7 @@ impl Signer for Token {
         let mut kept = self.pin.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(pin) = kept.as_deref() else {
             let refused = "the token has refused the PIN: begin again, and enter it anew";
-            return Err(NotSigned(refused.to_owned()));
+            return Err(NotSigned::new(refused));
         };
         let signed = self.module.with(|module| self.sign(module, pin, message));
         if signed.as_ref().is_err_and(is_about_pin) {
@@ -176,7 +176,7 @@ impl Signer for Token {
         }
         let signed = signed.map_err(|failure| errors::not_signed(&failure))?;
         let signature = signed.try_into();
-        signature.map_err(|_| NotSigned("the token gave no Ed25519 signature".to_owned()))
+        signature.map_err(|_| NotSigned::new("the token gave no Ed25519 signature"))
     }
 }
 

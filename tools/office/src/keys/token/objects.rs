@@ -55,7 +55,7 @@ pub(super) fn private_key(session: &Session, public: &[u8; 32]) -> Result<Object
         .find_objects(&wanted)
         .map_err(|error| token_error(&error))?;
     found.first().copied().ok_or_else(|| {
-        Failure::Failed("the token has only the public part of this key".to_owned())
+        Failure::failed("the token has only the public part of this key")
             .in_chinese("令牌里只有这个密钥的公钥，不能签名。")
     })
 }

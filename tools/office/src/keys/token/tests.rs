@@ -182,7 +182,7 @@ mod needs_softhsm {
             let waiting = Token::open(&key, PIN).unwrap();
             fs::rename("tokens", "away").unwrap();
             let failure = waiting.signature(b"text").unwrap_err();
-            assert!(failure.0.contains("plugged in"), "{failure}");
+            assert!(failure.message.contains("plugged in"), "{failure}");
             assert_eq!(refusal(&key, PIN).cause(), Some(&Cause::NoToken));
             fs::rename("away", "tokens").unwrap();
             assert_signs(&waiting);

@@ -31,7 +31,7 @@ pub fn write(
 ) -> Result<(), Failure> {
     let (page, state, mut people) = (page_address(page)?, &lottery.state, HashMap::new());
     let failed = |why: &dyn std::fmt::Display| {
-        Failure::Failed(format!("{}: {why}", out.display()))
+        Failure::failed(format!("{}: {why}", out.display()))
             .in_chinese("无法写入链接名单。请检查磁盘空间。")
     };
     let mut lines = Lines::open(receipts, &lottery.id).map_err(ReceiptsError::failure)?;

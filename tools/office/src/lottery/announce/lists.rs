@@ -129,7 +129,7 @@ impl<'a> Lists<'a> {
         if !kind.is_in(self.rules) {
             let Text { zh, en } = kind.name();
             let message = format!("the rules of lottery {} have no list \"{en}\"", lottery.id);
-            return Err(Failure::NotFound(message).in_chinese(format!("这次摇号没有{zh}。")));
+            return Err(Failure::not_found(message).in_chinese(format!("这次摇号没有{zh}。")));
         }
         lottery.expect_result()?;
         let read = |reach| standings::read(session, lottery, reach, progress);
@@ -313,7 +313,7 @@ pub fn write_workbook(list: &TitledList, out: &Path) -> Result<(), Failure> {
     let written = list.xlsx().map_err(std::io::Error::other);
     let written = written.and_then(|bytes| own_list::write_bytes(out, &bytes));
     written.map_err(|error| {
-        Failure::Failed(format!("{}: {error}", out.display()))
+        Failure::failed(format!("{}: {error}", out.display()))
             .in_chinese("无法写入名单。请检查磁盘空间。")
     })
 }

@@ -113,7 +113,7 @@ impl Written {
             "the file was written, but the list has no valid mobile number for these applicants: {numbers}; \
              notify them in another way"
         );
-        Err(Failure::Failed(message).because(Cause::Incomplete))
+        Err(Failure::failed(message).because(Cause::Incomplete))
     }
 }
 
@@ -155,7 +155,7 @@ pub async fn write(
         line.iter().for_each(|field| row.push(field));
     });
     written.map_err(|error| {
-        Failure::Failed(format!("{}: {error}", out.display()))
+        Failure::failed(format!("{}: {error}", out.display()))
             .in_chinese("无法写入短信文件。请检查磁盘空间。")
     })?;
     Ok(Written {
@@ -173,7 +173,7 @@ pub fn page_address(typed: &str) -> Result<&str, Failure> {
     let is_plain = |c: char| !c.is_whitespace() && !visible::is_hidden(c) && !"#?".contains(c);
     match rest.is_some_and(|rest| rest.chars().all(is_plain)) {
         true => Ok(page),
-        false => Err(Failure::Usage(format!(
+        false => Err(Failure::usage(format!(
             "\"{typed}\" is not the address of the page for browsers; write it like https://notary.example:7401"
         ))
         .in_chinese("查询网址不对。请写完整的网址，例如 https://notary.example:7401")),
@@ -327,9 +327,9 @@ fn text(rules: &v1::LotteryOpen, number: u64, result: &Both, link: &str) -> Both
 /// The failure for a file that would be empty.
 fn nobody(unreachable: &[u64], column: &str) -> Failure {
     match unreachable.len() {
-        0 => Failure::NotFound("there are no such recipients, and nothing was written".to_owned())
+        0 => Failure::not_found("there are no such recipients, and nothing was written")
             .in_chinese("没有这样的收信人，没有生成文件。"),
-        _ => Failure::Failed(format!(
+        _ => Failure::failed(format!(
             "no recipient has a mobile number in the column \"{column}\", and nothing was written; name the \
              column with the telephone numbers"
         ))

@@ -259,7 +259,7 @@ impl Applicants {
     }
 
     fn failed(&self, what: &dyn Display) -> Failure {
-        Failure::Failed(format!("{}: {what}", self.name()))
+        Failure::failed(format!("{}: {what}", self.name()))
     }
 }
 

@@ -82,7 +82,7 @@ impl Choice {
             Ok(None) if result == Chosen => Err(NO_UNIT.into()),
             unit => unit,
         };
-        let unit = unit.map_err(|what| what.into_failure(Failure::Usage))?;
+        let unit = unit.map_err(|what| what.into_failure(Failure::usage))?;
         Ok(Choice::new(row, result, &unit.unwrap_or_default()))
     }
 }

@@ -87,7 +87,7 @@ impl Offer {
         let name = list.path.display().to_string();
         if units.is_empty() && problems.is_empty() {
             let none = Both::of("文件中没有房源；请检查文件", "the file contains no units");
-            return Err(none.into_failure(Failure::Failed).during(&name));
+            return Err(none.into_failure(Failure::failed).during(&name));
         }
         Ok((Offer::of(&name, &units), problems))
     }

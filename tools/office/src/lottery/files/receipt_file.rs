@@ -66,7 +66,7 @@ impl ReceiptFile {
     /// Reads an applicant's receipt.
     pub fn read(path: &Path) -> Result<ReceiptFile, Failure> {
         let name = path.display();
-        let file_error = |what: String| Failure::Failed(format!("{name}: {what}"));
+        let file_error = |what: String| Failure::failed(format!("{name}: {what}"));
         let file = own_file::open(path).map_err(|error| file_error(error.to_string()))?;
         let mut text = Vec::new();
         let read = file.take(MAX_BYTES).read_to_end(&mut text);

@@ -151,7 +151,7 @@ impl ReceiptsError {
             ReceiptsError::OtherLottery { .. } => "这是另一场摇号的凭证文件。".to_owned(),
             ReceiptsError::WithoutKeys { .. } => "已有的凭证文件里没有领取密钥。".to_owned(),
         };
-        Failure::Failed(self.to_string()).in_chinese(zh)
+        Failure::failed(self.to_string()).in_chinese(zh)
     }
 }
 

@@ -63,9 +63,8 @@ impl Record {
         let mut sources = Vec::new();
         for page in file.pages {
             if page.entries.is_empty() {
-                return Err(Failure::InvalidProof(
-                    "the record has a page without entries, so it was edited; export it again"
-                        .to_owned(),
+                return Err(Failure::invalid_proof(
+                    "the record has a page without entries, so it was edited; export it again",
                 ));
             }
             let checkpoint = page.checkpoint.unwrap_or_default();
@@ -87,7 +86,7 @@ impl Record {
         let ascending = entries.is_sorted_by(|a, b| a.leaf_index < b.leaf_index);
         let last = entries.last().map_or(0, |entry| entry.leaf_index);
         if !ascending || last >= size {
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "the record's entries are not in the order of the log, or are newer than its \
                  state, which covers {size} entries"
             )));
@@ -137,22 +136,21 @@ pub fn read(pinned: &Hash, path: &Path) -> Result<(Chain, Record), Failure> {
 
 fn decode(pinned: &Hash, bytes: &[u8]) -> Result<(Chain, v1::LotteryFile), Failure> {
     let message = bytes.strip_prefix(MAGIC).ok_or_else(|| {
-        Failure::Failed(
+        Failure::failed(
             "this is not a record of a lottery: it does not begin with the line cairn-lottery-v1; \
-             use a file from cairn lottery export"
-                .to_owned(),
+             use a file from cairn lottery export",
         )
     })?;
     let file: v1::LotteryFile = canonical::decode(message).map_err(|error| {
-        Failure::InvalidProof(format!("the record is incomplete or was edited: {error}"))
+        Failure::invalid_proof(format!("the record is incomplete or was edited: {error}"))
     })?;
     let chain = Chain::from_bytes(&file.genesis)
-        .map_err(|error| Failure::InvalidProof(format!("the record's genesis: {error}")))?;
+        .map_err(|error| Failure::invalid_proof(format!("the record's genesis: {error}")))?;
     if chain.id == *pinned {
         return Ok((chain, file));
     }
     let id = chain.id;
-    Err(Failure::InvalidProof(format!(
+    Err(Failure::invalid_proof(format!(
         "the record is for the ledger {id}, but you pinned {pinned}"
     )))
 }
@@ -161,8 +159,8 @@ fn lottery_of(chain: &Chain, receipt: v1::MapReceipt) -> Result<Proven, Failure>
     let value = verify::map_receipt(chain, &receipt).map_err(rejected)?;
     match Hash::from_slice(&value.key) {
         Some(id) if value.namespace == NAMESPACE => Proven::of(chain, id, receipt, value),
-        _ => Err(Failure::InvalidProof(
-            "the record does not prove a lottery's state".to_owned(),
+        _ => Err(Failure::invalid_proof(
+            "the record does not prove a lottery's state",
         )),
     }
 }
@@ -177,7 +175,9 @@ fn listed_beside(
     let Some(key) = others::key(&lottery.state) else {
         let message = "the record has a list of other draws, which a lottery of its edition does not have, so \
                        it was edited; export it again";
-        return receipt.map_or(Ok(None), |_| Err(Failure::InvalidProof(message.to_owned())));
+        return receipt.map_or(Ok(None), |_| {
+            Err(Failure::invalid_proof(message.to_owned()))
+        });
     };
     let value = receipt.map(|receipt| verify::map_receipt(chain, receipt));
     let value = value.transpose().map_err(rejected)?.filter(|value| {
@@ -185,10 +185,9 @@ fn listed_beside(
         is_recent && value.namespace == UNCERTIFIED_NAMESPACE && value.key == key
     });
     let value = value.ok_or_else(|| {
-        Failure::InvalidProof(
+        Failure::invalid_proof(
             "the record is incomplete: it does not prove which other lotteries the organiser has \
-             drawn; export it again"
-                .to_owned(),
+             drawn; export it again",
         )
     })?;
     let value = value.value.as_deref();
@@ -234,7 +233,7 @@ fn voided_of(
     let voids = &lottery.state.voids;
     if receipts.len() != voids.len() {
         let (have, all) = (receipts.len(), voids.len());
-        return Err(Failure::InvalidProof(format!(
+        return Err(Failure::invalid_proof(format!(
             "the record contains {have} of the {all} voided attempts"
         )));
     }
@@ -244,7 +243,7 @@ fn voided_of(
         let key = attempt_key(&lottery.id, void.attempt);
         let unproven = || {
             let attempt = void.attempt;
-            Failure::InvalidProof(format!("the state of attempt {attempt} is not proven"))
+            Failure::invalid_proof(format!("the state of attempt {attempt} is not proven"))
         };
         let ours = value.namespace == ATTEMPT_NAMESPACE && value.key == key;
         let bytes = value.value.filter(|_| ours).ok_or_else(unproven)?;
@@ -287,19 +286,20 @@ impl Reader<'_> {
         let signed = entry.entry.clone().unwrap_or_default();
         kind_of(&signed, self.lottery_id).ok_or_else(|| {
             let id = self.lottery_id;
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the entry at leaf {leaf} does not belong to lottery {id}"
             ))
         })?;
-        let admitted = admission::admit(self.chain, signed)
-            .map_err(|error| Failure::InvalidProof(format!("the entry at leaf {leaf}: {error}")))?;
+        let admitted = admission::admit(self.chain, signed).map_err(|error| {
+            Failure::invalid_proof(format!("the entry at leaf {leaf}: {error}"))
+        })?;
         self.in_log(&admitted.signed, &inclusion)?;
         let id_of = |key: &[u8]| self.names.id_of(key);
         let recorded = Recorded::of(leaf, &admitted, id_of).map_err(|error| {
-            Failure::InvalidProof(format!("the body of the entry at leaf {leaf}: {error}"))
+            Failure::invalid_proof(format!("the body of the entry at leaf {leaf}: {error}"))
         })?;
         recorded.ok_or_else(|| {
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the entry at leaf {leaf} does not belong into a lottery's record"
             ))
         })
@@ -314,7 +314,7 @@ impl Reader<'_> {
         let (envelope, signatures) = (&signed.envelope, &signed.signatures);
         let proven = verify::log_inclusion(self.checkpoint, envelope, signatures, inclusion);
         proven.map_err(|why| {
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the entry at leaf {leaf} is not proven to be in the log: {why}"
             ))
         })

@@ -22,7 +22,7 @@ pub fn recorded(record: &Record) -> Result<Vec<Row>, Failure> {
     let mut rows = Vec::new();
     for chunk in record.chunks() {
         let columns =
-            Columns::of(chunk, tiers).map_err(|error| Failure::InvalidProof(error.to_string()))?;
+            Columns::of(chunk, tiers).map_err(|error| Failure::invalid_proof(error.to_string()))?;
         rows.extend(columns.rows());
     }
     Ok(rows)

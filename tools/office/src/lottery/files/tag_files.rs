@@ -72,7 +72,7 @@ impl TagFileError {
                 "登记单位和公证处交换的文件已损坏，或不属于现在的名单。请登记单位重新生成文件，再交公证处处理。"
             }
         };
-        Failure::Failed(self.to_string()).in_chinese(zh)
+        Failure::failed(self.to_string()).in_chinese(zh)
     }
 }
 

@@ -26,7 +26,7 @@ pub fn key_for(lottery: &Proven, office: Office, key: &Secret) -> Result<TagKey,
     if tag_key_commitment(key).as_bytes().as_slice() == committed {
         return Ok(TagKey::new(key, &lottery.id));
     }
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "this is not the {name}'s tag key to which the rules of lottery {} commit; use the file \
          with the right key",
         lottery.id

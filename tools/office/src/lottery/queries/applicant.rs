@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::proofs;
 use cairn_client::session::{Session, rejected};
 use cairn_ledger::chain::Chain;
@@ -24,9 +24,9 @@ pub async fn fetch(
     serial: u64,
 ) -> Result<v1::ApplicantProof, Failure> {
     match proofs::of_applicant(session, lottery_id, serial).await {
-        // Without `kind()`, so that an absence with a cause, such as an old answer, keeps it.
-        Err(Failure::NotFound(node_message)) => {
-            Err(absent(session, lottery_id, serial, &node_message).await)
+        // An absence with a cause, such as a stale response, is explained already.
+        Err(failure) if failure.kind() == FailureKind::NotFound && failure.cause().is_none() => {
+            Err(absent(session, lottery_id, serial, failure).await)
         }
         proof => proof,
     }
@@ -34,11 +34,11 @@ pub async fn fetch(
 
 /// Whether the row that a node does not find is proven to be absent. Otherwise the answer is unknown:
 /// the node may be behind or wrong.
-async fn absent(session: &Session, lottery_id: &Hash, serial: u64, node_message: &str) -> Failure {
+async fn absent(session: &Session, lottery_id: &Hash, serial: u64, not_found: Failure) -> Failure {
     let unknown = |row: RowName, why: &str| {
         let node = session.node();
         let what = format!("{node} has no proof for {row} of lottery {lottery_id}, {why}");
-        unproven_absence(&what, node_message)
+        unproven_absence(&what, not_found)
     };
     let asked = RowName::Serial(serial);
     match Proven::read(session, lottery_id).await {
@@ -47,14 +47,15 @@ async fn absent(session: &Session, lottery_id: &Hash, serial: u64, node_message:
             unknown(row, "although the lottery has this row")
         }
         Ok(lottery) => row_name::absent(&lottery, asked),
-        Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => failure,
+        Err(failure) if failure.kind() == FailureKind::NotFound => failure,
         Err(_) => unknown(asked, "and does not prove that there is none"),
     }
 }
 
 /// Turns a node's "not found" into an unknown answer, which keeps the node's reason as its key.
-fn unproven_absence(what: &str, node_message: &str) -> Failure {
-    Failure::Unknown(node_message.to_owned()).map(|said| format!("{what}. It said: {said}"))
+fn unproven_absence(what: &str, not_found: Failure) -> Failure {
+    let unknown = not_found.into_kind(FailureKind::Unknown);
+    unknown.map(|said| format!("{what}. It said: {said}"))
 }
 
 /// Verifies a proof, and that `receipt` opens its row.
@@ -71,8 +72,8 @@ pub fn verify(
 /// Reads the applicant's receipt of one serial, which the lottery's file must contain.
 pub fn find(path: &Path, lottery: &Hash, serial: u64) -> Result<Receipt, Failure> {
     let found = receipts::find(path, lottery, serial);
-    let found = found.map_err(|error| Failure::Failed(error.to_string()))?;
-    found.ok_or_else(|| Failure::NotFound(format!("{} has no serial {serial}", path.display())))
+    let found = found.map_err(|error| Failure::failed(error.to_string()))?;
+    found.ok_or_else(|| Failure::not_found(format!("{} has no serial {serial}", path.display())))
 }
 
 #[cfg(test)]
@@ -81,8 +82,8 @@ mod tests {
 
     #[test]
     fn an_unproven_absence_is_unknown_and_keeps_the_reason_of_the_node() {
-        let of_node = Failure::NotFound("no row 7".to_owned()).with_key("ROW_NOT_FOUND");
-        let failure = unproven_absence("no proof", &of_node.during("asking").to_string());
+        let of_node = Failure::not_found("no row 7").with_key("ROW_NOT_FOUND");
+        let failure = unproven_absence("no proof", of_node.during("asking"));
         assert!(failure.is_retryable());
         assert_eq!(failure.cause_key(), "ROW_NOT_FOUND");
     }

@@ -118,7 +118,7 @@ fn read_inner(path: &Path, of: &Of, cohort: &Cohort, csv: &Path) -> Result<Vec<[
         return Ok(inner);
     }
     let (tags, people) = (inner.len(), cohort.len());
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "{} has {tags} applicants, but {} has {people}; use files that belong together; a workbook \
          must be read with the same --sheet, --include and --leave-out as before",
         path.display(),

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use cairn_client::cause::Cause;
 use cairn_client::cause_key::OLD_ANSWER;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -117,15 +117,14 @@ pub fn is_unanswered(failure: &Failure) -> bool {
 
 /// The failure of a check that shows a receipt's result, because the nodes failed with `unanswered`.
 pub fn only_as_of_receipt(unanswered: &Failure) -> Failure {
-    let message = format!(
-        "the result is from the receipt, and may have changed since; check again when a node responds: {unanswered}"
-    );
-    Failure::Failed(message).because(Cause::Incomplete)
+    let what = "the result is from the receipt, and may have changed since; check again when a node responds";
+    let failure = unanswered.clone().into_kind(FailureKind::Failed);
+    failure.during(what).because(Cause::Incomplete)
 }
 
 /// The failure for a receipt of another ledger than the pinned one.
 pub fn other_chain(receipt: &Hash, pinned: &Hash) -> Failure {
-    Failure::Usage(format!(
+    Failure::usage(format!(
         "the receipt is for the ledger {receipt}, but you pinned {pinned}; use the genesis or \
          chain id that the institutions of that ledger published, or the right receipt"
     ))

@@ -70,7 +70,7 @@ pub async fn order_of_choice(
             "lottery {lottery_id} has no order of choice: its rules do not let winners choose in \
              turn"
         );
-        return Err(Failure::NotFound(message)
+        return Err(Failure::not_found(message)
             .in_chinese("这次摇号的规则没有规定选房。")
             .because(Cause::StateOf(*lottery_id)));
     }

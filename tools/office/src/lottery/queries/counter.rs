@@ -126,10 +126,10 @@ impl Rejection {
 impl From<Rejection> for Failure {
     fn from(rejection: Rejection) -> Failure {
         let reason = rejection.reason();
-        Failure::Refused {
-            reason: reason.to_owned(),
-            message: format!("do not hand over the goods: {rejection} ({reason})"),
-        }
+        Failure::refused(
+            reason,
+            format!("do not hand over the goods: {rejection} ({reason})"),
+        )
     }
 }
 

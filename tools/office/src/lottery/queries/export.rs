@@ -41,7 +41,7 @@ pub async fn export(
         Record::of(&session.chain, file).map_err(|failure| failure.during(session.node()))?;
     History::of(&session.chain, &record)?;
     file::replace(path, &bytes)
-        .map_err(|error| Failure::Failed(format!("cannot write {}: {error}", path.display())))?;
+        .map_err(|error| Failure::failed(format!("cannot write {}: {error}", path.display())))?;
     Ok(Exported {
         record,
         bytes: bytes.len(),

@@ -129,7 +129,7 @@ fn check_not_withheld(leaf: u64, signed: &v1::SignedEntry) -> Result<(), Failure
         return Ok(());
     }
     let kind = envelope.kind();
-    let failure = Failure::Failed(format!(
+    let failure = Failure::failed(format!(
         "the lottery cannot be checked from this listener: it needs the {} at leaf {leaf}, whose body is \
          withheld, because its author restricted it",
         form::kind_word(kind)
@@ -175,7 +175,7 @@ async fn prove_page(session: &Session, page: &[Placed]) -> Result<v1::LotteryPag
         let (envelope, signatures) = (&entry.envelope, &entry.signatures);
         verify::log_inclusion(&certified, envelope, signatures, &inclusion).map_err(|error| {
             let node = session.node();
-            Failure::InvalidProof(format!("{node} did not prove leaf {leaf}: {error}"))
+            Failure::invalid_proof(format!("{node} did not prove leaf {leaf}: {error}"))
         })?;
         entries.push(v1::RecordedEntry {
             entry: Some(entry.clone()),

@@ -151,7 +151,7 @@ fn replayed(chain: &Chain, record: &Record) -> Result<Duration, Failure> {
         let took = drawing.elapsed();
         (roster.join(), attempts, took)
     });
-    let lost = |_| Failure::Failed("the thread that hashes the roster failed".to_owned());
+    let lost = |_| Failure::failed("the thread that hashes the roster failed");
     let during = |error: ReplayError| failed(&error).during(&format!("lottery {}", lottery.id));
     roster.map_err(lost)?.map_err(during)?;
     attempts.map_err(during)?;
@@ -165,15 +165,15 @@ fn failed(error: &ReplayError) -> Failure {
             rejection,
         } => {
             let label = rejection_label(rejection.reason, &rejection.detail);
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the rules reject the entry at leaf {leaf_index}: {label}"
             ))
         }
         ReplayError::Differs { .. } | ReplayError::NotOpened => {
             let message = format!("{error}; if entries are missing, export the record again");
-            Failure::InvalidProof(message).because(Cause::WrongAnswer)
+            Failure::invalid_proof(message).because(Cause::WrongAnswer)
         }
-        other => Failure::InvalidProof(other.to_string()),
+        other => Failure::invalid_proof(other.to_string()),
     }
 }
 
@@ -255,7 +255,7 @@ fn attempt_of(act: &Act) -> u32 {
 
 fn missing(entry: &Recorded) -> Failure {
     let leaf = entry.leaf_index;
-    Failure::InvalidProof(format!(
+    Failure::invalid_proof(format!(
         "the entry at leaf {leaf} refers to an attempt or an objection that is missing"
     ))
 }

@@ -36,7 +36,7 @@ impl LedgerRows {
         let state = &record.lottery.state;
         if TreeHash::Blake3.root_of(&leaves).as_bytes().as_slice() != state.roster_root {
             let message = format!("the record of lottery {lottery_id} lacks rows of its roster");
-            return Err(Failure::InvalidProof(message).because(Cause::WrongAnswer));
+            return Err(Failure::invalid_proof(message).because(Cause::WrongAnswer));
         }
         Ok(LedgerRows { record, rows })
     }

@@ -6,7 +6,7 @@ use std::collections::btree_map::Entry;
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
 use cairn_client::entries;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{Session, lottery_client};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
@@ -178,7 +178,7 @@ async fn select(
             if let Entry::Vacant(place) = lotteries.entry(id) {
                 match Proven::read(session, &id).await {
                     // The rest of this list is invented, or newer than the map.
-                    Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => break,
+                    Err(failure) if failure.kind() == FailureKind::NotFound => break,
                     lottery => place.insert(lottery?),
                 };
             }

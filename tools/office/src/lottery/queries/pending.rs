@@ -55,5 +55,5 @@ pub fn of<'a>(
     let now_ms = lottery.old_since_ms(now_ms).unwrap_or(now_ms);
     let moment = Moment::of(&lottery.checkpoint, now_ms);
     let pending = pending::pending(chain, &lottery.state, rows, &moment);
-    pending.map_err(|error| Failure::InvalidProof(format!("lottery {}: {error}", lottery.id)))
+    pending.map_err(|error| Failure::invalid_proof(format!("lottery {}: {error}", lottery.id)))
 }

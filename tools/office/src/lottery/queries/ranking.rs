@@ -42,7 +42,7 @@ pub async fn ranking(
         if ended || !follows {
             let node = session.node();
             let message = format!("{node} returned fewer than {ranks} ranks of tier {tier}");
-            return Err(Failure::InvalidProof(message));
+            return Err(Failure::invalid_proof(message));
         }
     }
     serials.truncate(usize::try_from(ranks).unwrap_or(usize::MAX));

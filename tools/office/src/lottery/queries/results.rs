@@ -45,7 +45,7 @@ pub async fn read_ranking(
     if lottery.state.seed.is_empty() {
         let attempt = lottery.state.attempt;
         let message = format!("attempt {attempt} of lottery {lottery_id} was not drawn");
-        return Err(Failure::NotFound(message));
+        return Err(Failure::not_found(message));
     }
     let results = &lottery.state.results;
     let result = usize::try_from(tier)
@@ -58,7 +58,7 @@ pub async fn read_ranking(
             Some(order) => format!(", and the order of choice as number {order}"),
             None => String::new(),
         };
-        Failure::NotFound(format!(
+        Failure::not_found(format!(
             "lottery {lottery_id} has no tier {tier}; it has {tiers}, numbered from 0{order}"
         ))
     })?;
@@ -78,7 +78,7 @@ async fn voided(session: &Session, lottery: &Proven, attempt: u32) -> Result<Pro
     if value.value.is_none() {
         let last = lottery.state.attempt;
         let message = format!("lottery {id} has no attempt {attempt}; its last one is {last}");
-        return Err(Failure::NotFound(message));
+        return Err(Failure::not_found(message));
     }
     Proven::of(&session.chain, id, receipt, value)
 }
@@ -107,5 +107,5 @@ async fn certified_ranking_once(
     }
     let node = session.node();
     let message = format!("{node} returned another ranking than the certified one");
-    Err(Failure::InvalidProof(message).because(Cause::WrongAnswer))
+    Err(Failure::invalid_proof(message).because(Cause::WrongAnswer))
 }

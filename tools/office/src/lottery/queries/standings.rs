@@ -87,5 +87,5 @@ pub(crate) async fn read(
 
 fn changed() -> Failure {
     let message = "prizes changed hands while they were read, and nothing was written; try again";
-    Failure::Failed(message.to_owned()).in_chinese("读取期间名额有变动，没有生成文件。请再试一次。")
+    Failure::failed(message.to_owned()).in_chinese("读取期间名额有变动，没有生成文件。请再试一次。")
 }

@@ -72,7 +72,7 @@ impl Listed {
             "the file was written, but it lacks {} whom the list does not have; use the list that was registered",
             many(self.missing.len() as u64, "winner")
         );
-        Err(Failure::Failed(message).because(Cause::Incomplete))
+        Err(Failure::failed(message).because(Cause::Incomplete))
     }
 }
 
@@ -101,7 +101,7 @@ pub async fn winners(
     let test_draw = lottery.rules()?.test_draw;
     let written = write(out, table.header(), &rows, test_draw);
     written.map_err(|error| {
-        Failure::Failed(format!("{}: {error}", out.display()))
+        Failure::failed(format!("{}: {error}", out.display()))
             .in_chinese("无法写入中签者名单。请检查磁盘空间。")
     })?;
     Ok(Listed {

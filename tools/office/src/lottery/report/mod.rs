@@ -51,7 +51,7 @@ pub fn html_in(
     let edition = record.lottery.state.rules_version;
     if form == Form::First && edition > first_form::LAST_EDITION {
         let id = record.lottery.id;
-        return Err(Failure::Usage(format!(
+        return Err(Failure::usage(format!(
             "lottery {id} was opened in edition {edition} of the rules, so no report on it was sealed \
              in form 1, which would leave out facts; use the present form"
         )));
@@ -84,7 +84,7 @@ pub fn part_in(
 ) -> Result<String, Failure> {
     if !form.has_parts() {
         let message = format!("form {} has no parts; use form 5", form.number());
-        return Err(Failure::Usage(message));
+        return Err(Failure::usage(message));
     }
     page::part(form, part, chain, record, history, node)
 }

@@ -120,7 +120,7 @@ pub fn waiting_lists(page: &mut Html, chain: &Chain, subject: &Subject<'_>) -> R
         return Ok(());
     }
     let rankings = recompute(chain, &lottery.id, state, roster::recorded(subject.record)?);
-    let rankings = rankings.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    let rankings = rankings.map_err(|error| Failure::invalid_proof(error.to_string()))?;
     page.section(chinese("候补名单"))
         .paragraph(subject.by_number(
             "以下为摇号当时的候补顺序，括号内为第几位，其后为序号。其后的递补另行列明。",

@@ -44,7 +44,7 @@ pub async fn certify_after_objections(
     let chosen = document_hash(document)?;
     wait_for_objections(session, lottery_id, progress).await?;
     if document_hash(document)? != chosen {
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} has changed during the wait, and nothing was certified: read it, and certify again",
             document.display()
         ))
@@ -99,7 +99,7 @@ fn expect_no_test_draw(lottery: &Proven) -> Result<(), Failure> {
         return Ok(());
     }
     let id = lottery.id;
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "lottery {id} is a test draw: its result does not count and is never certified. For the \
          real draw, open a lottery whose rules do not have test_draw = true"
     ))

@@ -75,7 +75,7 @@ impl Drafted {
              run this step again for the other {}",
             self.left
         );
-        Err(Failure::Failed(message).because(Cause::Incomplete))
+        Err(Failure::failed(message).because(Cause::Incomplete))
     }
 }
 
@@ -149,7 +149,7 @@ async fn next_choices(
 ) -> Result<Next, Failure> {
     if choices.is_empty() {
         let message = "there is nothing to draft: the list contains no choices yet";
-        return Err(Failure::NotFound(message.to_owned())
+        return Err(Failure::not_found(message.to_owned())
             .in_chinese("表格里还没有任何选择，没有可以起草的内容。"));
     }
     let mut given = Vec::with_capacity(choices.len());
@@ -177,7 +177,7 @@ async fn next_choices(
     given.retain(|(_, choice)| !renounced.contains(&choice.serial) && !choosers.has(choice));
     if given.is_empty() {
         let message = "there is nothing to draft: all of these choices are recorded";
-        return Err(Failure::NotFound(message.to_owned())
+        return Err(Failure::not_found(message.to_owned())
             .in_chinese("这些选择都已经记入账本，没有可以起草的内容。"));
     }
     let left = given.len().saturating_sub(MAX_CHOICES);
@@ -280,7 +280,7 @@ fn refused(line: Option<u64>, why: Both) -> Failure {
         ),
         None => why,
     };
-    why.into_failure(Failure::Failed)
+    why.into_failure(Failure::failed)
 }
 
 /// Adds the line of the list to a failure.

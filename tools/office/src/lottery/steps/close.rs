@@ -61,7 +61,7 @@ pub(super) fn expect_beacon(lottery: &Proven) -> Result<(), Failure> {
     let id = lottery.id;
     let missing = lottery.awaited()?.into_iter();
     let missing: Vec<&str> = missing.map(|c| c.institution.as_str()).collect();
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "lottery {id} is closed: it has no beacon, and its seed is complete after the last \
          contribution. The contributions of {} are missing. Each of them runs: cairn lottery \
          contribute {id}. If one will never contribute, members void the attempt and name it as \
@@ -90,7 +90,7 @@ pub(super) async fn prove(
         wait::until(at_ms, "seconds to the close", progress).await;
         let lottery = Proven::read(session, &id).await?;
         if let Some(what) = why_superseded(&before.state, &lottery.state) {
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "lottery {id}: {what}; see: cairn lottery show {id}"
             ))
             .in_chinese("等待期间，这一次摇号已作废，或名单已更正。请按页面上的下一步办理。"));
@@ -155,7 +155,7 @@ fn note(
 fn too_late(lottery: &Proven, latest: u64) -> Failure {
     let (id, round) = (lottery.id, lottery.state.beacon_round);
     let latest = timestamp(latest);
-    Failure::Failed(format!(
+    Failure::failed(format!(
         "no certificate on the chain proves that contributions to lottery {id} were closed before \
          {latest}, in time before round {round}: this attempt cannot be drawn. After the time of \
          the round, members can end it with: cairn lottery void {id}. Enough nodes have to run when \

@@ -40,7 +40,7 @@ pub async fn contribute(
         .find(|c| c.seed_key == public.as_slice());
     let institution = named.map(|c| c.institution.clone()).ok_or_else(|| {
         let names: Vec<&str> = contributors.iter().map(|c| &c.institution[..]).collect();
-        Failure::Failed(format!(
+        Failure::failed(format!(
             "this seed key is not the key of a contributor in the rules of lottery {lottery_id}; \
              they name: {}",
             names.join(", ")
@@ -48,7 +48,7 @@ pub async fn contribute(
         .in_chinese("本机参与摇号的密钥不属于规则列出的任何一家参与单位。")
     })?;
     let message = contribution_message(&session.chain.id, lottery_id, &lottery.state)
-        .map_err(|error| Failure::InvalidProof(error.to_string()))?;
+        .map_err(|error| Failure::invalid_proof(error.to_string()))?;
     let attempt = lottery.state.attempt;
     let step = Step {
         lottery: &lottery,

@@ -87,7 +87,7 @@ fn distinct(lottery: &v1::LotteryState, mut serials: Vec<u64>) -> Result<Vec<u64
         None => Ok(serials),
         Some(serial) => {
             let row = RowName::of(lottery, serial);
-            Err(Failure::Failed(format!("{row} was removed before"))
+            Err(Failure::failed(format!("{row} was removed before"))
                 .in_chinese(format!("编号 {} 此前已经移除。", row.value())))
         }
     }

@@ -85,7 +85,7 @@ pub fn check(lottery: &Proven, given: &Digits) -> Result<(), Failure> {
     if callers == 0 || counts.iter().all(|count| *count as u64 == callers) {
         return Ok(());
     }
-    Err(Failure::Usage(wanted(rules, people)).in_chinese(format!(
+    Err(Failure::usage(wanted(rules, people)).in_chinese(format!(
         "要有 {callers} 个数字和 {callers} 个报数字的编号，现在是 {} 个和 {} 个。",
         counts[0], counts[1]
     )))
@@ -104,7 +104,7 @@ fn check_callers(lottery: &v1::LotteryState, callers: &[u64]) -> Result<(), Fail
             continue;
         };
         let row = RowName::of(lottery, *serial);
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "callers: {row} {why}, and nothing was recorded; each digit needs another applicant who \
              takes part"
         )).in_chinese(format!("{} 号{zh}，没有记录任何内容。每个数字须由名单上不同的申请人报出。", row.value())));

@@ -16,7 +16,7 @@ pub async fn refuse_hazards(
     kind: v1::EntryKind,
     body: &[u8],
 ) -> Result<(), Failure> {
-    let malformed = |error: canonical::CanonicalError| Failure::Failed(error.to_string());
+    let malformed = |error: canonical::CanonicalError| Failure::failed(error.to_string());
     let (effect, step) = match kind {
         v1::EntryKind::LotteryOpen => {
             let rules = canonical::decode(body).map_err(malformed)?;
@@ -44,5 +44,5 @@ pub async fn refuse_hazards(
         "{}; if that is intended, use cairn lottery {step} instead of a form",
         effect.en
     );
-    Err(Failure::Failed(message).in_chinese(effect.zh))
+    Err(Failure::failed(message).in_chinese(effect.zh))
 }

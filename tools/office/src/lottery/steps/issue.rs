@@ -99,7 +99,7 @@ pub async fn issue_all(
 }
 
 fn failed(path: &Path, why: &dyn Display) -> Failure {
-    Failure::Failed(format!("{}: {why}", path.display()))
+    Failure::failed(format!("{}: {why}", path.display()))
         .in_chinese("无法写入凭证。请检查文件夹的权限和磁盘空间。")
 }
 

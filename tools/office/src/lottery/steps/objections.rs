@@ -105,7 +105,7 @@ pub async fn list(session: &Session, lottery_id: &Hash) -> Result<Listed, Failur
     let listed = found.iter().filter(counts).count();
     if listed < certified {
         let node = session.node();
-        let lists = Failure::InvalidProof(format!(
+        let lists = Failure::invalid_proof(format!(
             "{node} lists {listed} objections in attempt {attempt}, but {certified} are certified"
         ));
         return Err(lists.because(Cause::WrongAnswer));

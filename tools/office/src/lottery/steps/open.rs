@@ -68,7 +68,7 @@ pub async fn read_rules_with(
     let rules = rules_file::parse_with(beacons, edition, &text, &mut read_units);
     // The list's own failure says what the person can decide about it.
     let failed = |error: rules_file::RulesError| {
-        Failure::Failed(format!("{}: {error}", path.display())).about_field(error.field())
+        Failure::failed(format!("{}: {error}", path.display())).about_field(error.field())
     };
     rules.map_err(|error| unreadable.unwrap_or_else(|| failed(error)))
 }
@@ -149,7 +149,7 @@ fn too_few_contributors(
              use a public beacon"
         ),
     )
-    .into_failure(Failure::Failed)
+    .into_failure(Failure::failed)
 }
 
 /// Warns if a counter cannot tell whose paper receipt it sees.

@@ -80,7 +80,7 @@ impl Promoted {
              the other {}",
             self.left
         );
-        Err(Failure::Failed(message).because(Cause::Incomplete))
+        Err(Failure::failed(message).because(Cause::Incomplete))
     }
 }
 
@@ -116,7 +116,7 @@ pub async fn promote(
     vacated.sort_unstable();
     vacated.dedup();
     let Some(first) = vacated.first().copied() else {
-        return Err(Failure::Usage("name the free prizes".to_owned()));
+        return Err(Failure::usage("name the free prizes"));
     };
     let place = lottery.place(session, first).await?;
     if place.status() == PlaceStatus::Vacated {
@@ -167,7 +167,7 @@ async fn earlier(
     if (found.tier, &found.vacated) != (tier.number, &vacated) {
         let number = |serial: &u64| number_of(&lottery.state, *serial).to_string();
         let given: Vec<String> = found.vacated.iter().map(number).collect();
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "the promotion at leaf {leaf} gave prizes to the waiting list before, those of: {}; \
              name only prizes that are still free. To see who got them: cairn entry get {leaf}",
             given.join(", ")
@@ -202,7 +202,7 @@ async fn read_promotion(session: &Session, leaf: u64) -> Result<(Hash, v1::Promo
     let body = found.entry.unwrap_or_default().body;
     verify::receipt(&session.chain, &receipt, Some(&body)).map_err(rejected)?;
     let promotion = canonical::decode(&body).map_err(|error| {
-        Failure::InvalidProof(format!("the entry at leaf {leaf} is no promotion: {error}"))
+        Failure::invalid_proof(format!("the entry at leaf {leaf} is no promotion: {error}"))
     })?;
     Ok((entry.id, promotion))
 }
@@ -227,8 +227,8 @@ impl Tier {
         };
         let Some(list) = list_for(rules, wanted) else {
             return Err(match wanted {
-                None => Failure::Usage(format!("name the tier, one of: {}", names())),
-                Some(wanted) => Failure::Failed(format!(
+                None => Failure::usage(format!("name the tier, one of: {}", names())),
+                Some(wanted) => Failure::failed(format!(
                     "there is no tier \"{wanted}\"; the rules have: {}",
                     names()
                 )),
@@ -238,7 +238,7 @@ impl Tier {
         let found = rules.tiers.get(at).zip(lottery.state.results.get(at));
         let (terms, result) = found.ok_or_else(|| {
             let id = lottery.id;
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the proven state of lottery {id} has no tier {list}"
             ))
         })?;
@@ -303,7 +303,7 @@ async fn free_prizes(
     let last = vacated.map(|place| place.leaf_index).max();
     last.map(|leaf| Free::PassedOn { leaf }).ok_or_else(|| {
         let name = &list.name;
-        Failure::NotFound(format!("no prize of tier \"{name}\" is free"))
+        Failure::not_found(format!("no prize of tier \"{name}\" is free"))
     })
 }
 

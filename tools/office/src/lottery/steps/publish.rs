@@ -178,7 +178,7 @@ impl Sequence for Batches<'_> {
         let state = Proven::read(session, &self.lottery_id).await?.state;
         if state.attempt != self.attempt || state.stage() == LotteryStage::Voided {
             let (id, attempt) = (self.lottery_id, self.attempt);
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "attempt {attempt} of lottery {id} was voided, so its results are not published; \
                  see: cairn lottery show {id}"
             ))

@@ -111,7 +111,7 @@ impl Sheets<'_> {
     pub fn write_for(&self, name: &str, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
         let path = path.with_extension("html");
         let failed =
-            |why: &dyn std::fmt::Display| Failure::Failed(format!("{}: {why}", path.display()));
+            |why: &dyn std::fmt::Display| Failure::failed(format!("{}: {why}", path.display()));
         let serial = file.receipt.serial;
         let cell = self.lottery.zip(self.cells.get(&serial));
         let listed = cell.and_then(|(lottery, cell)| Listed::of(lottery, *cell));

@@ -6,7 +6,7 @@
 
 use cairn_client::authors;
 use cairn_client::cause::Cause;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{EntryKey, Patience, Session, rejected};
 use cairn_client::submit::{entry_id, sign_entry};
 use cairn_client::system;
@@ -61,7 +61,7 @@ pub async fn open_till(
     let signer = signer.filter(|signer| signer.author.role() == Role::PointOfSale);
     let id: Option<[u8; 32]> = signer.and_then(|signer| signer.id[..].try_into().ok());
     let id = id.ok_or_else(|| {
-        Failure::Failed(format!(
+        Failure::failed(format!(
             "the key {} does not belong to a point of sale on this ledger (ROLE_NOT_ALLOWED); \
              members can register one with: cairn entry new author-register",
             hex::encode(shop.verifying_key().as_bytes())
@@ -87,7 +87,7 @@ pub async fn redeem(till: &Till, code: &str) -> Result<Redeemed, Failure> {
     let submitted = till.submit(redemption(&code, proof, &checked)).await;
     let status = submitted.map_err(|failure| {
         let what = match failure.kind() {
-            Failure::Unknown(_) | Failure::NotFound(_) => UNRECORDED,
+            FailureKind::Unknown | FailureKind::NotFound => UNRECORDED,
             _ => "do not hand over the goods",
         };
         failure.during(what)
@@ -124,7 +124,7 @@ impl Tally {
                 "codes that were not redeemed: {rejected} of {scanned}; hand over no goods for them"
             ),
         };
-        Err(Failure::Failed(message).because(Cause::Incomplete))
+        Err(Failure::failed(message).because(Cause::Incomplete))
     }
 }
 
@@ -174,9 +174,11 @@ impl Till {
         clock::check_now(session).await?;
         let code = counter.read(text, system::now_ms())?;
         let proof = match applicant::fetch(session, &counter.lottery_id, code.serial).await {
-            // Without `kind()`: an absence in an old answer must not turn a winner away.
-            Err(Failure::NotFound(message)) => {
-                return Err(Failure::from(Rejection::NoSuchRow(message)));
+            // An absence with a cause, such as a stale response, must not turn a winner away.
+            Err(failure)
+                if failure.kind() == FailureKind::NotFound && failure.cause().is_none() =>
+            {
+                return Err(Failure::from(Rejection::NoSuchRow(failure.to_string())));
             }
             fetched => fetched.map_err(|failure| failure.during(UNCHECKED))?,
         };
@@ -229,7 +231,7 @@ impl Till {
             }
             if !backoff.pause().await {
                 let row = RowName::of(&checked.lottery, code.serial);
-                return Err(Failure::NotFound(format!(
+                return Err(Failure::not_found(format!(
                     "do not hand over the goods yet: the redemption of {row} is recorded at leaf {}, \
                      but not certified yet; scan the code again in a moment",
                     status.leaf_index

@@ -235,7 +235,7 @@ fn expect_receipts(what: &Registration, lottery: &Proven) -> Result<(), Failure>
         return Ok(());
     }
     let (id, path) = (lottery.id, what.receipts.display());
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "{rows} rows of lottery {id} are registered already, but {path} does not exist; name the file \
          of receipts of that run, which contains their salts"
     )).in_chinese(format!("已经登记了 {rows} 人，但本机没有那次生成的凭证文件。请从备份恢复它。")))
@@ -318,7 +318,7 @@ impl Chunks<'_> {
             Some(rows) if self.roster.root(rows).as_bytes().as_slice() == state.roster_root => {
                 Ok(())
             }
-            _ => Err(Failure::Failed(format!(
+            _ => Err(Failure::failed(format!(
                 "the {} rows registered in lottery {id} are not the first rows of this file with \
                  these receipts; use the CSV file and the receipts of the first run",
                 state.rows

@@ -122,7 +122,7 @@ fn read_receipts(path: &Path, lottery_id: &Hash, rows: usize) -> Result<Vec<Rece
     }
     match is_complete && receipts.len() >= rows {
         true => Ok(receipts),
-        false => Err(Failure::Failed(format!(
+        false => Err(Failure::failed(format!(
             "{}: receipts of registered rows are missing; use the complete file from the last run of \
              cairn lottery register",
             path.display()
@@ -239,7 +239,7 @@ impl Matched {
         };
         // Its rows may still be recorded, and then nobody could do without these receipts.
         let (path, serial) = (list.receipts.display(), rows + first);
-        Err(Failure::Failed(format!(
+        Err(Failure::failed(format!(
             "{path}: an interrupted run wrote the receipt of serial {serial} for somebody who is no \
              longer in the list, and who has no row yet. Use the list of that run. Or, ten minutes \
              after it ended, delete all lines from this serial on in a text editor, and run the same \
@@ -333,7 +333,7 @@ fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings
         true => "NUMBERS".to_owned(),
         false => numbers.join(","),
     };
-    Failure::Failed(format!(
+    Failure::failed(format!(
         "{}: the list contradicts {} of lottery {id}, and nothing was submitted:\n{}\n\
          Correct the list; or, if the list is right, have the notary remove these rows first, with: \
          cairn lottery correct {id} --remove {} --notary-key KEY --document FILE --out DRAFT",

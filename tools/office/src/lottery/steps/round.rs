@@ -53,7 +53,7 @@ impl Source {
             Source::Own(secret)
                 if secret.public_key().as_slice() != lottery.beacon()?.public_key =>
             {
-                Err(Failure::Failed(format!(
+                Err(Failure::failed(format!(
                     "the rules of lottery {id} name another beacon than the one with this key; \
                      submit a round of that beacon, from a file or a relay"
                 ))
@@ -62,7 +62,7 @@ impl Source {
             Source::File(round) => round.verify(lottery).map_err(|what| {
                 let pinned = lottery.state.beacon_round;
                 let zh = format!("这个文件不是本次摇号约定的第 {pinned} 期随机数。请重新索取。");
-                Failure::Failed(what).in_chinese(zh)
+                Failure::failed(what).in_chinese(zh)
             }),
             Source::Own(_) | Source::Relay(_) => Ok(()),
         }
@@ -89,7 +89,7 @@ impl Source {
                     match checked {
                         Ok(signature) => return Ok(signature),
                         Err(what) if !backoff.pause().await => {
-                            return Err(Failure::Failed(format!(
+                            return Err(Failure::failed(format!(
                                 "{what}; try another relay, or read the round from a file"
                             )).in_chinese(format!("没有从 {url} 取得这一期的随机数。请再试一次，换一个中继地址，或者选择这一期随机数的文件。")));
                         }
@@ -146,7 +146,7 @@ struct RoundFile {
 
 fn read_round(path: &Path) -> Result<Round, Failure> {
     let with_source = |what: &dyn std::fmt::Display| {
-        Failure::Failed(format!("{}: {what}", path.display()))
+        Failure::failed(format!("{}: {what}", path.display()))
             .in_chinese("这不是一期随机数的文件。请向随机数来源重新索取。")
     };
     parse_round(&file::read_text(path)?).map_err(|what| with_source(&what))

@@ -96,7 +96,7 @@ pub fn read_agreed(
             RulingDecision::Dismissed => "dismissed",
             RulingDecision::Unspecified => "not decided",
         };
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "the draft says that objection {} is {decided}, which is not your decision; it was not \
              signed",
             hex::encode(&ruling.objection),

@@ -121,7 +121,7 @@ fn absentees(lottery: &Proven, names: &[String]) -> Result<Vec<Bytes>, Failure> 
         let found = awaited.iter().find(|c| c.institution == *name);
         let contributor = found.ok_or_else(|| {
             let missing: Vec<&str> = awaited.iter().map(|c| c.institution.as_str()).collect();
-            Failure::Failed(format!(
+            Failure::failed(format!(
                 "lottery {id} does not wait for \"{name}\"; it waits for: {}",
                 missing.join(", ")
             ))

@@ -12,7 +12,7 @@ pub(super) async fn published(session: &Session) -> Result<(TreeHead, String), F
     let note = session.page("/checkpoint").await?;
     let invalid = |what: &str| {
         let node = session.node();
-        Failure::InvalidProof(format!("{node} published a checkpoint that {what}"))
+        Failure::invalid_proof(format!("{node} published a checkpoint that {what}"))
     };
     let note = String::from_utf8(note.to_vec()).map_err(|_| invalid("is not text"))?;
     let read = tlog::read_note(&session.chain.id, &note);
@@ -26,7 +26,7 @@ pub(super) async fn published(session: &Session) -> Result<(TreeHead, String), F
     });
     if !signed {
         let message = invalid("too few members signed, or that has an invalid signature");
-        return Err(Failure::QuorumNotMet(message.to_string()));
+        return Err(Failure::quorum_not_met(message.to_string()));
     }
     // Members that were removed since may still have signed. The certificate is from the current
     // members.

@@ -90,7 +90,7 @@ async fn update(
     }
     if known > head.size {
         let (node, known, size) = (session.node(), count(known), count(head.size));
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "the mirror has {known} leaves, but {node} published only {size}"
         ))
         .with_key(NODE_BEHIND)
@@ -120,7 +120,7 @@ async fn update(
     if mirror.root_at(&head, head.size)? != head.root {
         let node = session.node();
         let message = format!("the tiles of {node} do not match the signed root; {MISMATCH}");
-        return Err(Failure::InvalidProof(message));
+        return Err(Failure::invalid_proof(message));
     }
     for tile in &tiles {
         mirror.check(&head, *tile)?;
@@ -153,7 +153,7 @@ fn held(session: &Session, folder: &Path) -> Result<Option<TreeHead>, Failure> {
     };
     match tlog::read_note(&session.chain.id, &note) {
         Some((head, _)) => Ok(Some(head)),
-        None => Err(Failure::Usage(format!(
+        None => Err(Failure::usage(format!(
             "{} contains another log, or a damaged one; choose an empty folder",
             folder.display()
         ))),
@@ -269,7 +269,7 @@ impl Mirror<'_> {
 
     fn invalid_tile(&self, tile: Tile, what: &str) -> Failure {
         let (node, path) = (self.session.node(), tile.path());
-        Failure::InvalidProof(format!("tile/{path} of {node} {what}; {MISMATCH}"))
+        Failure::invalid_proof(format!("tile/{path} of {node} {what}; {MISMATCH}"))
     }
 
     /// Reports a fork: members signed two different logs. Keeps the second checkpoint beside the
@@ -281,7 +281,7 @@ impl Mirror<'_> {
         if let Err(failure) = write(&other, note.as_bytes()) {
             return failure;
         }
-        let fork = Failure::Fork(format!(
+        let fork = Failure::fork(format!(
             "{} shows another log than the mirror, and members signed both. Keep the folder as \
              evidence; the other checkpoint is in {}",
             self.session.node(),
@@ -357,11 +357,11 @@ fn sync(folder: &Path) -> Result<(), Failure> {
 }
 
 fn read_error(path: &Path, error: &std::io::Error) -> Failure {
-    Failure::Failed(format!("cannot read {}: {error}", path.display()))
+    Failure::failed(format!("cannot read {}: {error}", path.display()))
 }
 
 fn write_error(path: &Path, error: &std::io::Error) -> Failure {
-    Failure::Failed(format!("cannot write {}: {error}", path.display()))
+    Failure::failed(format!("cannot write {}: {error}", path.display()))
 }
 
 /// Writes a file atomically.

@@ -36,7 +36,7 @@ async fn proof_once(session: &Session, entry: EntryKey) -> Result<String, Failur
     let (receipt, entry) = session.receipt(entry).await?;
     let (head, note) = published(session).await?;
     if entry.leaf_index >= head.size {
-        return Err(Failure::NotFound(format!(
+        return Err(Failure::not_found(format!(
             "leaf {} is not covered by the published checkpoint yet; try again in a second",
             entry.leaf_index
         )));
@@ -63,6 +63,6 @@ async fn proof_once(session: &Session, entry: EntryKey) -> Result<String, Failur
         Ok(path)
     });
     let path =
-        path.map_err(|error| Failure::InvalidProof(error.to_string()).during(session.node()))?;
+        path.map_err(|error| Failure::invalid_proof(error.to_string()).during(session.node()))?;
     Ok(tlog::proof(index, &path, &note))
 }

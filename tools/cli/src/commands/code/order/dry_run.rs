@@ -59,7 +59,7 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
         let complete = check_complete([remainder, left_out::remainder(&expected.left_out)]);
         return complete.map_err(|failure| failure.map(|message| format!("dry run: {message}")));
     }
-    let failure = Failure::Failed(format!(
+    let failure = Failure::failed(format!(
         "this order would be rejected; objections: {}, bad lines in {}: {}; nothing was submitted",
         report.objections.len(),
         args.from.display(),

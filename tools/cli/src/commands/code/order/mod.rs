@@ -231,11 +231,11 @@ impl Order {
         let selected = listed.codes.into_iter().skip(self.skip).take(limit);
         listed.codes = selected.collect();
         match listed.codes.len() {
-            0 => Err(Failure::Failed(format!(
+            0 => Err(Failure::failed(format!(
                 "{path} has {}, and --skip and --limit leave none",
                 many(found as u64, "code")
             ))),
-            number if number > MAX_ORDER_CODES as usize => Err(Failure::Failed(format!(
+            number if number > MAX_ORDER_CODES as usize => Err(Failure::failed(format!(
                 "{path}: {number} codes, but one order can have at most {MAX_ORDER_CODES}; give \
                  several orders, with --skip and --limit"
             ))),

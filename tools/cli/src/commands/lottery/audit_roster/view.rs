@@ -126,7 +126,7 @@ impl AuditView {
         }
         let (id, found) = (&self.lottery_id, count(self.findings as u64));
         let next = self.next;
-        Err(Failure::Failed(format!(
+        Err(Failure::failed(format!(
             "the roster of lottery {id} differs from the list: {found} finding(s); {next}"
         )))
     }

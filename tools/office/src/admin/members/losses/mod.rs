@@ -34,7 +34,7 @@ pub(crate) fn check_default_threshold(
         "the ledger would depend on a single office key, so there is no default threshold. Change the members, or \
          state the threshold with --threshold (docs/security.md, Choose a policy):{en}"
     );
-    Err(Failure::Failed(message).in_chinese(format!("{zh}请调整成员机构，或者填写至少几家签名。")))
+    Err(Failure::failed(message).in_chinese(format!("{zh}请调整成员机构，或者填写至少几家签名。")))
 }
 
 /// Whether the loss of one institution's office key can never be remedied. The rules report an invalid policy.
@@ -45,7 +45,7 @@ fn has_final_key(set: &v1::MemberSet) -> bool {
 
 fn too_few(members: usize) -> Failure {
     let fewer = members - 1;
-    Failure::Failed(format!(
+    Failure::failed(format!(
         "no policy is safe for {members} members, so there is no default threshold. With {members} of {members}, \
          nothing is certified while a node is down, and the loss of one office key is final. With {fewer} of \
          {members}, one institution can fork the ledger, so that policy needs detect_only = true in a plan. Use four \

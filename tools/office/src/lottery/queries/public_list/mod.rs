@@ -67,7 +67,7 @@ pub async fn prepare(
     let state = &lottery.state;
     if taking_part(state) == 0 {
         let message = format!("nobody is registered in lottery {lottery_id} yet");
-        let nobody = Failure::NotFound(message)
+        let nobody = Failure::not_found(message)
             .in_chinese("还没有登记任何人。")
             .because(Cause::StateOf(*lottery_id));
         return Err(nobody);
@@ -192,7 +192,7 @@ impl PublicList {
             }
         });
         written.map_err(|error| {
-            Failure::Failed(format!("{}: {error}", out.display()))
+            Failure::failed(format!("{}: {error}", out.display()))
                 .in_chinese("无法写入公示名单。请检查磁盘空间。")
         })
     }
@@ -238,7 +238,7 @@ async fn expect_same(
     if findings.count == 0 {
         return Ok(());
     }
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "{}: the list contradicts {} of lottery {}, and nothing was written:\n{}\n\
          Use the list that was registered",
         list.name(),
@@ -313,7 +313,7 @@ fn incomplete(lottery: &v1::LotteryState, mut missing: Vec<u64>, list: &Applican
         ""
     };
     missing.truncate(MAX_NAMED);
-    Failure::NotFound(format!(
+    Failure::not_found(format!(
         "{} has no line for {rows} of the roster, and nothing was written: {}{more}; use the list that \
          was registered",
         list.name(),
