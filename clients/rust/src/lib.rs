@@ -137,6 +137,7 @@
 // | | `cause_key` | the stable names of causes |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
 // | | `ids`, `text` | what people type and read |
+// | | `language` | a text in Chinese and in English |
 // | | `progress`, `system` | progress of long jobs; time and random numbers |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -175,6 +176,7 @@ pub mod irreplaceable;
 pub mod keyed;
 #[doc(alias = "register")]
 pub mod kv;
+pub mod language;
 mod members_only;
 pub mod nodes;
 mod not_grpc;

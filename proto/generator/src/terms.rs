@@ -107,7 +107,10 @@ impl Terms {
             writeln!(text, "\n/// The group `{group}` of the table.")?;
             writeln!(text, "pub static {name}: Group = Group(&[")?;
             for (key, [en, zh]) in rows {
-                writeln!(text, "    ({key:?}, Text {{ zh: {zh:?}, en: {en:?} }}),")?;
+                writeln!(
+                    text,
+                    "    ({key:?}, Bilingual {{ zh: {zh:?}, en: {en:?} }}),"
+                )?;
             }
             writeln!(text, "]);")?;
         }

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use cairn_office::language::Both;
+use cairn_client::language::Bilingual;
 use cairn_office::members::granter_review;
 use cairn_office::members::review::Review;
 use serde::Serialize;
@@ -17,7 +17,7 @@ pub struct OldKeys {
 }
 
 impl OldKeys {
-    pub fn of(notes: Vec<Both>) -> OldKeys {
+    pub fn of(notes: Vec<Bilingual>) -> OldKeys {
         let old_keys = notes.into_iter().map(|note| note.en).collect();
         OldKeys { old_keys }
     }
@@ -72,7 +72,7 @@ pub struct Losses {
 }
 
 impl Losses {
-    pub fn of(notes: Vec<Both>) -> Losses {
+    pub fn of(notes: Vec<Bilingual>) -> Losses {
         let losses = notes.into_iter().map(|note| note.en).collect();
         Losses { losses }
     }
@@ -90,7 +90,7 @@ pub struct Gates {
 }
 
 impl Gates {
-    pub fn of(needs: Option<Both>) -> Gates {
+    pub fn of(needs: Option<Bilingual>) -> Gates {
         let gates = needs.map(|needs| needs.en);
         Gates { gates }
     }

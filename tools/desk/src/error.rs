@@ -2,7 +2,7 @@
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
-use cairn_office::language::Both;
+use cairn_client::language::Bilingual;
 use cairn_office::terms::{CAUSE, REJECT_REASON};
 use cairn_proto::v1::RejectReason;
 
@@ -10,9 +10,9 @@ use cairn_proto::v1::RejectReason;
 #[derive(Debug)]
 pub enum DeskError {
     /// The desk's own explanation.
-    Message(Both),
-    /// A step of the office failed, or a node refused something; with its reason in Chinese, if it has its own.
-    Failed(Failure, Option<String>),
+    Message(Bilingual),
+    /// A step of the office failed, or a node refused something.
+    Failed(Failure),
     /// No node has answered for a page. Nothing was submitted.
     Unreachable(Failure),
     /// The person first has to answer a question, or check the answers, on the page with this address.
@@ -21,15 +21,14 @@ pub enum DeskError {
 
 impl From<Failure> for DeskError {
     fn from(failure: Failure) -> DeskError {
-        let chinese = failure.chinese();
-        DeskError::Failed(failure, chinese)
+        DeskError::Failed(failure)
     }
 }
 
 impl DeskError {
     /// An explanation in both languages.
     pub fn message(zh: impl Into<String>, en: impl Into<String>) -> DeskError {
-        DeskError::Message(Both::of(zh, en))
+        DeskError::Message(Bilingual::new(zh, en))
     }
 
     /// An address names a step that does not exist.
@@ -51,8 +50,7 @@ impl DeskError {
         if !is_general || failure.chinese().is_some() {
             return failure.into();
         }
-        let zh = "有一项填得不对。请对照各项下面的说明。".to_owned();
-        DeskError::Failed(failure, Some(zh))
+        DeskError::Failed(failure.in_chinese("有一项填得不对。请对照各项下面的说明。"))
     }
 
     /// The rules rejected an entry, or would do so.
@@ -65,7 +63,7 @@ impl DeskError {
     /// The same error for a request that only reads, whose outcome cannot be in doubt.
     pub fn of_reading(self) -> DeskError {
         match self {
-            DeskError::Failed(failure, _) if failure.kind() == FailureKind::Unknown => {
+            DeskError::Failed(failure) if failure.kind() == FailureKind::Unknown => {
                 DeskError::Unreachable(failure)
             }
             error => error,
@@ -73,35 +71,36 @@ impl DeskError {
     }
 
     /// What happened. Its first line says it in a sentence or two.
-    pub fn headline(&self) -> Both {
+    pub fn headline(&self) -> Bilingual {
         match self {
             DeskError::Message(message) => message.clone(),
-            DeskError::Unreachable(_) => Both::of(
+            DeskError::Unreachable(_) => Bilingual::new(
                 "服务器没有回答，所以现在看不到账本。没有提交任何内容。\n请检查网络，或联系运维人员。也可以改用其他服务器。",
                 "No node answers, so nothing is known about the ledger now. Nothing was submitted.\nCheck the network, ask your operator, or use another node.",
             ),
-            DeskError::Ask(_) => Both::of("请先回答问题。", "Answer the question first."),
-            DeskError::Failed(failure, chinese) => {
+            DeskError::Ask(_) => Bilingual::new("请先回答问题。", "Answer the question first."),
+            DeskError::Failed(failure) => {
                 let key = failure.cause_key();
                 let known = REJECT_REASON.get(key).or_else(|| CAUSE.get(key));
-                let known = known.map_or_else(|| CAUSE.name(failure.reason()), Both::from);
-                Both::of(chinese.clone().unwrap_or(known.zh), known.en)
+                let known = known.map_or_else(|| CAUSE.name(failure.reason()), Bilingual::from);
+                Bilingual::new(failure.chinese().unwrap_or(known.zh), known.en)
             }
         }
     }
 
     /// Whether the Chinese headline gives the reason, so that nobody has to read the English details.
     pub fn has_chinese_reason(&self) -> bool {
-        let DeskError::Failed(failure, None) = self else {
+        let DeskError::Failed(failure) = self else {
             return true;
         };
         let key = failure.cause_key();
-        key != failure.reason() && (REJECT_REASON.get(key).is_some() || CAUSE.get(key).is_some())
+        let is_known = REJECT_REASON.get(key).is_some() || CAUSE.get(key).is_some();
+        failure.chinese().is_some() || (key != failure.reason() && is_known)
     }
 
     /// Whether it is not known what happened, which is never a "no".
     pub fn is_unknown(&self) -> bool {
-        let (DeskError::Failed(failure, _) | DeskError::Unreachable(failure)) = self else {
+        let (DeskError::Failed(failure) | DeskError::Unreachable(failure)) = self else {
             return false;
         };
         failure.kind() == FailureKind::Unknown
@@ -113,7 +112,7 @@ impl DeskError {
 
     /// Whether the nodes in the settings are down or behind.
     pub fn needs_another_node(&self) -> bool {
-        let (DeskError::Failed(failure, _) | DeskError::Unreachable(failure)) = self else {
+        let (DeskError::Failed(failure) | DeskError::Unreachable(failure)) = self else {
             return false;
         };
         failure.kind() == FailureKind::Unknown
@@ -123,7 +122,7 @@ impl DeskError {
     /// The complete message, in English, if it says more than the headline.
     pub fn details(&self) -> Option<String> {
         match self {
-            DeskError::Failed(failure, _) | DeskError::Unreachable(failure) => {
+            DeskError::Failed(failure) | DeskError::Unreachable(failure) => {
                 Some(failure.to_string())
             }
             DeskError::Message(_) | DeskError::Ask(_) => None,
@@ -138,7 +137,7 @@ mod tests {
     #[test]
     fn a_rejection_is_explained_in_both_languages() {
         let refusal = DeskError::from(Failure::refused("NOTICE_PERIOD", "too early"));
-        let Both { zh, en } = refusal.headline();
+        let Bilingual { zh, en } = refusal.headline();
         assert!(zh.contains("公示"), "{zh}");
         assert!(en.contains("public for as long"), "{en}");
         assert_eq!(refusal.details().as_deref(), Some("too early"));

@@ -11,8 +11,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
-use cairn_office::language::Both;
 use tokio::sync::Notify;
 
 use crate::error::DeskError;
@@ -24,11 +24,11 @@ const RETRY_AFTER: Duration = Duration::from_secs(10);
 #[derive(Debug)]
 pub struct Job {
     /// What it does.
-    pub title: Both,
+    pub title: Bilingual,
     done: AtomicU64,
     total: AtomicU64,
     notes: Mutex<Vec<String>>,
-    outcome: Mutex<Option<Result<Both, DeskError>>>,
+    outcome: Mutex<Option<Result<Bilingual, DeskError>>>,
     /// The digest of the state that the outcome is about.
     basis: Mutex<Option<String>>,
     ended: Notify,
@@ -55,7 +55,10 @@ impl Job {
     }
 
     /// Reads the outcome, if it has ended: what was achieved, or the failure.
-    pub fn with_outcome<T>(&self, read: impl FnOnce(&Result<Both, DeskError>) -> T) -> Option<T> {
+    pub fn with_outcome<T>(
+        &self,
+        read: impl FnOnce(&Result<Bilingual, DeskError>) -> T,
+    ) -> Option<T> {
         lock(&self.outcome).as_ref().map(read)
     }
 
@@ -161,10 +164,10 @@ impl JobRunner {
     pub async fn refresh<F>(
         &self,
         key: &str,
-        title: Both,
+        title: Bilingual,
         run: impl FnOnce(Arc<Job>) -> F + Send + 'static,
     ) where
-        F: Future<Output = Result<Both, DeskError>>,
+        F: Future<Output = Result<Bilingual, DeskError>>,
     {
         let failed_at = self.get(key).and_then(|job| job.failed_at.get().copied());
         if failed_at.is_none_or(|at| at.elapsed() >= RETRY_AFTER)
@@ -178,11 +181,11 @@ impl JobRunner {
     pub fn start<F>(
         &self,
         key: &str,
-        title: Both,
+        title: Bilingual,
         run: impl FnOnce(Arc<Job>) -> F + Send + 'static,
     ) -> Result<Arc<Job>, DeskError>
     where
-        F: Future<Output = Result<Both, DeskError>>,
+        F: Future<Output = Result<Bilingual, DeskError>>,
     {
         let mut jobs = lock(&self.0);
         ensure_idle(&jobs, key)?;
@@ -208,7 +211,7 @@ impl JobRunner {
                 Ok(runtime) => runtime.block_on(async {
                     tokio::select! {
                         outcome = run(running.clone()) => outcome,
-                        () = running.stop.notified() => Ok(Both::of("已停止等待。", "It no longer waits.")),
+                        () = running.stop.notified() => Ok(Bilingual::new("已停止等待。", "It no longer waits.")),
                     }
                 }),
                 Err(error) => Err(Failure::failed(format!("cannot start: {error}")).into()),
@@ -247,7 +250,7 @@ mod tests {
     #[tokio::test]
     async fn a_page_is_rendered_again_if_a_job_ends_meanwhile() {
         let (runner, go) = (JobRunner::default(), Arc::new(tokio::sync::Notify::new()));
-        let (done, awaited) = (|| Both::of("做完了", "done"), go.clone());
+        let (done, awaited) = (|| Bilingual::new("做完了", "done"), go.clone());
         let work = async move |_| {
             awaited.notified().await;
             Ok(done())
@@ -265,8 +268,8 @@ mod tests {
     #[tokio::test]
     async fn one_job_runs_per_key_and_its_outcome_is_kept() {
         let runner = JobRunner::default();
-        fn message() -> Both {
-            Both::of("做完了", "done")
+        fn message() -> Bilingual {
+            Bilingual::new("做完了", "done")
         }
         let (go, wait) = tokio::sync::oneshot::channel::<()>();
         let slow = async move |job: Arc<Job>| {

@@ -7,6 +7,7 @@ use cairn_client::entries::{self, KindSearch};
 use cairn_client::failure::Failure;
 use cairn_client::form::kind_word;
 use cairn_client::kv::{self, Content};
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{drafts, system};
@@ -20,7 +21,6 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use crate::audit::scan::last_block_before;
 use crate::audit::search::{Filter, Outcomes, Search};
 use crate::code::appeal;
-use crate::language::Both;
 
 /// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
 const MAX_COUNTED: u64 = 20_000;
@@ -91,7 +91,7 @@ pub async fn refuse_in_use(session: &Session, kind: EntryKind, body: &[u8]) -> R
         return Ok(());
     };
     match in_use(session, &erasure, earlier.tree_size..last.tree_size).await? {
-        Some(Both { zh, en }) => Err(IN_USE
+        Some(Bilingual { zh, en }) => Err(IN_USE
             .refusal(format!("no draft was written: {en}"))
             .in_chinese(format!("没有起草。{zh}"))),
         None => Ok(()),
@@ -105,9 +105,9 @@ pub fn of_draft(entry: &v1::SignedEntry) -> Option<v1::BodyErasure> {
 }
 
 /// What the erasure covers by its own words, which the rules enforce.
-pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
+pub fn stated(erasure: &v1::BodyErasure) -> Vec<Bilingual> {
     let (kind, last) = (kind_word(erasure.kind()), count(erasure.through_height));
-    let all = Both::of(
+    let all = Bilingual::new(
         format!(
             "这种记录的受限内容，截至区块 {last} 的全部从所有节点上永久删去，被拒绝的记录也不例外。\
              在所填时间或此后记入的不受影响。证明仍然有效。"
@@ -119,13 +119,13 @@ pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
         ),
     );
     let awaited = erasures::can_be_awaited(erasure.kind()).then(|| {
-        Both::of(
+        Bilingual::new(
             "尚未生效的赋码决定的名单不会清除，要等到它生效后的下一次清除。",
             "The lists of an order that has not taken effect stay, until it has and another erasure follows.",
         )
     });
     let in_force = (erasure.kind() == EntryKind::NamedValue).then(|| {
-        Both::of(
+        Bilingual::new(
             "这包括所有单位不公开的登记内容及其名称，其中仍是最新版本的也不例外。",
             "This covers the restricted values of all authors, with their names, even if a value is the latest version.",
         )
@@ -134,12 +134,15 @@ pub fn stated(erasure: &v1::BodyErasure) -> Vec<Both> {
 }
 
 /// Like [`stated`], with what nodes prove: what is erased already, and how many bodies this adds.
-pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec<Both>, Failure> {
+pub async fn covered(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+) -> Result<Vec<Bilingual>, Failure> {
     let mut told = stated(erasure);
     let earlier = erased_earlier(session, erasure).await?;
     if earlier.through_height > 0 {
         let reached = count(earlier.through_height);
-        told.push(Both::of(
+        told.push(Bilingual::new(
             format!("截至区块 {reached} 的已经清除。"),
             format!("Those up to block {reached} are erased already."),
         ));
@@ -155,14 +158,14 @@ pub async fn covered(session: &Session, erasure: &v1::BodyErasure) -> Result<Vec
             at_stake = in_use(session, erasure, earlier.tree_size..last.tree_size).await?;
             added(session, erasure, &earlier, &last).await?
         }
-        None => Both::of(
+        None => Bilingual::new(
             "这个区块还不存在，或者不早于所填的时间。账本现在会拒绝这次清除。",
             "That block does not exist yet, or is not older than that time, so the rules would reject this now.",
         ),
     });
-    told.extend(
-        at_stake.map(|Both { zh, en }| Both::of(format!("注意：{zh}"), format!("Warning: {en}"))),
-    );
+    told.extend(at_stake.map(|Bilingual { zh, en }| {
+        Bilingual::new(format!("注意：{zh}"), format!("Warning: {en}"))
+    }));
     Ok(told)
 }
 
@@ -184,7 +187,7 @@ async fn in_use(
     session: &Session,
     erasure: &v1::BodyErasure,
     leaves: Range<u64>,
-) -> Result<Option<Both>, Failure> {
+) -> Result<Option<Bilingual>, Failure> {
     let kind = erasure.kind();
     // The first leaf whose body a case needs, and the id of the case.
     let mut cases: Vec<(u64, Hash)> = Vec::new();
@@ -239,7 +242,7 @@ async fn in_use(
     let before = timestamp(entries::fetch(session, *first).await?.timestamp_ms);
     let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
     let all = count(cases.len() as u64);
-    Ok(Some(Both::of(
+    Ok(Some(Bilingual::new(
         format!("{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"),
         format!(
             "{en}. There are {all}, and the oldest are {ids}. An erasure before {before} does not cover them."
@@ -302,13 +305,13 @@ async fn added(
     erasure: &v1::BodyErasure,
     earlier: &v1::ErasedKind,
     last: &v1::Header,
-) -> Result<Both, Failure> {
+) -> Result<Bilingual, Failure> {
     let heights = earlier.through_height + 1..=erasure.through_height;
     let [from, to] = [*heights.start(), *heights.end()].map(count);
     let entries = last.tree_size.saturating_sub(earlier.tree_size);
     if entries + (last.height - earlier.through_height) > MAX_COUNTED {
         let (entries, kind) = (count(entries), kind_word(erasure.kind()));
-        return Ok(Both::of(
+        return Ok(Bilingual::new(
             format!(
                 "区块 {from} 至 {to} 中各种记录最多共 {entries} 条（不计被拒绝的），数量太多，没有逐条清点。"
             ),
@@ -334,7 +337,7 @@ async fn added(
             public += u64::from(found.envelope.visibility() == v1::Visibility::Public);
         }
     }
-    Ok(Both::of(
+    Ok(Bilingual::new(
         format!(
             "区块 {from} 至 {to} 中，这种记录有 {} 条的内容受限；另有 {} 条的内容是公开的，不会清除。",
             count(restricted),

@@ -74,5 +74,5 @@ pub use keys::{card, key_file, public_part, token};
 #[doc(hidden)]
 pub use print::mask::mask;
 pub use print::{paper, qr};
-pub use text::{beacon, language, missing, terms};
+pub use text::{beacon, missing, terms};
 pub use transparency::{equivocations, tlog};

@@ -1,9 +1,9 @@
 //! The button that takes a draft one step further, wherever the draft is shown, and the job that records it.
 
+use cairn_client::language::Bilingual;
 use cairn_client::single;
 use cairn_ledger::hash::Hash;
 use cairn_office::inbox::is_renewable;
-use cairn_office::language::Both;
 use maud::{Markup, html};
 
 use super::status::{DraftStatus, OpenDraft};
@@ -81,13 +81,13 @@ pub fn delivery(msg: Messages, draft: &OpenDraft) -> Markup {
 pub async fn submit(desk: &Desk, item: &StoredDraft) -> Result<(), DeskError> {
     let connector = desk.connector()?;
     let entry = item.entry.clone();
-    let title = Both::of("正在记入账本", "Recording the entry");
+    let title = Bilingual::new("正在记入账本", "Recording the entry");
     let job = desk.jobs.start(&job_key(&item.id), title, async move |_| {
         let session = connector.connect().await?.at_any_age();
         let entry = single::of(&session, entry).await?;
         single::record(&session, &entry).await?;
         // The page says it.
-        Ok(Both::of("", ""))
+        Ok(Bilingual::new("", ""))
     })?;
     job.wait_briefly().await;
     Ok(())

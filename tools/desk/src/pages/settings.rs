@@ -186,7 +186,7 @@ async fn ledger(desk: &Desk, msg: Messages, session: Result<Arc<Session>, Failur
                     }
                 }
             }
-            @for error in &own_keys.errors { (notice("no", &html! { p { (untrusted(error.told(msg.0))) } })) }
+            @for error in &own_keys.errors { (notice("no", &html! { p { (untrusted(error.in_language(msg.0))) } })) }
             details {
                 summary { (msg.use_token()) }
                 (form("/settings/token", &html! {
@@ -374,8 +374,8 @@ pub async fn card(State(desk): State<Arc<Desk>>) -> Response {
 pub async fn language(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
     let reply = async {
         let next = match desk.messages().0 {
-            cairn_office::language::Language::Chinese => "en",
-            cairn_office::language::Language::English => "zh",
+            cairn_client::language::Language::Chinese => "en",
+            cairn_client::language::Language::English => "zh",
         };
         desk.update_settings(|settings| next.clone_into(&mut settings.language))
             .await?;

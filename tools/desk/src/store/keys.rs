@@ -9,12 +9,12 @@ use std::path::PathBuf;
 use bytes::Bytes;
 use cairn_client::authors;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_keys::{KeyFile, Purpose, Secret};
 use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::entry::Signer;
 use cairn_office::key_file;
-use cairn_office::language::Both;
 use cairn_office::public_part::PublicPart;
 use cairn_office::token::{self, Token};
 use cairn_proto::v1::Role;
@@ -171,7 +171,7 @@ impl Passphrases {
 pub struct Keys {
     all: Vec<Key>,
     /// Files that cannot be used, with the reasons.
-    pub errors: Vec<Both>,
+    pub errors: Vec<Bilingual>,
 }
 
 impl Keys {
@@ -189,7 +189,7 @@ impl Keys {
                 Err(failure) => {
                     let name = path.file_name().unwrap_or_default().display();
                     let zh = format!("{name} 不是可以使用的密钥文件。");
-                    keys.errors.push(Both::of(zh, failure.to_string()));
+                    keys.errors.push(Bilingual::new(zh, failure.to_string()));
                 }
             }
         }

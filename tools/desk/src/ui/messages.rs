@@ -2,8 +2,8 @@
 //!
 //! The compiler rejects a text that lacks a language or a placeholder, and warns of one that is not used.
 
+use cairn_client::language::{Bilingual, Language};
 use cairn_keys::Purpose;
-use cairn_office::language::{Both, Language};
 use cairn_office::terms;
 use cairn_proto::v1::{LotteryStage, Role};
 
@@ -18,8 +18,8 @@ macro_rules! messages {
             $(
                 pub fn $name(self, $($value: impl std::fmt::Display),*) -> String {
                     match self.0 {
-                        cairn_office::language::Language::Chinese => format!($zh),
-                        cairn_office::language::Language::English => format!($en),
+                        cairn_client::language::Language::Chinese => format!($zh),
+                        cairn_client::language::Language::English => format!($en),
                     }
                 }
             )*
@@ -40,16 +40,13 @@ impl Messages {
     pub const ENGLISH: Messages = Messages(Language::English);
 
     /// One of these texts, in both languages.
-    pub fn both(text: fn(Messages) -> String) -> Both {
-        Both::of(text(Messages::CHINESE), text(Messages::ENGLISH))
+    pub fn both(text: fn(Messages) -> String) -> Bilingual {
+        Bilingual::new(text(Messages::CHINESE), text(Messages::ENGLISH))
     }
 
     /// One of two texts that are not from here.
     pub fn pick<'a>(self, zh: &'a str, en: &'a str) -> &'a str {
-        match self.0 {
-            Language::Chinese => zh,
-            Language::English => en,
-        }
+        Bilingual::borrowed(zh, en).in_language(self.0)
     }
 
     /// What a key is for.

@@ -92,7 +92,7 @@ impl Questions {
                     (widgets::form(&waiting.form.address, &html! {
                         input type="hidden" name=(QUESTION) value=(id);
                         input type="hidden" name=(ANSWER) value=(at);
-                        button.second { (untrusted(label.told(msg.0))) }
+                        button.second { (untrusted(label.in_language(msg.0))) }
                     }))
                 }
             }
@@ -100,7 +100,7 @@ impl Questions {
         Ok(html! {
             (notice("care", &html! {
                 p { strong { (untrusted(file.map_or("", |file| &file.name))) } }
-                @for line in waiting.question.text.told(msg.0).lines() { p { (untrusted(line)) } }
+                @for line in waiting.question.text.in_language(msg.0).lines() { p { (untrusted(line)) } }
             }))
             @if waiting.is_damage {
                 p.actions { a.button href="/" data-back { (msg.choose_corrected_file()) } }

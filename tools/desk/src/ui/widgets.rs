@@ -5,9 +5,9 @@
 
 use std::fmt::Display;
 
+use cairn_client::language::Language;
 use cairn_client::text;
 use cairn_ledger::visible;
-use cairn_office::language::Language;
 use maud::{DOCTYPE, Markup, html};
 
 use crate::error::DeskError;
@@ -159,7 +159,7 @@ pub fn warning(text: &str) -> Markup {
 pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
     let kind = if error.is_unknown() { "unknown" } else { "no" };
     let headline = error.headline();
-    let mut lines = headline.told(msg.0).lines();
+    let mut lines = headline.in_language(msg.0).lines();
     let first = lines.next().unwrap_or_default();
     let is_english_only = !error.has_chinese_reason();
     // They are in English, and may name paths and commands.
@@ -373,19 +373,22 @@ pub fn job(msg: Messages, id: &str, job: Option<&Job>) -> Markup {
     let (done, total) = job.progress();
     let ended = job.with_outcome(|outcome| match outcome {
         Ok(message) if message.en.is_empty() => html! {},
-        Ok(message) => notice("yes", &html! { p { strong { (message.told(msg.0)) } } }),
+        Ok(message) => notice(
+            "yes",
+            &html! { p { strong { (message.in_language(msg.0)) } } },
+        ),
         Err(error) => error_notice(msg, error),
     });
     html! {
         div id=(id) data-live data-busy[job.is_running()] data-failed[job.with_outcome(Result::is_err) == Some(true)] {
             @if let Some(ended) = ended { (ended) } @else {
                 (notice("wait", &html! {
-                    p { strong { (job.title.told(msg.0)) } }
+                    p { strong { (job.title.in_language(msg.0)) } }
                     // At the end of a count, the job waits for something else.
                     @if done < total {
-                        progress max=(total) value=(done) aria-label=(job.title.told(msg.0)) {}
+                        progress max=(total) value=(done) aria-label=(job.title.in_language(msg.0)) {}
                         p { (text::count(done)) " / " (text::count(total)) }
-                    } @else { progress aria-label=(job.title.told(msg.0)) {} }
+                    } @else { progress aria-label=(job.title.in_language(msg.0)) {} }
                     p { (msg.may_close()) }
                 }))
             }

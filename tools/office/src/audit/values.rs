@@ -6,6 +6,7 @@ use bytes::Bytes;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::json::kv as json;
 use cairn_client::kv::{self, Version};
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::timestamp;
 use cairn_ledger::facts::{AUTHOR_REVOKED, ValueStanding};
@@ -15,7 +16,6 @@ use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;
 
 use super::signers::Signers;
-use crate::language::Both;
 
 /// What is proven now about the value in an entry.
 #[derive(Debug)]
@@ -30,7 +30,7 @@ pub struct ValueNow {
 
 impl ValueNow {
     /// What stands before the value: its standing, and then that its author is revoked.
-    pub fn remarks(&self) -> Vec<Both> {
+    pub fn remarks(&self) -> Vec<Bilingual> {
         let zh = match self.standing {
             None => "这个内容从未生效：记录被账本的规则拒绝".to_owned(),
             Some(ValueStanding::Latest) => "这是该名称的最新版本".to_owned(),
@@ -43,12 +43,15 @@ impl ValueNow {
         };
         let en = (self.standing).map_or(json::NEVER_HELD.to_owned(), |known| known.to_string());
         let revoked = self.author_revoked.then(|| {
-            Both::of(
+            Bilingual::new(
                 "该单位的密钥已被撤销，它登记的内容不再有人更新；如果密钥曾被盗用，其中一些可能是盗用者写入的",
                 AUTHOR_REVOKED,
             )
         });
-        [Both::of(zh, en)].into_iter().chain(revoked).collect()
+        [Bilingual::new(zh, en)]
+            .into_iter()
+            .chain(revoked)
+            .collect()
     }
 
     /// The time as of which the standing is proven.

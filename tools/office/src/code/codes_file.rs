@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
+use cairn_client::language::Bilingual;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
@@ -24,7 +25,6 @@ use crate::files::table::{ListSource, Table, TableError};
 use crate::files::totals::{self, TOTAL};
 use crate::files::{beside, private_file};
 use crate::print::mask::Personal;
-use crate::text::language::Both;
 
 /// Name of the column with the codes. Other columns are ignored.
 pub(super) const CODE: &str = "code";
@@ -147,7 +147,7 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
     };
     let other = holders.first_other(&table);
     if let Some(line) = other.map_err(|error| error.failure(path))? {
-        let told = Both::of(
+        let told = Bilingual::new(
             format!(
                 "已有的健康码文件第 {line} 行对应的不是名单中的这个人或这一行；请使用上次的名单"
             ),
@@ -345,14 +345,14 @@ fn read_strictly<T>(
 }
 
 /// A code, also as holders show it: in a pass.
-fn code(Cell { text, .. }: Cell<'_>) -> Result<[u8; 32], Both> {
+fn code(Cell { text, .. }: Cell<'_>) -> Result<[u8; 32], Bilingual> {
     hex_32(CODE, text).or_else(|what| health_code(text).map(|code| code.0).map_err(|_| what))
 }
 
-pub(super) fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
+pub(super) fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Bilingual> {
     let mut bytes = [0; 32];
     hex::decode_to_slice(plain(field).as_bytes(), &mut bytes).map_err(|_| {
-        Both::of(
+        Bilingual::new(
             format!("“{name}”一列应为 64 位十六进制字符；请对照原来的文件"),
             format!("the {name} is not 64 hex digits"),
         )
@@ -372,14 +372,14 @@ fn unique<T: Ord + Clone>(
     table: &Table,
     column: &str,
     problems: &mut Problems,
-    value: impl Fn(Cell<'_>) -> Result<T, Both>,
+    value: impl Fn(Cell<'_>) -> Result<T, Bilingual>,
 ) -> Result<Vec<(u64, T)>, Failure> {
     let before = problems.count();
     let (mut found, mut lines_of) = (Vec::new(), BTreeMap::new());
     let take = |line, value: T, problems: &mut Problems| match lines_of.insert(value.clone(), line)
     {
         Some(before) => problems.tell(line, || {
-            Both::of(
+            Bilingual::new(
                 format!("与第 {before} 行重复；请删掉一行"),
                 format!("the same {column} as in line {before}"),
             )
@@ -403,7 +403,7 @@ pub(super) fn each<T>(
     table: &Table,
     column: &str,
     problems: &mut Problems,
-    value: impl Fn(Cell<'_>) -> Result<T, Both>,
+    value: impl Fn(Cell<'_>) -> Result<T, Bilingual>,
     mut take: impl FnMut(u64, T, &mut Problems),
 ) -> Result<(), TableError> {
     let place = table.column(column)?;

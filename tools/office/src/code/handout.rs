@@ -10,6 +10,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -24,7 +25,7 @@ use crate::files::spreadsheet::unmarked;
 use crate::files::table::{ListSource, Table, TableError};
 use crate::files::{beside, private_file};
 use crate::print::mask::Personal;
-use crate::print::paper::{self, Both, Sheet};
+use crate::print::paper::{self, Sheet};
 use crate::print::qr::Qr;
 
 /// Name of the column with the links.
@@ -34,17 +35,17 @@ const SHEETS_PER_FILE: usize = 100;
 /// The longest address of the page, in bytes. The link then still fits a QR code that phones read.
 const MAX_ADDRESS: usize = 200;
 
-const TITLE: Both<'static> = ("健康码领取单", "Your health code");
-const STEPS: [Both<'static>; 3] = [
-    (
+const TITLE: Bilingual<&str> = Bilingual::borrowed("健康码领取单", "Your health code");
+const STEPS: [Bilingual<&str>; 3] = [
+    Bilingual::borrowed(
         "用手机扫描此码，只需一次。以后在同一网址打开“我的健康码”。",
         "Scan this code with your phone, once. Later, open “My health code” at the same address.",
     ),
-    (
+    Bilingual::borrowed(
         "在查验点出示手机上的通行码。这张纸不是通行码。",
         "At a gate, show the pass on your phone. This sheet is not a pass.",
     ),
-    (
+    Bilingual::borrowed(
         "妥善保管，换手机时还要用。拿到它的人可以查看您的状态，也可以出示您的通行码。",
         "Keep this sheet for your next phone. Whoever has it can see your status and show your pass.",
     ),
@@ -205,19 +206,28 @@ impl Handout {
         let [line, masked] = &holder.beside;
         let name = line.parse().ok().and_then(|line| self.names.get(&line));
         let facts = [
-            (("姓名", "Name"), name.cloned().unwrap_or_default()),
-            (("证件号码", "Identity"), masked.clone()),
-            (("名单行号", "Line in the list"), line.clone()),
-            (("地区", "Region"), state.region.clone()),
-            (("有效至", "Valid until"), paper::time(state.valid_until_ms)),
-            (("网址", "Address"), self.page.clone()),
+            (
+                Bilingual::borrowed("姓名", "Name"),
+                name.cloned().unwrap_or_default(),
+            ),
+            (Bilingual::borrowed("证件号码", "Identity"), masked.clone()),
+            (
+                Bilingual::borrowed("名单行号", "Line in the list"),
+                line.clone(),
+            ),
+            (Bilingual::borrowed("地区", "Region"), state.region.clone()),
+            (
+                Bilingual::borrowed("有效至", "Valid until"),
+                paper::time(state.valid_until_ms),
+            ),
+            (Bilingual::borrowed("网址", "Address"), self.page.clone()),
         ];
         let facts = facts.into_iter().filter(|(_, fact)| !fact.is_empty());
         let sheet = Sheet {
             title: TITLE,
             qr: &Qr::of(&holder.link.url(&self.page))?,
             shape: "",
-            beside: (&holder.link.label(), ""),
+            beside: Bilingual { zh: &holder.link.label(), en: "" },
             facts: facts.collect(),
             steps: &STEPS,
         };

@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::path::Path;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
@@ -15,7 +16,6 @@ use crate::files::beside;
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::unmarked;
 use crate::files::table::{ListSource, TableError};
-use crate::text::language::Both;
 
 /// The most rows that are kept although they seem to be nobody's. One request proves as many codes.
 pub(super) const MAX_OTHER_ROWS: usize = 1_000;
@@ -92,7 +92,7 @@ impl Index {
                 .and_then(|_| check_letters(field(check_column)));
             let key = masked.unwrap_or_default() + check.as_deref().unwrap_or_default();
             let people = self.0.get(&key).map_or(&[][..], Vec::as_slice);
-            let read_row = || -> Result<Row<'a>, Both> {
+            let read_row = || -> Result<Row<'a>, Bilingual> {
                 let salt = salt_column.map(|column| hex_32(SALT, field(Some(column))));
                 Ok(Row {
                     file,
@@ -112,7 +112,7 @@ impl Index {
                 }
             } else if has_another_code(&record, field(Some(code_column)), field(salt_column)) {
                 problems.tell(line, || {
-                    Both::of(
+                    Bilingual::new(
                         "这一行里还有另一行的内容；请检查引号和换行",
                         "this line contains another row; look for a stray quotation mark or a missing line break",
                     )

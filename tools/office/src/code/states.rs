@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::{Patience, Session, code_client};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{NAMESPACE, ORDER_NAMESPACE};
@@ -11,7 +12,6 @@ use cairn_proto::v1;
 
 use super::codes_file::{List, Listed};
 use crate::files::problems::Problems;
-use crate::text::language::Both;
 
 /// Maximum number of codes that a node accepts in one call.
 const PAGE: usize = 1_000;
@@ -105,13 +105,13 @@ pub(super) async fn known(
     for (listed, state) in listed.iter().zip(states) {
         match state {
             None => problems.tell(listed.line, || {
-                Both::of("这个健康码从未发放；请核对", "this code was never issued")
+                Bilingual::new("这个健康码从未发放；请核对", "this code was never issued")
             }),
             Some(state) if state.region != region => {
                 let region = state.region;
                 let zh = format!("这个健康码属于地区 {region}；请删掉这一行");
                 problems.tell(listed.line, || {
-                    Both::of(zh, format!("this code is of region {region}"))
+                    Bilingual::new(zh, format!("this code is of region {region}"))
                 });
             }
             Some(state) => found.push((*listed, state)),

@@ -5,22 +5,22 @@
 
 use std::borrow::Cow;
 
+use cairn_client::language::Bilingual;
 use cairn_ledger::code::holder_number;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::spelling::entered::{Flaw, flaw};
 use cairn_ledger::spelling::plain;
 
 use crate::files::{identity_problem, spreadsheet};
-use crate::text::language::{Both, Text};
 
 /// Maximum length of a document number, in bytes. A longer value is probably from another column.
 const MAX_LEN: usize = 100;
 
-const HEADER: Text = Text {
+const HEADER: Bilingual<&str> = Bilingual {
     zh: "这一行是重复的标题行；请删掉这一行",
     en: "this repeats the header; delete the line",
 };
-pub(crate) const TITLE: Text = Text {
+pub(crate) const TITLE: Bilingual<&str> = Bilingual {
     zh: "这一行像是小标题或说明；请删掉这一行",
     en: "this looks like the title of a section, or a note; delete the line",
 };
@@ -77,7 +77,7 @@ impl Instead {
         !matches!(self, Instead::Lost(_)) && matches!(rule, IdentityRule::Text | IdentityRule::Name)
     }
 
-    pub fn told(self) -> Both {
+    pub fn told(self) -> Bilingual {
         let flaw = match self {
             Instead::Header => return HEADER.into(),
             Instead::Title => return TITLE.into(),
@@ -96,18 +96,18 @@ impl Instead {
             ),
             _ => "这表示没有填写；请补上内容，或删掉这一行".to_owned(),
         };
-        Both::of(zh, flaw.to_string())
+        Bilingual::new(zh, flaw.to_string())
     }
 }
 
-fn check(cell: Cell<'_>) -> Result<(), Both> {
+fn check(cell: Cell<'_>) -> Result<(), Bilingual> {
     let instead = || Instead::of(cell).map(Instead::told);
-    let what = spreadsheet::corruption(cell.text).map(Both::from);
+    let what = spreadsheet::corruption(cell.text).map(Bilingual::from);
     what.or_else(instead).map_or(Ok(()), Err)
 }
 
 /// The normalised identity in a cell, or what is wrong with it.
-pub fn identity<'a>(cell: Cell<'a>, rule: IdentityRule) -> Result<Cow<'a, str>, Both> {
+pub fn identity<'a>(cell: Cell<'a>, rule: IdentityRule) -> Result<Cow<'a, str>, Bilingual> {
     match spelled(cell, rule)? {
         (identity, None) => Ok(identity),
         (_, Some(instead)) => Err(instead.told()),
@@ -119,7 +119,7 @@ pub fn identity<'a>(cell: Cell<'a>, rule: IdentityRule) -> Result<Cow<'a, str>, 
 pub(crate) fn spelled<'a>(
     cell: Cell<'a>,
     rule: IdentityRule,
-) -> Result<(Cow<'a, str>, Option<Instead>), Both> {
+) -> Result<(Cow<'a, str>, Option<Instead>), Bilingual> {
     if let Some(what) = spreadsheet::corruption(cell.text) {
         return Err(what.into());
     }
@@ -133,10 +133,10 @@ pub(crate) fn spelled<'a>(
 
 /// The normalised number of the document to which a health code is bound, or what is wrong with it. The
 /// message does not contain the number.
-pub fn holder(cell: Cell<'_>) -> Result<String, Both> {
+pub fn holder(cell: Cell<'_>) -> Result<String, Bilingual> {
     check(cell)?;
     if plain(cell.text).is_empty() || cell.text.len() > MAX_LEN {
-        return Err(Both::of(
+        return Err(Bilingual::new(
             format!("证件号码应为 1 到 {MAX_LEN} 个字符；请对照原件"),
             format!("the id_card is not 1 to {MAX_LEN} characters long"),
         ));
@@ -149,7 +149,7 @@ pub fn holder(cell: Cell<'_>) -> Result<String, Both> {
 
 /// The name of the unit in a cell, such as a flat, or what is wrong with it. None if the cell is empty, or
 /// has a dash or a slash for "nothing yet".
-pub fn unit(cell: Cell<'_>) -> Result<Option<String>, Both> {
+pub fn unit(cell: Cell<'_>) -> Result<Option<String>, Bilingual> {
     let unit = plain(cell.text);
     if unit.chars().all(|c| "-/\\_ ‐‑‒–—―−".contains(c)) {
         return Ok(None);
@@ -162,8 +162,8 @@ pub fn unit(cell: Cell<'_>) -> Result<Option<String>, Both> {
 }
 
 /// The problem with a unit that a spreadsheet program took for a date.
-pub(crate) fn made_a_date(unit: &str) -> Both {
-    Both::of(
+pub(crate) fn made_a_date(unit: &str) -> Bilingual {
+    Bilingual::new(
         format!("表格软件把这个房号变成了日期“{unit}”；请先把这一列设为“文本”，再重新填写"),
         format!(
             "a spreadsheet program has made the date \"{unit}\" of this unit; format the column as text, \

@@ -1,29 +1,29 @@
 //! Why a text is no valid identity, for the people who keep the list.
 
+use cairn_client::language::Bilingual;
 use cairn_ledger::lottery::identity::IdentityError;
 use cairn_ledger::spelling::document::{self, DocumentError};
 use cairn_ledger::spelling::document_number;
 use cairn_ledger::spelling::resident_id::{self, ResidentIdError};
 
 use crate::files::shape::{self, SEVERAL};
-use crate::text::language::{Both, Text};
 
-const OLD_NUMBER: Text = Text {
+const OLD_NUMBER: Bilingual<&str> = Bilingual {
     zh: "这是第一代身份证的 15 位旧号码；请填写本人现在身份证上的 18 位号码",
     en: "this is an old resident-ID number of 15 digits, as on cards of the first generation; enter the \
          18 characters on the person's current card",
 };
-const COMPANY: Text = Text {
+const COMPANY: Bilingual<&str> = Bilingual {
     zh: "这是单位的统一社会信用代码，不是个人的证件号码；请填写本人的证件号码",
     en: "this is the unified social credit code of an organisation; enter the number of the person's own \
          document",
 };
-const TAIWAN: Text = Text {
+const TAIWAN: Bilingual<&str> = Bilingual {
     zh: "这是台湾身份证的号码，不能用于登记；请填写本人台湾居民来往大陆通行证的 8 位号码，或居住证的 18 位号码",
     en: "this is the number of a Taiwanese identity card, which cannot be registered; enter the 8 digits of \
          the person's travel permit, or the 18 characters of the residence permit",
 };
-const OTHER_OR_WRONG: Text = Text {
+const OTHER_OR_WRONG: Bilingual<&str> = Bilingual {
     zh: "这十位既不是带正确校验位的护照号码，也不是其他可以登记的证件号码；请对照原件，如果是别的证件，请改填护照、通行证或居住证的号码",
     en: "these ten characters are neither a passport's number with its check digit, nor that of another \
          document that can be registered; compare them with the document, and if that is of another kind, \
@@ -35,7 +35,7 @@ const TAIWAN_LETTERS: &[u8] = b"ABCDEFGHJKLMNPQRSTUVXYWZIO";
 const CREDIT_CODE: &[u8] = b"0123456789ABCDEFGHJKLMNPQRTUWXY";
 
 /// The error in both languages: what is wrong, and behind a semicolon what to do, if that is not obvious.
-pub(crate) fn describe(error: &IdentityError, written: &str) -> Both {
+pub(crate) fn describe(error: &IdentityError, written: &str) -> Bilingual {
     let number = document_number(written);
     if is_old_number(&number) {
         return OLD_NUMBER.into();
@@ -55,7 +55,7 @@ pub(crate) fn describe(error: &IdentityError, written: &str) -> Both {
         _ => {}
     }
     if let (IdentityError::ResidentId(_), Some(kind)) = (error, other_document(written)) {
-        return Both::of(
+        return Bilingual::new(
             format!(
                 "这像是{}的号码，而本次摇号只接受 18 位的身份证号；请填写本人的身份证号。要接受其他证件，须在发起摇号时选用相应的身份规则",
                 kind.zh
@@ -72,7 +72,7 @@ pub(crate) fn describe(error: &IdentityError, written: &str) -> Both {
         IdentityError::ResidentId(error) => resident_id(error),
         IdentityError::Document(error) => document(error),
     };
-    Both::of(zh, error.to_string())
+    Bilingual::new(zh, error.to_string())
 }
 
 /// Whether this is a number from before 1999, which has neither a century nor a check character.
@@ -113,11 +113,11 @@ fn is_taiwanese(number: &str) -> bool {
 }
 
 /// The kind of document whose numbers have this form.
-fn other_document(written: &str) -> Option<Text> {
+fn other_document(written: &str) -> Option<Bilingual<&'static str>> {
     let printed = document_number(written);
     if is_taiwanese(&printed) {
         let (zh, en) = ("台湾身份证", "a Taiwanese identity card");
-        return Some(Text { zh, en });
+        return Some(Bilingual { zh, en });
     }
     let number = document::number(written).ok()?;
     let letters = number.bytes().take_while(u8::is_ascii_uppercase).count();
@@ -141,7 +141,7 @@ fn other_document(written: &str) -> Option<Text> {
         ),
         _ => return None,
     };
-    Some(Text { zh, en })
+    Some(Bilingual { zh, en })
 }
 
 fn resident_id(error: &ResidentIdError) -> String {

@@ -8,10 +8,10 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::text::many;
 
 use crate::files::reading::ListSource;
-use crate::text::language::Both;
 
 /// Maximum number of lines that are shown.
 pub const MAX_SHOWN: usize = 20;
@@ -20,7 +20,7 @@ pub const MAX_SHOWN: usize = 20;
 #[derive(Debug, Default)]
 pub struct Problems {
     /// The first invalid lines, in ascending order.
-    shown: Vec<(u64, Both)>,
+    shown: Vec<(u64, Bilingual)>,
     /// For each of those, the index of its kind.
     shown_kinds: Vec<usize>,
     kinds: Vec<Kind>,
@@ -62,17 +62,17 @@ impl Problems {
     /// Adds a problem with `line`, which is told in English only. Lines can be added in any order.
     pub fn add(&mut self, line: u64, what: impl Display) {
         let what = what.to_string();
-        self.tell(line, || Both::of(what.clone(), what));
+        self.tell(line, || Bilingual::new(what.clone(), what));
     }
 
     /// Adds a problem with `line`: what is wrong, and behind a semicolon what to do.
     #[doc(alias = "add_bilingual")]
-    pub fn tell(&mut self, line: u64, what: impl FnOnce() -> Both) {
+    pub fn tell(&mut self, line: u64, what: impl FnOnce() -> Bilingual) {
         self.note(line, what(), false);
     }
 
     /// Like [`Problems::tell`]. A line that `loses_rows` is shown before the others.
-    pub(super) fn note(&mut self, line: u64, what: Both, loses_rows: bool) {
+    pub(super) fn note(&mut self, line: u64, what: Bilingual, loses_rows: bool) {
         self.count += 1;
         let words = words_of(&what.en);
         let known = self.kinds.iter().position(|kind| kind.words == words);
@@ -171,13 +171,13 @@ impl Problems {
 
     /// The first invalid lines, in ascending order, in both languages.
     #[doc(alias = "messages")]
-    pub fn told(&self) -> &[(u64, Both)] {
+    pub fn told(&self) -> &[(u64, Bilingual)] {
         &self.shown
     }
 
     /// The lines of [`Problems::told`], those first in which rows would be lost.
     #[doc(hidden)]
-    pub fn gravest_first(&self) -> Vec<&(u64, Both)> {
+    pub fn gravest_first(&self) -> Vec<&(u64, Bilingual)> {
         let mut all = Vec::from_iter(self.shown.iter().zip(&self.shown_kinds));
         all.sort_by_key(|(_, kind)| !self.kinds[**kind].loses_rows);
         all.into_iter().map(|(told, _)| told).collect()
@@ -197,9 +197,9 @@ impl Problems {
     }
 
     /// The invalid lines, below a sentence that says that nothing was submitted.
-    pub(super) fn listed(&self) -> Both {
+    pub(super) fn listed(&self) -> Bilingual {
         let lines = self.lines();
-        Both::of(
+        Bilingual::new(
             format!(
                 "文件中有 {} 行有问题，没有提交任何内容；请更正后重试{}",
                 self.count, lines.zh
@@ -214,7 +214,7 @@ impl Problems {
     }
 
     /// An indented line for each one that is shown, and the numbers of the others.
-    pub(crate) fn lines(&self) -> Both {
+    pub(crate) fn lines(&self) -> Bilingual {
         let (mut zh, mut en) = (String::new(), String::new());
         for (line, what) in self.gravest_first() {
             en.push_str(&format!("\n  line {line}: {}", what.en));
@@ -234,15 +234,15 @@ impl Problems {
             en.push_str(&format!("\n  and {others} more"));
             zh.push_str(&format!("\n  另有 {others} 行"));
         }
-        Both::of(zh, en)
+        Bilingual::new(zh, en)
     }
 }
 
 /// The problem with a row whose number of fields differs from the header.
-pub fn wrong_width(fields: usize, header: usize) -> Both {
+pub fn wrong_width(fields: usize, header: usize) -> Bilingual {
     let zh = format!("这一行有 {fields} 列，标题行有 {header} 列；请对齐");
     let fields = many(fields as u64, "field");
-    Both::of(zh, format!("{fields}, the header has {header}"))
+    Bilingual::new(zh, format!("{fields}, the header has {header}"))
 }
 
 #[cfg(test)]
@@ -272,7 +272,7 @@ mod tests {
         for line in 2..40 {
             problems.add(line, format_args!("no tier \"x{line}y\""));
         }
-        problems.note(50, Both::of("丢失", "lost"), true);
+        problems.note(50, Bilingual::new("丢失", "lost"), true);
         problems.because(Cause::Doubtful((2..=50).collect()));
         problems.add(45, "twice");
         let text = problems.listed().en;

@@ -1,11 +1,10 @@
 //! The form of a value, apart from its letters and digits, and whether a value is really several.
 
+use cairn_client::language::Bilingual;
 use cairn_ledger::spelling::{document, plain};
 
-use crate::text::language::Text;
-
 /// The problem with several values in the place of one.
-pub(crate) const SEVERAL: Text = Text {
+pub(crate) const SEVERAL: Bilingual<&str> = Bilingual {
     zh: "一个单元格里像是写了几个号码或姓名；请每行只写一个",
     en: "one cell seems to have several numbers or names; write one in each row",
 };

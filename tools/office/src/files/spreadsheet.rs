@@ -1,15 +1,15 @@
 //! What spreadsheet programs do to the values of a list, and how texts are protected from them.
 
-use crate::text::language::Text;
+use cairn_client::language::Bilingual;
 
 /// Error for a long number that a spreadsheet program converted to a floating-point number.
-pub const ROUNDED: Text = Text {
+pub const ROUNDED: Bilingual<&str> = Bilingual {
     zh: "号码被表格软件四舍五入，后几位已丢失；请从原系统重新导出，并先把这一列设为“文本”，再打开或填写",
     en: "a spreadsheet program has rounded this number, and its last digits are lost; export the list \
          again from its source, and format the column as text before you open or fill in the file",
 };
 
-const ERROR: Text = Text {
+const ERROR: Bilingual<&str> = Bilingual {
     zh: "这是表格软件的错误提示，不是内容；请对照原件填写",
     en: "this is an error message of a spreadsheet program, not a value",
 };
@@ -27,12 +27,12 @@ pub fn looks_rounded(number: &str) -> bool {
 
 /// Describes what a spreadsheet program did to a value that it misinterpreted. None if the value is
 /// intact.
-pub fn corruption(value: &str) -> Option<Text> {
+pub fn corruption(value: &str) -> Option<Bilingual<&'static str>> {
     if exponent(value).is_some() {
         return Some(ROUNDED);
     }
     if value.contains(['\u{fffd}', '?', '？']) {
-        return Some(Text {
+        return Some(Bilingual {
             zh: "名单用其他编码保存时丢失了字符；请从原系统重新导出，格式选“CSV UTF-8”",
             en: "characters were lost when the list was saved in another encoding; export it again \
                  from its source, as \"CSV UTF-8\"",
@@ -40,11 +40,11 @@ pub fn corruption(value: &str) -> Option<Text> {
     }
     match value.chars().next() {
         _ if is_error(value) => Some(ERROR),
-        Some('=') => Some(Text {
+        Some('=') => Some(Bilingual {
             zh: "这是表格公式；请先把这一列设为“文本”，再导出它的值",
             en: "this is a spreadsheet formula; export its value, with the column formatted as text",
         }),
-        Some('\'' | '‘' | '’') => Some(Text {
+        Some('\'' | '‘' | '’') => Some(Bilingual {
             zh: "开头多了表格软件标记文本用的撇号；请删掉撇号",
             en: "this begins with the apostrophe that marks text in a spreadsheet program; remove it",
         }),
@@ -53,7 +53,7 @@ pub fn corruption(value: &str) -> Option<Text> {
 }
 
 /// Like [`corruption`], for free text, which can have question marks, and measurements such as 1.2E+5.
-pub fn corruption_of_text(text: &str) -> Option<Text> {
+pub fn corruption_of_text(text: &str) -> Option<Bilingual<&'static str>> {
     let is_large = |digits: &str| digits.parse().is_ok_and(|size: usize| size >= SHOWN_DIGITS);
     if exponent(text).is_some_and(is_large) {
         return Some(ROUNDED);

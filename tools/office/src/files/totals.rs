@@ -2,14 +2,14 @@
 //!
 //! A person can have such a name, too, so callers ask before they leave a row out or reject it.
 
+use cairn_client::language::Bilingual;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
 use crate::files::entered::Cell;
-use crate::text::language::Text;
 
 /// The problem with a row that names nobody.
-pub const TOTAL: Text = Text {
+pub const TOTAL: Bilingual<&str> = Bilingual {
     zh: "这一行像是合计或备注，不是申请人；请删掉这一行",
     en: "this looks like a total or a note, not like a person; delete the line",
 };

@@ -1,12 +1,11 @@
 //! What gates will need after an entry, for those who propose or sign it. No node has to be asked.
 
 use cairn_client::drafts;
+use cairn_client::language::Bilingual;
 use cairn_proto::v1::{self, EntryKind};
 
-use crate::text::language::Both;
-
 /// What gates need once this entry is recorded. None if they go on as before.
-pub fn of_draft(entry: &v1::SignedEntry) -> Option<Both> {
+pub fn of_draft(entry: &v1::SignedEntry) -> Option<Bilingual> {
     let kind = drafts::envelope(entry).ok()?.kind();
     match kind {
         EntryKind::MembershipChange => Some(of_members()),
@@ -14,7 +13,7 @@ pub fn of_draft(entry: &v1::SignedEntry) -> Option<Both> {
             let body: v1::MembershipPreparation = drafts::body_of(entry, kind).ok()?;
             (!body.withdraw).then(of_members)
         }
-        EntryKind::MembershipRestart => Some(Both::of(
+        EntryKind::MembershipRestart => Some(Bilingual::new(
             "灾难恢复之后，查验点会拒绝所有新的通行码，直到得到新的信任文件。灾难恢复不能通过扫码得知。",
             "after the disaster recovery, gates reject all new passes until they have a new trust file\n\
              (cairn trust export); no gate learns it by scanning",
@@ -22,7 +21,7 @@ pub fn of_draft(entry: &v1::SignedEntry) -> Option<Both> {
         EntryKind::RulesChange => {
             let body: v1::RulesChange = drafts::body_of(entry, kind).ok()?;
             let (edition, height) = (body.rules_version, body.from_height);
-            Some(Both::of(
+            Some(Bilingual::new(
                 format!(
                     "每个查验点都要在第 {height} 个区块之前安装支持第 {edition} 版规则的程序；\
                      用页面查验的设备要联网重新打开一次页面。此后，旧程序会拒绝所有新的通行码，\
@@ -40,8 +39,8 @@ pub fn of_draft(entry: &v1::SignedEntry) -> Option<Both> {
 }
 
 /// What gates need after any change of members.
-pub fn of_members() -> Both {
-    Both::of(
+pub fn of_members() -> Bilingual {
+    Bilingual::new(
         "变更生效后（即使只改地址），查验点要先得知这次变更，才会接受新的通行码。联网的查验点会自动得知；\
          不联网的查验点从持码人的手机上扫描一次即可。0.1.1 及更早版本的程序和自行开发的查验程序不能扫描变更，\
          需要在变更后立即换用新的信任文件。",

@@ -3,11 +3,11 @@
 //! The sheet loads nothing: no scripts, fonts or images from elsewhere. Text from a ledger is
 //! escaped.
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::timestamp;
 use cairn_ledger::visible;
 
 use crate::print::qr::Qr;
-use crate::text::language;
 
 /// Beijing's offset from UTC in milliseconds.
 const BEIJING_MS: u64 = 8 * 3_600_000;
@@ -46,24 +46,21 @@ const FULL_STYLE: &str = "\
 /// Begins a new page between two sheets.
 const NEXT_PAGE: &str = "<div style=\"break-after: page\"></div>\n";
 
-/// A text in Chinese and in English.
-pub type Both<'a> = (&'a str, &'a str);
-
 /// The content of a sheet.
 #[derive(Debug)]
 pub struct Sheet<'a> {
     /// The heading.
-    pub title: Both<'a>,
+    pub title: Bilingual<&'a str>,
     /// The code.
     pub qr: &'a Qr,
     /// An SVG from this program's source, or an empty string.
     pub shape: &'static str,
     /// Large text beside the code.
-    pub beside: Both<'a>,
+    pub beside: Bilingual<&'a str>,
     /// Names and values for the table.
-    pub facts: Vec<(Both<'a>, String)>,
+    pub facts: Vec<(Bilingual<&'a str>, String)>,
     /// The instructions, in order.
-    pub steps: &'a [Both<'a>],
+    pub steps: &'a [Bilingual<&'a str>],
 }
 
 impl Sheet<'_> {
@@ -100,7 +97,7 @@ impl Sheet<'_> {
 }
 
 /// The HTML document with these sheets, as [`Sheet::content`] renders them, each on its own page.
-pub fn document(title: Both<'_>, sheets: &[String]) -> String {
+pub fn document(title: Bilingual<&str>, sheets: &[String]) -> String {
     let full = match sheets.iter().any(|sheet| sheet.starts_with(FULL)) {
         true => FULL_STYLE,
         false => "",
@@ -108,29 +105,29 @@ pub fn document(title: Both<'_>, sheets: &[String]) -> String {
     format!(
         "<!DOCTYPE html>\n<html lang=\"zh-Hans\">\n<head>\n<meta charset=\"utf-8\">\n<title>{} {}</title>\n\
          <style>{STYLE}{full}</style>\n</head>\n<body>\n{}</body>\n</html>\n",
-        escaped(title.0),
-        escaped(title.1),
+        escaped(title.zh),
+        escaped(title.en),
         sheets.join(NEXT_PAGE),
     )
 }
 
 /// Formats a time in Beijing and in UTC, to the minute.
 pub fn time(ms: u64) -> String {
-    let language::Both { zh, en } = minute(ms);
+    let Bilingual { zh, en } = minute(ms);
     format!("{zh} ({en})")
 }
 
 /// A time to the minute: in Beijing for Chinese readers, and otherwise in UTC.
-pub(crate) fn minute(ms: u64) -> language::Both {
+pub(crate) fn minute(ms: u64) -> Bilingual {
     let minute = |ms: u64| {
         let whole = timestamp(ms).replace('T', " ");
         whole.chars().take(16).collect::<String>()
     };
     let beijing = minute(ms.saturating_add(BEIJING_MS));
-    language::Both::of(format!("北京时间 {beijing}"), format!("{} UTC", minute(ms)))
+    Bilingual::new(format!("北京时间 {beijing}"), format!("{} UTC", minute(ms)))
 }
 
-fn both((zh, en): Both<'_>) -> String {
+fn both(Bilingual { zh, en }: Bilingual<&str>) -> String {
     let (zh, en) = (escaped(zh), escaped(en));
     format!("{zh} <span class=\"en\" lang=\"en\">{en}</span>")
 }
@@ -150,12 +147,12 @@ mod tests {
         let qr = Qr::of("A").unwrap();
         let evil = "<script>&\u{202e}";
         let sheet = Sheet {
-            title: (evil, evil),
+            title: Bilingual::borrowed(evil, evil),
             qr: &qr,
             shape: "",
-            beside: (evil, evil),
-            facts: vec![((evil, evil), evil.to_owned())],
-            steps: &[(evil, evil)],
+            beside: Bilingual::borrowed(evil, evil),
+            facts: vec![(Bilingual::borrowed(evil, evil), evil.to_owned())],
+            steps: &[Bilingual::borrowed(evil, evil)],
         };
         let page = sheet.html();
         assert!(!page.contains("<script"), "{page}");
@@ -168,11 +165,11 @@ mod tests {
         let qr = Qr::of("A").unwrap();
         let page = |facts| {
             let sheet = Sheet {
-                title: ("", ""),
+                title: Bilingual::borrowed("", ""),
                 qr: &qr,
                 shape: "",
-                beside: ("", ""),
-                facts: vec![(("", ""), String::new()); facts],
+                beside: Bilingual::borrowed("", ""),
+                facts: vec![(Bilingual::borrowed("", ""), String::new()); facts],
                 steps: &[],
             };
             sheet.html()

@@ -5,13 +5,13 @@
 
 use std::fmt::Write as _;
 
+use cairn_client::language::Language;
 use cairn_ledger::visible;
 use rust_xlsxwriter::{
     Format, FormatAlign, FormatBorder, IgnoreError, Workbook, Worksheet, XlsxError,
 };
 
 use super::paper::escaped;
-use crate::text::language::Language;
 
 /// Rows of a list on one sheet. Spreadsheet programs have 1,048,576, with those of titles and notes.
 const ROWS_PER_SHEET: usize = 1_000_000;

@@ -4,12 +4,12 @@ use std::path::PathBuf;
 
 use cairn_client::author_search::AuthorKey;
 use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::language::Language;
 use cairn_client::session::{self, parse_hash};
 use cairn_client::system;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::audit::report::{self, Options, Period, Subject};
 use cairn_office::evidence::document_hash;
-use cairn_office::language::Language;
 use cairn_office::scanner::health_code;
 use clap::{ArgGroup, Args, ValueEnum};
 use serde::Serialize;

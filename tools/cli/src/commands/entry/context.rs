@@ -8,12 +8,12 @@ use std::path::Path;
 use std::time::Duration;
 
 use cairn_client::authors::Names;
+use cairn_client::language::Bilingual;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, system};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
-use cairn_office::language::Both;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{open, told};
 use cairn_office::members::granter_review;
@@ -40,7 +40,7 @@ pub struct Context {
     /// What to consider before signing.
     pub warnings: Vec<String>,
     /// What it covers, if it erases a kind.
-    pub erases: Vec<Both>,
+    pub erases: Vec<Bilingual>,
     /// What it changes, if it is about members.
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.

@@ -3,12 +3,12 @@
 //! Everything is computed from the certified members and the draft itself, so an institution signs
 //! what it was shown.
 
+use cairn_client::language::Bilingual;
 use cairn_client::peer_id;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_office::gate_needs;
-use cairn_office::language::Both;
 use cairn_office::members::granter_review;
 use cairn_office::members::prepared::Ended;
 use cairn_office::members::{self, losses, old_keys, review};
@@ -86,7 +86,7 @@ pub(super) fn print_members(
     in_force: &v1::MemberSet,
     prepared: Option<&v1::MemberSet>,
     waiting_epoch: Option<u64>,
-    old_keys: Vec<Both>,
+    old_keys: Vec<Bilingual>,
 ) {
     let view = ShowView {
         waiting_epoch,

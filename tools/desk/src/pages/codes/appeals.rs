@@ -11,6 +11,7 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::authors::{self, Names};
 use cairn_client::entries;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_keys::Purpose;
 use cairn_ledger::canonical;
@@ -20,7 +21,6 @@ use cairn_office::code::appeal::{self, Filed, NewAppeal};
 use cairn_office::code::mandate::region_rule;
 use cairn_office::code::order::effect;
 use cairn_office::code::states;
-use cairn_office::language::Both;
 use cairn_office::scanner::health_code;
 use cairn_office::terms;
 use cairn_proto::v1::{self, EntryKind, Role};
@@ -252,7 +252,7 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
     let proposal = Proposal::new(EntryKind::Appeal, canonical::encode(&shown), &author);
     let passphrases = confirmed(desk, &session, form, proposal).await?;
     let ours = desk.clone();
-    let title = Both::of("正在记录申诉", "Recording the appeal");
+    let title = Bilingual::new("正在记录申诉", "Recording the appeal");
     let job = desk.jobs.start(JOB, title, async move |_| {
         let session = ours.connect().await?;
         let body = v1::Appeal {
@@ -271,7 +271,7 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
         if let Some(id) = id {
             appellants::keep(&ours.folder, &id, &code)?;
         }
-        Ok(Both::of(
+        Ok(Bilingual::new(
             Messages::CHINESE.appeal_is_filed(status.leaf_index),
             Messages::ENGLISH.appeal_is_filed(status.leaf_index),
         ))
@@ -319,12 +319,12 @@ pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     };
     let passphrases = confirmed(desk, &session, form, proposal).await?;
     let ours = desk.clone();
-    let title = Both::of("正在记录处理结果", "Recording the decision");
+    let title = Bilingual::new("正在记录处理结果", "Recording the decision");
     let job = desk.jobs.start(JOB, title, async move |_| {
         let session = ours.connect().await?;
         let signer = decider.key.signer(&passphrases)?;
         appeal::decide(&session, &signer, &decision).await?;
-        Ok(Both::of(
+        Ok(Bilingual::new(
             "处理结果已记入账本。",
             "The decision is recorded.",
         ))

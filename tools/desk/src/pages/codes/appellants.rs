@@ -9,10 +9,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress as _;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::appeal::{self, Filed};
-use cairn_office::language::Both;
 use cairn_platform::own_file;
 
 use super::tasks::Task;
@@ -54,7 +54,7 @@ pub async fn search(desk: &Desk, order_id: &[u8], appeals: &[&Filed]) -> Result<
     };
     let codes: Vec<Hash> = list.codes.iter().map(|it| Hash(it.code)).collect();
     let (connector, folder, order_id) = (desk.connector()?, desk.folder.clone(), order_id.to_vec());
-    let title = Both::of("正在查找申诉人的健康码", "Looking for the appellant's code");
+    let title = Bilingual::new("正在查找申诉人的健康码", "Looking for the appellant's code");
     let started = desk.jobs.start(&key, title, async move |job| {
         job.stamp(basis);
         let session = connector.connect().await?;
@@ -68,7 +68,7 @@ pub async fn search(desk: &Desk, order_id: &[u8], appeals: &[&Filed]) -> Result<
                 break;
             }
         }
-        Ok(Both::of("", ""))
+        Ok(Bilingual::new("", ""))
     });
     // Otherwise another request has just started it.
     if let Ok(job) = started {

@@ -180,7 +180,7 @@ async fn review(desk: &Desk, form: &Form, subject: Subject<'_>) -> Result<Confir
     let mut proposal = Proposal::new(EntryKind::StatusOrder, canonical::encode(&body), &authority);
     proposal.visibility = order.visibility;
     let statuses = effect.statuses();
-    let told = html! { strong { (statuses.told(msg.0)) } };
+    let told = html! { strong { (statuses.in_language(msg.0)) } };
     let included = order
         .codes
         .codes

@@ -52,7 +52,7 @@ pub fn confirmed(
         return None;
     }
     let told = headed(Table::open(list, None).ok()?).confirmed()?;
-    let lines = html! { @for line in told.told(msg.0).lines() { strong.red { (untrusted(line.trim())) } br; } };
+    let lines = html! { @for line in told.in_language(msg.0).lines() { strong.red { (untrusted(line.trim())) } br; } };
     Some((msg.remarks(), fact("confirmed_lines", "", &lines)))
 }
 

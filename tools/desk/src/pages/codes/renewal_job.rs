@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::{count, date};
 use cairn_ledger::code::DAY_MS;
@@ -9,7 +10,6 @@ use cairn_ledger::entry::Signer;
 use cairn_office::code::days::Days;
 use cairn_office::code::renew::{self, Renew};
 use cairn_office::code::states;
-use cairn_office::language::Both;
 use cairn_office::table::ListSource;
 use cairn_proto::v1::CodeStatus;
 
@@ -26,7 +26,7 @@ pub async fn run(
     what: Renew,
     (list, held_back_file): (ListSource, &Path),
     job: &Job,
-) -> Result<Both, DeskError> {
+) -> Result<Bilingual, DeskError> {
     let days = Days::of_region(session, &what.region).await?;
     let result = renew::renew(session, signer, what, job).await?;
     let held_back = result.held_back.len() as u64;
@@ -54,5 +54,5 @@ pub async fn run(
         parts
     };
     let (zh, en) = (told(Messages::CHINESE), told(Messages::ENGLISH));
-    Ok(Both::of(zh.concat(), en.join(" ")))
+    Ok(Bilingual::new(zh.concat(), en.join(" ")))
 }

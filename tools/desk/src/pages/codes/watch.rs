@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -17,7 +18,6 @@ use cairn_office::code::codes_file::List;
 use cairn_office::code::order::holding::{Event, Holding};
 use cairn_office::code::order::overlap::Term;
 use cairn_office::code::states;
-use cairn_office::language::Both;
 
 use super::seen::{self, Past};
 use super::tasks::Task;
@@ -142,7 +142,7 @@ impl Work {
         let (connector, folder, cases) =
             (desk.connector()?, desk.folder.clone(), desk.cases.clone());
         let (tasks, filed) = (self.tasks.clone(), self.filed.clone());
-        let title = Both::of("正在核对健康码的状态", "Checking the status of the codes");
+        let title = Bilingual::new("正在核对健康码的状态", "Checking the status of the codes");
         let checked = desk.jobs.refresh(JOB, title, async move |job| {
             let began = Instant::now();
             let past = Past {
@@ -165,7 +165,7 @@ impl Work {
             };
             // It may have a follow-up that was dropped meanwhile.
             memory.found = Some(found).filter(|_| memory.drops == drops);
-            Ok(Both::of("", ""))
+            Ok(Bilingual::new("", ""))
         });
         checked.await;
         Ok(())

@@ -3,12 +3,12 @@
 //!
 //! Each fact is also marked for programs, with `data-fact` and `data-value`.
 
+use cairn_client::language::{Bilingual, Language};
 use cairn_client::system;
 use cairn_client::text::count;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::others::OtherDraws;
 use cairn_ledger::lottery::schedule::{self, Opener};
-use cairn_office::language::{Both, Language};
 use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_office::lottery::told;
 use cairn_office::terms::{CAVEAT, QUESTION};
@@ -149,8 +149,8 @@ pub fn section(msg: Messages, lottery: &Proven, facts: &LotteryFacts) -> Markup 
                 summary { (msg.not_proven()) }
                 ul.bullets { @for caveat in &facts.caveats {
                     @let key = caveat.key();
-                    @let words = QUESTION.get(key).map_or_else(|| CAVEAT.name(key), Both::from);
-                    li { (fact("caveat", key, &html! { (words.told(msg.0)) })) }
+                    @let words = QUESTION.get(key).map_or_else(|| CAVEAT.name(key), Bilingual::from);
+                    li { (fact("caveat", key, &html! { (words.in_language(msg.0)) })) }
                 } }
             }
         }
@@ -158,7 +158,7 @@ pub fn section(msg: Messages, lottery: &Proven, facts: &LotteryFacts) -> Markup 
 }
 
 /// A sentence of the office, which can contain names and titles from the ledger.
-pub fn sentence(msg: Messages, text: &Both) -> Markup {
+pub fn sentence(msg: Messages, text: &Bilingual) -> Markup {
     if msg.0 == Language::Chinese {
         return untrusted(&text.zh);
     }

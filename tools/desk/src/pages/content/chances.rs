@@ -1,8 +1,8 @@
 //! Each tier's applicants, prizes and chance, for those who can still stop the lock.
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
-use cairn_office::language::Both;
 use cairn_office::lottery::chances;
 use cairn_office::lottery::state::Proven;
 use cairn_platform::own_file;
@@ -43,7 +43,7 @@ pub async fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError>
     );
     if !files.is_current(TIERS, Basis::Roster, state) {
         let (connector, files, id) = (desk.connector()?, files.clone(), lottery.id);
-        let title = Both::of("正在统计各组别的中签率", "Counting the chance in each tier");
+        let title = Bilingual::new("正在统计各组别的中签率", "Counting the chance in each tier");
         let counted = desk.jobs.refresh(&key, title, async move |job| {
             let (applicants, state) =
                 chances::applicants(&connector.connect().await?, &id, &*job).await?;
@@ -52,7 +52,7 @@ pub async fn section(desk: &Desk, lottery: &Proven) -> Result<Markup, DeskError>
                 serde_json::to_vec(&applicants).map_err(|error| file_error(&path, &error))?;
             folder::write(&path, &text)?;
             files.stamp(TIERS, Basis::Roster, &state)?;
-            Ok(Both::of("", ""))
+            Ok(Bilingual::new("", ""))
         });
         counted.await;
     }

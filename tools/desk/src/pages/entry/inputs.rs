@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use cairn_client::language::Bilingual;
 use cairn_client::{form as forms, text};
 use cairn_json::words::word;
 use cairn_ledger::hash::Hash;
-use cairn_office::language::Both;
 use cairn_office::lottery::state::Proven;
 use cairn_proto::schema::{Enum, Field, Kind, Mark, Schema};
 use maud::{Markup, html};
@@ -86,7 +86,7 @@ impl Inputs<'_> {
                 @if forms::is_required(schema, field) {
                     label.box {
                         input type="checkbox" name=(none_box(&path)) value="true"; " "
-                        (field_label(self.msg, field)) (Both::of("：无", ": none").told(self.msg.0))
+                        (field_label(self.msg, field)) (Bilingual::new("：无", ": none").in_language(self.msg.0))
                     }
                 }
             }

@@ -47,8 +47,12 @@ pub async fn of(
     {
         let label = msg.pick("现状", "Now");
         let remarks = now.remarks().into_iter();
-        let facts =
-            remarks.map(|remark| (label.to_owned(), html! { strong { (remark.told(msg.0)) } }));
+        let facts = remarks.map(|remark| {
+            (
+                label.to_owned(),
+                html! { strong { (remark.in_language(msg.0)) } },
+            )
+        });
         explanation.facts.splice(..0, facts);
     }
     Ok(explanation)
@@ -99,7 +103,7 @@ pub async fn keep(
 fn kept(msg: Messages, meta: &DraftMeta) -> Option<&Description> {
     let [zh, en] = meta.description.as_ref()?;
     Some(match msg.0 {
-        cairn_office::language::Language::Chinese => zh,
-        cairn_office::language::Language::English => en,
+        cairn_client::language::Language::Chinese => zh,
+        cairn_client::language::Language::English => en,
     })
 }

@@ -108,7 +108,7 @@ async fn groups(desk: &Desk, session: &Session, own: &[Author]) -> Result<Groups
             Some(title) => title.to_owned(),
             None => match description::of(desk, session, &draft).await {
                 Ok(explanation) => explanation.title,
-                Err(error) => error.headline().told(msg.0).to_owned(),
+                Err(error) => error.headline().in_language(msg.0).to_owned(),
             },
         };
         let mut label = draft.status.label(msg);
@@ -204,10 +204,10 @@ fn unknown(msg: Messages, what: &str, error: &DeskError) -> Markup {
     let why = error.headline();
     notice(
         "unknown",
-        &html! { p { strong { (what) } " " (untrusted(why.told(msg.0))) } },
+        &html! { p { strong { (what) } " " (untrusted(why.in_language(msg.0))) } },
     )
 }
 
 fn has_no_inbox(error: &DeskError) -> bool {
-    matches!(error, DeskError::Failed(failure, _) if failure.refused_for() == Some("METHOD_UNKNOWN"))
+    matches!(error, DeskError::Failed(failure) if failure.refused_for() == Some("METHOD_UNKNOWN"))
 }

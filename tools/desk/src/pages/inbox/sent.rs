@@ -84,7 +84,7 @@ fn outcome(msg: Messages, note: &Note) -> Markup {
             fact(
                 "sent",
                 "rejected",
-                &html! { (msg.rejected_late()) " " (why.told(msg.0)) },
+                &html! { (msg.rejected_late()) " " (why.in_language(msg.0)) },
             )
         }
     }

@@ -1,6 +1,7 @@
 //! The steps of a lottery that end with a draft for a second office.
 
 use cairn_client::drafts;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::text::{count, timestamp};
@@ -8,7 +9,6 @@ use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::number_of;
-use cairn_office::language::Both;
 use cairn_office::lottery::choices_file::{self, Choice};
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::void::{self, Void};
@@ -60,7 +60,7 @@ struct Unsigned {
     /// Whether its page has the review above its button.
     is_one_click: bool,
     /// What the office should know about its draft.
-    note: Option<Both>,
+    note: Option<Bilingual>,
 }
 
 impl Unsigned {
@@ -331,10 +331,10 @@ fn minutes(
 }
 
 /// What the notary should know about a draft of choices.
-fn choices_note(left: usize) -> Option<Both> {
+fn choices_note(left: usize) -> Option<Bilingual> {
     (left > 0).then(|| {
         let left = count(left as u64);
-        Both::of(
+        Bilingual::new(
             format!("一份草稿放不下全部选择，还有 {left} 位。这份记入账本后，再用同一份表格起草。"),
             format!(
                 "One draft has no room for all choices: {left} are left. Draft them with the same list once this one is recorded."

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::system;
 use cairn_client::text::count;
@@ -16,7 +17,6 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::rows::{RowName, number_of};
 use cairn_ledger::lottery::schedule::Wait;
-use cairn_office::language::Both;
 use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
 use cairn_office::lottery::certify::{certify_hash, wait_for_objections};
 use cairn_office::lottery::contribute::contribute;
@@ -97,23 +97,27 @@ impl JobKind {
     }
 
     /// What people read while it runs.
-    fn title(&self) -> Both {
+    fn title(&self) -> Bilingual {
         match self {
-            JobKind::Check => Both::of("正在核对名单", "Checking the list"),
-            JobKind::Tags => Both::of("正在生成给公证处的文件", "Making the file for the notary"),
-            JobKind::Blind => Both::of("正在处理登记单位的文件", "Working on the registrar's file"),
-            JobKind::Register => Both::of("正在登记名单", "Registering the list"),
-            JobKind::Compare => Both::of("正在逐行核对", "Comparing every row"),
-            JobKind::Dice(_) => Both::of("正在记录数字", "Recording the digits"),
-            JobKind::Contribute => Both::of("正在确认开摇", "Contributing to the seed"),
-            JobKind::Object(..) => Both::of("正在记录异议", "Recording the objection"),
-            JobKind::Promote(_) => Both::of("正在递补", "Promoting from the waiting list"),
-            JobKind::Draw => Both::of(
+            JobKind::Check => Bilingual::new("正在核对名单", "Checking the list"),
+            JobKind::Tags => {
+                Bilingual::new("正在生成给公证处的文件", "Making the file for the notary")
+            }
+            JobKind::Blind => {
+                Bilingual::new("正在处理登记单位的文件", "Working on the registrar's file")
+            }
+            JobKind::Register => Bilingual::new("正在登记名单", "Registering the list"),
+            JobKind::Compare => Bilingual::new("正在逐行核对", "Comparing every row"),
+            JobKind::Dice(_) => Bilingual::new("正在记录数字", "Recording the digits"),
+            JobKind::Contribute => Bilingual::new("正在确认开摇", "Contributing to the seed"),
+            JobKind::Object(..) => Bilingual::new("正在记录异议", "Recording the objection"),
+            JobKind::Promote(_) => Bilingual::new("正在递补", "Promoting from the waiting list"),
+            JobKind::Draw => Bilingual::new(
                 "正在等待这一期随机数，然后摇号",
                 "Waiting for the random number, then drawing",
             ),
-            JobKind::Publish => Both::of("正在公布结果", "Publishing the results"),
-            JobKind::Certify(_) => Both::of(
+            JobKind::Publish => Bilingual::new("正在公布结果", "Publishing the results"),
+            JobKind::Certify(_) => Bilingual::new(
                 "异议期结束后确认结果",
                 "Certifying the result after the period for objections",
             ),
@@ -236,7 +240,7 @@ impl<'a> Context<'a> {
         })
     }
 
-    async fn run(&self, kind: JobKind) -> Result<Both, DeskError> {
+    async fn run(&self, kind: JobKind) -> Result<Bilingual, DeskError> {
         let lottery = Proven::read(&self.session, &self.id).await?;
         match kind {
             JobKind::Check => {
@@ -266,7 +270,7 @@ impl<'a> Context<'a> {
             .ok_or_else(|| DeskError::message("还没有名单。", "There is no list yet."))
     }
 
-    async fn tags(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn tags(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let key = self.tag_key(&lottery.rules()?.registrar_tag_key_commitment)?;
         let (applicants, out) = (self.list()?.applicants(&self.files), self.files.path(INNER));
         self.files.remove(&[RETURNED]);
@@ -282,24 +286,24 @@ impl<'a> Context<'a> {
         people.await?;
         exchange::send_tags(self.desk, &self.session, &out).await;
         // The page says where it is.
-        Ok(Both::of("", ""))
+        Ok(Bilingual::new("", ""))
     }
 
-    async fn blind(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn blind(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
         let secret = key.secret(self.passphrases)?;
         let (inner, out) = (self.files.path(RECEIVED), self.files.path(OUTER));
         let people = tag::outer(&self.session, &self.id, &inner, &secret, &out).await?;
         self.files.stamp(OUTER, Basis::Roster, &lottery.state)?;
         exchange::send_tags(self.desk, &self.session, &out).await;
-        let Both { zh, en } = counted(lottery, people as u64)?;
-        Ok(Both::of(
+        let Bilingual { zh, en } = counted(lottery, people as u64)?;
+        Ok(Bilingual::new(
             format!("已处理 {zh}。"),
             format!("Done for {en}."),
         ))
     }
 
-    async fn register(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn register(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let rules = lottery.rules()?;
         let registrar = Registrar {
             author: self.author(&rules.registrar)?.signer(self.passphrases)?,
@@ -323,10 +327,10 @@ impl<'a> Context<'a> {
         list.is_new = false;
         list.write(&self.files)?;
         // The page says how many they are.
-        Ok(Both::of("", ""))
+        Ok(Bilingual::new("", ""))
     }
 
-    async fn compare(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn compare(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
         let files = self.files.compared();
         let mut list = List::read(&files).unwrap_or_default();
@@ -346,12 +350,12 @@ impl<'a> Context<'a> {
             list.write(&files)?;
         }
         let audited = audited?;
-        let Both { zh, en } = counted(lottery, audited.people as u64)?;
+        let Bilingual { zh, en } = counted(lottery, audited.people as u64)?;
         let differences = audited.findings.count as u64;
         self.files
             .mark_compared(&record.lottery.state, differences)?;
         match audited.findings.count {
-            0 => Ok(Both::of(
+            0 => Ok(Bilingual::new(
                 format!("逐行核对一致：名单上的 {zh}都已登记，没有多出的。"),
                 format!("Every row agrees: all {en} are registered, and nobody else."),
             )),
@@ -366,16 +370,19 @@ impl<'a> Context<'a> {
         }
     }
 
-    async fn dice(&self, lottery: &Proven, entered: &Entered) -> Result<Both, DeskError> {
+    async fn dice(&self, lottery: &Proven, entered: &Entered) -> Result<Bilingual, DeskError> {
         let notary = self
             .author(&lottery.rules()?.notary)?
             .signer(self.passphrases)?;
         let (given, recording) = (entered.given(), &entered.recording);
         record_dice(&self.session, &self.id, &notary, &given, recording).await?;
-        Ok(Both::of("数字已记入账本。", "The digits are recorded."))
+        Ok(Bilingual::new(
+            "数字已记入账本。",
+            "The digits are recorded.",
+        ))
     }
 
-    async fn contribute(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn contribute(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let named = self.roles.contributes(&lottery.rules()?.contributors);
         let (key, _) = named.ok_or_else(|| no_key(Purpose::Seed))?;
         let seed = key.seed(self.passphrases)?;
@@ -391,7 +398,7 @@ impl<'a> Context<'a> {
             // It fails only if the desk waits already.
             let _ = start(self.desk, self.id, JobKind::Draw, self.passphrases.clone());
         }
-        Ok(Both::of(
+        Ok(Bilingual::new(
             "本单位已确认开摇。",
             "Your office has contributed.",
         ))
@@ -402,19 +409,19 @@ impl<'a> Context<'a> {
         lottery: &Proven,
         numbers: &[u64],
         document: &Path,
-    ) -> Result<Both, DeskError> {
+    ) -> Result<Bilingual, DeskError> {
         let notary = self
             .author(&lottery.rules()?.notary)?
             .signer(self.passphrases)?;
         let rows: Vec<RowName> = numbers.iter().copied().map(RowName::Number).collect();
         objections::object(&self.session, &self.id, &notary, &rows, document).await?;
-        Ok(Both::of(
+        Ok(Bilingual::new(
             "异议已记入账本。请通知当事人申辩。",
             "The objection is recorded. Tell those concerned that they can answer.",
         ))
     }
 
-    async fn promote(&self, lottery: &Proven, tier: usize) -> Result<Both, DeskError> {
+    async fn promote(&self, lottery: &Proven, tier: usize) -> Result<Bilingual, DeskError> {
         let rules = lottery.rules()?;
         let author = self.author(&rules.notary).or_else(|_| self.any())?;
         let what = Promotion {
@@ -426,7 +433,7 @@ impl<'a> Context<'a> {
         let done = promote(&self.session, &author, &what, self.job).await?;
         let number = |serial: &u64| number_of(&lottery.state, *serial).to_string();
         let numbers: Vec<String> = done.promoted.iter().map(number).collect();
-        Ok(Both::of(
+        Ok(Bilingual::new(
             format!("{} 号已递补。请通知他们。", numbers.join("、")),
             format!("Promoted: {}. Tell them.", numbers.join(", ")),
         ))
@@ -436,8 +443,8 @@ impl<'a> Context<'a> {
     async fn while_needed(
         &self,
         before: &Proven,
-        work: impl Future<Output = Result<Both, DeskError>>,
-    ) -> Result<Both, DeskError> {
+        work: impl Future<Output = Result<Bilingual, DeskError>>,
+    ) -> Result<Bilingual, DeskError> {
         let version = |it: &Proven| (it.state.voids.len(), it.state.corrections.len());
         let superseded = async {
             loop {
@@ -445,7 +452,7 @@ impl<'a> Context<'a> {
                 let now = Proven::read(&self.session, &self.id).await;
                 if now.is_ok_and(|now| version(&now) > version(before)) {
                     // The page shows the new step.
-                    return Ok(Both::of("", ""));
+                    return Ok(Bilingual::new("", ""));
                 }
             }
         };
@@ -455,7 +462,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    async fn draw(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn draw(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let author = self.any()?.signer(self.passphrases)?;
         self.job.allow_stop();
         let source = match self.origin(lottery.beacon()?) {
@@ -478,25 +485,25 @@ impl<'a> Context<'a> {
             let now = Proven::read_from(&self.session, &self.id, LotteryStage::Drawing).await;
             now.map_err(|_| failure)?;
         }
-        Ok(Both::of("摇号完成。", "The lottery is drawn."))
+        Ok(Bilingual::new("摇号完成。", "The lottery is drawn."))
     }
 
     fn origin(&self, beacon: &cairn_proto::v1::BeaconChain) -> Origin<'_> {
         Origin::of(&self.files, &self.desk.settings(), &self.roles, beacon)
     }
 
-    async fn publish(&self, lottery: &Proven) -> Result<Both, DeskError> {
+    async fn publish(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
         let institute = self.author(&lottery.rules()?.institute)?;
         let institute = institute.signer(self.passphrases)?;
         let done = publish(&self.session, &institute, &self.id, None, self.job).await?;
         let winners = count(done.winners.done);
-        Ok(Both::of(
+        Ok(Bilingual::new(
             format!("已公布 {winners} 个中签编号。"),
             format!("{winners} winning numbers are published."),
         ))
     }
 
-    async fn certify(&self, lottery: &Proven, deed: &Path) -> Result<Both, DeskError> {
+    async fn certify(&self, lottery: &Proven, deed: &Path) -> Result<Bilingual, DeskError> {
         if lottery.state.objections_open > 0 {
             return Err(DeskError::message(
                 "还有异议没有处理，不能确认结果。请先作出处理决定。",
@@ -515,8 +522,8 @@ impl<'a> Context<'a> {
         }
         certify_hash(&self.session, &self.id, &notary, deed.hash).await?;
         Ok(match deed.is_intact() {
-            true => Both::of("结果已确认。", "The result is certified."),
-            false => Both::of(
+            true => Bilingual::new("结果已确认。", "The result is certified."),
+            false => Bilingual::new(
                 "结果已用您当时选择的文件确认。办事台里的副本后来被改动或丢失了：请保管好原件，并把它再拖到收件箱。",
                 "The result is certified with the document that you chose. The desk's copy has been changed \
                  or lost since: keep your original, and drop it into the inbox again.",
@@ -550,9 +557,9 @@ fn proves_close(lottery: &Proven) -> bool {
 }
 
 /// So many applicants of a lottery, in both languages.
-fn counted(lottery: &Proven, applicants: u64) -> Result<Both, Failure> {
+fn counted(lottery: &Proven, applicants: u64) -> Result<Bilingual, Failure> {
     let rules = lottery.rules()?;
     let [zh, en] =
         [Messages::CHINESE, Messages::ENGLISH].map(|msg| msg.counted(count(applicants), rules));
-    Ok(Both::of(zh, en))
+    Ok(Bilingual::new(zh, en))
 }

@@ -5,11 +5,11 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_office::CsvWriter;
 use cairn_office::encoding::Encoding;
-use cairn_office::language::Both;
 use cairn_office::lottery::applicants::{Applicants, means_tickets};
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::Personal;
@@ -426,7 +426,7 @@ impl List {
         session: &Session,
         files: &Files,
         lottery: &Proven,
-    ) -> Result<Both, DeskError> {
+    ) -> Result<Bilingual, DeskError> {
         let tiers = lottery.rules()?.tiers.len();
         self.people = 0;
         let checked = self.applicants(files).examine(lottery, MAX_PROBLEMS);
@@ -480,12 +480,12 @@ impl List {
         self.write(files)?;
         let people = count(self.people);
         Ok(match is_valid && self.shared.is_empty() {
-            true => Both::of(
+            true => Bilingual::new(
                 format!("名单没有问题，共 {people} 人。"),
                 format!("The list is valid: {people} people."),
             ),
             // The page shows them.
-            false => Both::of("", ""),
+            false => Bilingual::new("", ""),
         })
     }
 

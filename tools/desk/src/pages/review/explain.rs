@@ -3,6 +3,7 @@
 //! Everything is read from the signed content and from the proven state of the ledger. A draft has no
 //! description of its own that could say something else.
 
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_client::{authors, drafts};
@@ -12,7 +13,6 @@ use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::{canonical, kinds};
 use cairn_office::gate_needs;
-use cairn_office::language::Both;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::members::{granter_review, old_keys};
 use cairn_office::{erasure, evidence, terms};
@@ -117,12 +117,12 @@ pub async fn explain(
             None => erasure::covered(session, &body).await?,
             Some(_) => erasure::stated(&body),
         };
-        let notes = notes.iter().map(|note| note.told(msg.0).to_owned());
+        let notes = notes.iter().map(|note| note.in_language(msg.0).to_owned());
         explanation.consequences.extend(notes);
     }
     if leaf.is_none() {
         let notes = old_keys::of_draft(session, entry).await?;
-        let notes = notes.iter().map(|note| note.told(msg.0).to_owned());
+        let notes = notes.iter().map(|note| note.in_language(msg.0).to_owned());
         explanation.consequences.extend(notes);
     }
     if explanation.consequences.is_empty() {
@@ -130,13 +130,13 @@ pub async fn explain(
     }
     if leaf.is_none() {
         let review = granter_review::of_draft(session, entry).await?;
-        let told = |note: &Both| note.told(msg.0).to_owned();
+        let told = |note: &Bilingual| note.in_language(msg.0).to_owned();
         let consequences = &mut explanation.consequences;
         consequences.splice(0..0, review.warning.iter().map(told));
         consequences.extend(review.changes.iter().map(told));
     }
     let gates = gate_needs::of_draft(entry).filter(|_| leaf.is_none());
-    let gates = gates.map(|needs| needs.told(msg.0).to_owned());
+    let gates = gates.map(|needs| needs.in_language(msg.0).to_owned());
     explanation.consequences.extend(gates);
     if explanation.undo.is_empty() {
         explanation.undo = effects::undo(msg, kind);
@@ -459,10 +459,16 @@ impl Explainer<'_> {
         let Ok((facts, review)) = members::explain_change(msg, self.session, entry).await else {
             return self.other(entry, kind).await;
         };
-        let changes: Vec<&str> = review.changes.iter().map(|one| one.told(msg.0)).collect();
+        let changes: Vec<&str> = review
+            .changes
+            .iter()
+            .map(|one| one.in_language(msg.0))
+            .collect();
         let notes = review.warning.iter().chain(&review.risk);
         let calls = review.calls.iter();
-        let warning = notes.chain(calls).map(|one| one.told(msg.0).to_owned());
+        let warning = notes
+            .chain(calls)
+            .map(|one| one.in_language(msg.0).to_owned());
         let is_final = kind == EntryKind::MembershipChange;
         Ok(Explanation {
             title: msg.changes_members(changes.join(&msg.comma())),

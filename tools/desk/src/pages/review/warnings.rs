@@ -66,8 +66,7 @@ pub async fn of(
         }
         _ => {
             let notes = losses::of_draft(entry);
-            let list =
-                html! { ul { @for note in &notes { li { (untrusted(note.told(msg.0))) } } } };
+            let list = html! { ul { @for note in &notes { li { (untrusted(note.in_language(msg.0))) } } } };
             Ok(html! { @if !notes.is_empty() { (notice("care", &list)) } })
         }
     }

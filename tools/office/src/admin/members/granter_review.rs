@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_ledger::code::granters::{Authors, Granters, follow_members};
 use cairn_ledger::edition::MEMBERS_GRANT;
@@ -16,7 +17,6 @@ use cairn_proto::v1::{self, EntryKind};
 use super::granters::Situation;
 use super::{old_keys, prepared};
 use crate::admin::rules;
-use crate::text::language::Both;
 
 /// The edition from which granters can follow the members.
 const EDITION: u32 = MEMBERS_GRANT.first_edition();
@@ -25,9 +25,9 @@ const EDITION: u32 = MEMBERS_GRANT.first_edition();
 #[derive(Debug, Clone, Default)]
 pub struct Review {
     /// Who gains and who loses the right to grant, and who the granters are then.
-    pub changes: Vec<Both>,
+    pub changes: Vec<Bilingual>,
     /// That too few granters remain, and the way out.
-    pub warning: Option<Both>,
+    pub warning: Option<Bilingual>,
 }
 
 /// What a draft does, as far as granters depend on it.
@@ -157,7 +157,7 @@ async fn with_what_is_agreed<'a>(
     Ok(later)
 }
 
-fn changes(before: &Situation<'_>, after: &Situation<'_>, act: &Act) -> Vec<Both> {
+fn changes(before: &Situation<'_>, after: &Situation<'_>, act: &Act) -> Vec<Bilingual> {
     let (old, new) = (before.granters(), after.granters());
     let is_edition = matches!(act, Act::Edition);
     if old == new && !is_edition {
@@ -166,36 +166,36 @@ fn changes(before: &Situation<'_>, after: &Situation<'_>, act: &Act) -> Vec<Both
     let mut changes = Vec::new();
     let gain = after.names(new.ids.iter().filter(|id| !old.ids.contains(id)));
     if !gain.en.is_empty() {
-        changes.push(Both::of(
+        changes.push(Bilingual::new(
             format!("成为授权单位，可以参与授权和清除：{}。", gain.zh),
             format!("gaining the right to grant and erase: {}", gain.en),
         ));
     }
     let loss = before.names(old.ids.iter().filter(|id| !new.ids.contains(id)));
     if !loss.en.is_empty() {
-        changes.push(Both::of(
+        changes.push(Bilingual::new(
             format!("不再是授权单位：{}。", loss.zh),
             format!("losing the right to grant and erase: {}", loss.en),
         ));
     }
     if old.ids == new.ids && is_edition {
-        changes.push(Both::of(
+        changes.push(Bilingual::new(
             "没有单位获得或失去授权的权力。",
             "nobody gains or loses the right to grant and erase",
         ));
     }
     let (all, required) = (after.names(&new.ids), new.required);
-    changes.push(Both::of(
+    changes.push(Bilingual::new(
         format!("此后须由以下授权单位中的 {required} 家签署：{}。", all.zh),
         format!("then {required} of these have to sign: {}", all.en),
     ));
     if is_edition {
         changes.push(match follow_members(after.genesis) {
-            true => Both::of(
+            true => Bilingual::new(
                 "此后授权单位随成员机构变更：即各成员机构，但发码部门除外。",
                 "from then on, the granters are the present members' offices, except authorities",
             ),
-            false => Both::of(
+            false => Bilingual::new(
                 "这个账本的授权单位始终是创世文件指定的单位。",
                 "the granters of this ledger stay those that its genesis names",
             ),
@@ -253,11 +253,11 @@ impl<'a> Count<'a> {
             }
     }
 
-    fn warning(&self, (when_zh, when): (&str, &str)) -> Both {
+    fn warning(&self, (when_zh, when): (&str, &str)) -> Bilingual {
         let (required, signing, reliable) = (self.required, self.signing(), self.reliable);
         let former = self.situation.names(&self.former);
         let shortage = match signing < required {
-            true => Both::of(
+            true => Bilingual::new(
                 format!(
                     "{when_zh}，授权单位不足：须有 {required} 家签署，而只有 {signing} 家能签。\
                      无法再变更授权和地区规则，也无法清除内容。"
@@ -267,7 +267,7 @@ impl<'a> Count<'a> {
                      Nobody can then change a mandate or a region's rule, or erase a body."
                 ),
             ),
-            false => Both::of(
+            false => Bilingual::new(
                 format!(
                     "{when_zh}，授权单位不足：须有 {required} 家签署，而除去已不是成员机构的{}，只有 {reliable} 家。\
                      没有这些单位的密钥，就无法变更授权和地区规则，也无法清除内容。",
@@ -282,15 +282,15 @@ impl<'a> Count<'a> {
             ),
         };
         let way = self.way_out();
-        Both::of(shortage.zh + &way.zh, shortage.en + "\n" + &way.en)
+        Bilingual::new(shortage.zh + &way.zh, shortage.en + "\n" + &way.en)
     }
 
-    fn way_out(&self) -> Both {
+    fn way_out(&self) -> Bilingual {
         let situation = self.situation;
         if follow_members(situation.genesis) {
             let then = situation.in_edition(EDITION);
             if !Count::of(&then, &BTreeSet::new()).is_short() {
-                return Both::of(
+                return Bilingual::new(
                     format!("办法：改用第 {EDITION} 版规则，由现有成员机构担任授权单位。"),
                     format!(
                         "The way out: change to edition {EDITION} (cairn rules propose), in which the present members' offices grant."
@@ -300,14 +300,14 @@ impl<'a> Count<'a> {
         }
         let lost = Vec::from_iter(self.former.iter().chain(&self.revoked));
         if self.reliable + lost.len() < self.required {
-            return Both::of(
+            return Bilingual::new(
                 "办法：发码部门和没有机构签名密钥的成员不是授权单位。请增加其他成员机构，或降低签名规则要求的数量。",
                 "The way out: authorities, and members without an office, are no granters. Add another member, or lower the threshold.",
             );
         }
         let named = |id: &&Bytes| format!("{} {}", situation.name(id), hex::encode(id));
         let named = Vec::from_iter(lost.iter().map(named));
-        Both::of(
+        Bilingual::new(
             format!(
                 "办法：不要注销，而是为这些单位更换密钥，交给现有成员机构保管；已注销的单位也可以更换：{}。",
                 named.join("、")

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_ledger::code::granters::{Authors, Granters};
 use cairn_ledger::signers;
@@ -12,7 +13,6 @@ use futures::future::try_join_all;
 
 use super::in_force;
 use crate::admin::rules;
-use crate::text::language::Both;
 
 /// All that decides who grants: now, or after a draft.
 #[derive(Debug, Clone)]
@@ -96,7 +96,7 @@ impl<'a> Situation<'a> {
     }
 
     /// The names of these granters, in alphabetical order.
-    pub(crate) fn names<'i>(&self, ids: impl IntoIterator<Item = &'i Bytes>) -> Both {
+    pub(crate) fn names<'i>(&self, ids: impl IntoIterator<Item = &'i Bytes>) -> Bilingual {
         let mut ids = Vec::from_iter(ids);
         ids.sort_by_key(|id| self.name(id));
         let listed = |revoked: &str, comma: &str| {
@@ -109,6 +109,6 @@ impl<'a> Situation<'a> {
             };
             Vec::from_iter(ids.iter().map(label)).join(comma)
         };
-        Both::of(listed("（已注销）", "、"), listed(" (revoked)", ", "))
+        Bilingual::new(listed("（已注销）", "、"), listed(" (revoked)", ", "))
     }
 }

@@ -33,6 +33,7 @@ use std::path::PathBuf;
 
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::many;
 use cairn_ledger::{address, members};
@@ -40,7 +41,6 @@ use cairn_proto::v1;
 
 use crate::files::toml_file;
 use crate::keys::card;
-use crate::text::language::Both;
 use plan::Plan;
 #[doc(hidden)]
 pub use proposal::proposal;
@@ -144,13 +144,13 @@ pub fn proposed(
 }
 
 /// Describes a change for each member that it concerns.
-pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
+pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Bilingual> {
     let stays = |id| next.members.iter().find(|member| member.raft_id == id);
     let mut changes = Vec::new();
     for member in &old.members {
         let (id, name) = (member.raft_id, &member.institution);
         let Some(new) = stays(id) else {
-            changes.push(Both::of(
+            changes.push(Bilingual::new(
                 format!("{name}（{id}）退出"),
                 format!("{id}  {name} leaves"),
             ));
@@ -174,7 +174,7 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
         ];
         if member.address != new.address {
             let (from, to) = (&member.address, &new.address);
-            changes.push(Both::of(
+            changes.push(Bilingual::new(
                 format!("{name}（{id}）的节点地址从“{from}”改为“{to}”"),
                 format!("{id}  {name} gets another address: \"{to}\" instead of \"{from}\""),
             ));
@@ -182,7 +182,7 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
         let changed = fields.iter().filter(|(_, is_other)| *is_other);
         let (zh, en): (Vec<&str>, Vec<&str>) = changed.map(|(names, _)| *names).unzip();
         if !en.is_empty() {
-            changes.push(Both::of(
+            changes.push(Bilingual::new(
                 format!("{name}（{id}）更换{}", zh.join("、")),
                 format!("{id}  {name} gets another {}", en.join(", ")),
             ));
@@ -192,7 +192,7 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
     let new = next.members.iter().filter(|member| !is_old(member.raft_id));
     for member in new {
         let (name, to) = (&member.institution, &member.address);
-        changes.push(Both::of(
+        changes.push(Bilingual::new(
             format!("{name}加入"),
             format!("new  {name} comes in"),
         ));
@@ -200,7 +200,7 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
         let mut replaced = old.members.iter().filter(|it| stays(it.raft_id).is_none());
         let replaced = replaced.find(|it| it.institution == *name && it.address != *to);
         changes.extend(replaced.map(|v1::Member { address: from, .. }| {
-            Both::of(
+            Bilingual::new(
                 format!("{name}的节点地址从“{from}”改为“{to}”"),
                 format!("new  {name} gets another address: \"{to}\" instead of \"{from}\""),
             )
@@ -216,7 +216,7 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
             ),
             false => ("", ""),
         };
-        changes.push(Both::of(
+        changes.push(Bilingual::new(
             format!("签名规则改为 {members} 家中至少 {threshold} 家、{roles} 种角色{weak_zh}"),
             format!(
                 "the policy becomes another: {threshold} of {members} members, from {}{weak}",

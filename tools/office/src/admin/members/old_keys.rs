@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::{authors, drafts};
 use cairn_ledger::{epochs, signers};
@@ -15,10 +16,12 @@ use cairn_proto::v1::{self, EntryKind};
 use super::granters::Situation;
 use super::proposal::history;
 use super::{in_force, proposed};
-use crate::text::language::Both;
 
 /// What the keys can still do that a draft replaces or drops. Empty for other drafts, and for an outdated one.
-pub async fn of_draft(session: &Session, entry: &v1::SignedEntry) -> Result<Vec<Both>, Failure> {
+pub async fn of_draft(
+    session: &Session,
+    entry: &v1::SignedEntry,
+) -> Result<Vec<Bilingual>, Failure> {
     let next = match drafts::envelope(entry)?.kind() {
         kind @ EntryKind::AuthorRekey => {
             return of_rekey(session, &drafts::body_of(entry, kind)?).await;
@@ -46,7 +49,7 @@ pub(super) async fn of_change(
     session: &Session,
     current: &v1::MemberSet,
     next: &v1::MemberSet,
-) -> Result<Vec<Both>, Failure> {
+) -> Result<Vec<Bilingual>, Failure> {
     let mut notes = Vec::new();
     for member in &current.members {
         let name = &member.institution;
@@ -59,18 +62,18 @@ pub(super) async fn of_change(
         if is_dropped(|it| &it.seed_key) {
             let author = session.map_value(signers::SEED_KEY_NAMESPACE, &member.seed_key);
             notes.push(match author.await?.value {
-                None => Both::of(
+                None => Bilingual::new(
                     format!("{name}原来参与摇号的密钥，仍用于已经开始的摇号。"),
                     format!("the old seed key of {name} still contributes to lotteries that are open"),
                 ),
-                Some(_) => Both::of(
+                Some(_) => Bilingual::new(
                     format!("{name}原来参与摇号的密钥，仍用于已经开始的摇号；在注销登记了它的单位之前，也可用于新的摇号。"),
                     format!("the old seed key of {name} still contributes to lotteries that are open, and to new ones until the author that was registered with it is revoked"),
                 ),
             });
         }
         if is_dropped(|it| &it.cosign_key) {
-            notes.push(Both::of(
+            notes.push(Bilingual::new(
                 format!("{name}原来的认证密钥不能认证新区块，但足够多的旧密钥可以伪造另一段历史。变更认证后请销毁它。"),
                 format!("the old cosigning key of {name} certifies no new block, but enough old keys together can sign another history; destroy it once the change is certified"),
             ));
@@ -83,7 +86,7 @@ pub(super) async fn of_change(
 pub async fn of_former_offices(
     session: &Session,
     in_force: &v1::MemberSet,
-) -> Result<Vec<Both>, Failure> {
+) -> Result<Vec<Bilingual>, Failure> {
     let mut seen: BTreeSet<Bytes> = (in_force.members.iter().map(|it| it.office_key.clone()))
         .chain([Bytes::new()])
         .collect();
@@ -106,7 +109,7 @@ async fn of_office(
     session: &Session,
     member: &v1::Member,
     members: &v1::MemberSet,
-) -> Result<Option<Both>, Failure> {
+) -> Result<Option<Bilingual>, Failure> {
     if authors::of_id(session, &member.office_key).await?.is_none() {
         return Ok(None);
     }
@@ -120,7 +123,7 @@ async fn of_office(
         ),
         false => ("", ""),
     };
-    Ok(Some(Both::of(
+    Ok(Some(Bilingual::new(
         format!(
             "{name}原来的机构签名密钥不能再变更成员，但仍能以它的名义记入记录{zh}，并保留它在摇号中的职责。要终止它，请注销这个单位，或为它更换密钥。"
         ),
@@ -130,12 +133,12 @@ async fn of_office(
     )))
 }
 
-async fn of_rekey(session: &Session, rekey: &v1::AuthorRekey) -> Result<Vec<Both>, Failure> {
+async fn of_rekey(session: &Session, rekey: &v1::AuthorRekey) -> Result<Vec<Bilingual>, Failure> {
     let author = session.map_message(signers::NAMESPACE, &rekey.author);
     let Some(v1::Author { name, seed_key, .. }) = author.await? else {
         return Ok(Vec::new());
     };
-    let mut notes = vec![Both::of(
+    let mut notes = vec![Bilingual::new(
         format!(
             "{name}原来的密钥不能再签任何记录，也不能使用收件箱。新密钥接替它的全部职责。旧密钥已经记入的内容仍然有效。"
         ),
@@ -144,7 +147,7 @@ async fn of_rekey(session: &Session, rekey: &v1::AuthorRekey) -> Result<Vec<Both
         ),
     )];
     if !seed_key.is_empty() {
-        notes.push(Both::of(
+        notes.push(Bilingual::new(
             format!("{name}参与摇号的密钥不变。"),
             format!("the seed key of {name} stays as it is"),
         ));

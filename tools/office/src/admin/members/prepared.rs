@@ -2,6 +2,7 @@
 //! have signed the preparation.
 
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::{clock, drafts};
@@ -10,7 +11,6 @@ use cairn_ledger::{canonical, kinds, members};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 use super::{differences, in_force, old_keys};
-use crate::text::language::Both;
 use crate::wait;
 
 const STALE: RejectReason = RejectReason::MembershipStaleEpoch;
@@ -23,10 +23,10 @@ pub struct Ended {
     /// The certified entry.
     pub status: v1::EntryStatus,
     /// What the change was.
-    pub changes: Vec<Both>,
+    pub changes: Vec<Bilingual>,
     /// What the keys can still do that it has dropped.
     #[doc(hidden)]
-    pub old_keys: Vec<Both>,
+    pub old_keys: Vec<Bilingual>,
 }
 
 /// The prepared successors of the members `in_force`, if there are any.

@@ -2,6 +2,7 @@
 //! ledger would go on after it.
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::spoken;
 use cairn_client::{authors, drafts};
@@ -11,22 +12,21 @@ use cairn_proto::v1::{self, EntryKind};
 
 use super::{differences, in_force, proposed, status};
 use crate::keys::card;
-use crate::text::language::Both;
 
 /// A draft about members, compared with the members in force.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Review {
     /// What it changes, prepares or withdraws.
-    pub changes: Vec<Both>,
+    pub changes: Vec<Bilingual>,
     /// Why the ledger would stop. The leader refuses the change as long as that is so.
-    pub warning: Option<Both>,
+    pub warning: Option<Bilingual>,
     /// That any failure would stop the ledger until the new nodes run. The leader accepts such a change.
     #[doc(hidden)]
-    pub risk: Option<Both>,
+    pub risk: Option<Bilingual>,
     /// The digits that a signer compares with each new member.
     #[doc(hidden)]
-    pub calls: Vec<Both>,
+    pub calls: Vec<Bilingual>,
 }
 
 /// Whether an entry changes the members, or prepares or withdraws a change.
@@ -51,7 +51,7 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
         if drafts::body_of::<v1::MembershipPreparation>(entry, kind)?.withdraw {
             changes.insert(
                 0,
-                Both::of("撤回已准备的变更", "withdraws this prepared change:"),
+                Bilingual::new("撤回已准备的变更", "withdraws this prepared change:"),
             );
             return Ok(Review {
                 changes,
@@ -60,7 +60,7 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
                 calls: Vec::new(),
             });
         }
-        changes.push(Both::of(
+        changes.push(Bilingual::new(
             "这只是准备；新节点同步后，任何一家成员机构都可以使它生效",
             "this only prepares the change; once new nodes have caught up, any member can make it",
         ));
@@ -93,7 +93,7 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
 async fn calls(
     session: &Session,
     newcomers: impl Iterator<Item = &v1::Member>,
-) -> Result<Vec<Both>, Failure> {
+) -> Result<Vec<Bilingual>, Failure> {
     let (ledger, mut calls) = (spoken(&session.chain.id), Vec::new());
     for mut member in Vec::from_iter(newcomers.cloned()) {
         // The draft names a known office by its id, and the card by its present key.
@@ -103,7 +103,7 @@ async fn calls(
             member.office_key = office.public_key;
         }
         let (name, card) = (&member.institution, card::digits(&member));
-        calls.push(Both::of(
+        calls.push(Bilingual::new(
             format!("签名之前，请打电话与{name}核对两组数字。名片：{card}；账本：{ledger}。"),
             format!("Call {name} before you sign, and compare both numbers.\nIts card:   {card}\nThe ledger: {ledger}"),
         ));
@@ -112,7 +112,11 @@ async fn calls(
 }
 
 /// Warns if new members count before they run, and the ledger cannot do without one of the others meanwhile.
-fn risk(current: &v1::MemberSet, next: &v1::MemberSet, runs: impl Fn(u64) -> bool) -> Option<Both> {
+fn risk(
+    current: &v1::MemberSet,
+    next: &v1::MemberSet,
+    runs: impl Fn(u64) -> bool,
+) -> Option<Bilingual> {
     let (new, staying): (Vec<&v1::Member>, Vec<_>) =
         next.members.iter().partition(|member| member.raft_id == 0);
     let is_needed = |member: &&v1::Member| {
@@ -125,7 +129,7 @@ fn risk(current: &v1::MemberSet, next: &v1::MemberSet, runs: impl Fn(u64) -> boo
     let names = |members: &[&v1::Member], and: &str| {
         Vec::from_iter(members.iter().map(|it| &it.institution[..])).join(and)
     };
-    Some(Both::of(
+    Some(Bilingual::new(
         format!(
             "在{}的节点运行之前，只要{}的节点停机，账本就会停止。先准备这项变更，就没有这个风险。",
             names(&new, "、"),
@@ -153,8 +157,8 @@ pub(crate) async fn check_addresses(
     proposed(entry, &current).map_or(Ok(()), |next| super::check_addresses(&current, &next))
 }
 
-fn outage() -> Both {
-    Both::of(
+fn outage() -> Bilingual {
+    Bilingual::new(
         "这个节点最近没有新的认证，因此无法知道变更后账本会不会停止。请运维人员先恢复缺席的节点：变更要由现有成员机构用现有密钥认证。丢失了磁盘的节点用 cairn-node recover 恢复。",
         "this node has no recent certificate, so it is unknown whether the ledger would stop.\n\
          The present members have to certify the change, with their present keys.\n\
@@ -171,7 +175,7 @@ fn needs_a_leaving_member(current: &v1::MemberSet, next: &v1::MemberSet) -> bool
     !policy::satisfies(current, &staying)
 }
 
-fn describe(shortfall: &Shortfall, needs_a_leaving_member: bool) -> Both {
+fn describe(shortfall: &Shortfall, needs_a_leaving_member: bool) -> Bilingual {
     let (running, needed) = (shortfall.running, shortfall.needed);
     let (roles, roles_needed) = (shortfall.roles, shortfall.roles_needed);
     let (mut zh, mut en) = match running < needed {
@@ -207,7 +211,7 @@ fn describe(shortfall: &Shortfall, needs_a_leaving_member: bool) -> Both {
         en += "\nThe member that leaves has to certify this change, and a preparation too.\n\
                If it has lost its disk, bring it back with cairn-node recover instead.";
     }
-    Both::of(
+    Bilingual::new(
         zh + "在此之前，节点会拒绝这项变更。",
         en + "\nUntil then, nodes refuse the change.",
     )

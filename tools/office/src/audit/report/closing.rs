@@ -93,7 +93,7 @@ pub fn certificate(page: &mut Page, checkpoint: &CertifiedCheckpoint) {
 pub fn limits(page: &mut Page, not_shown: &[NotShown], own: &[(&str, &str)]) {
     page.section("本报告不能证明什么", "What this report does not prove");
     let shared = not_shown.iter().map(|one| terms::CAVEAT.name(one.key()));
-    let shared = shared.map(|both| both.told(page.language).to_owned());
+    let shared = shared.map(|both| both.in_language(page.language).to_owned());
     let of_reports = [
         (
             "是哪个人使用了单位的密钥：签名只能证明用的是这把密钥",

@@ -79,7 +79,7 @@ fn summary(page: &Page, history: &History) -> Vec<String> {
         .latest_as_of_ms()
         .max(newest.valid_from_ms);
     let status = terms::STATUS.name(CodeFacts::at(newest, at_ms).status.key());
-    let (status, at) = (status.told(page.language), page.time(at_ms));
+    let (status, at) = (status.in_language(page.language), page.time(at_ms));
     let changes = history.states.len() as u64 - 1;
     vec![
         page.pick(

@@ -4,6 +4,7 @@
 //! A value under a name is shown as text.
 
 use cairn_client::json::{duration, words, write};
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_proto::schema::{Described as _, Field, Kind, Label, Schema};
 use cairn_proto::v1;
@@ -11,7 +12,6 @@ use serde_json::Value;
 
 use super::page::{Line, Page};
 use crate::audit::values::ValueNow;
-use crate::language::Both;
 
 /// Larger numbers of milliseconds are times, smaller ones are durations.
 const MOMENT_MS: u64 = 100_000_000_000;
@@ -49,10 +49,10 @@ pub fn standing(page: &Page, value: &ValueNow) -> Vec<Line> {
         let time = page.time(as_of_ms);
         page.pick(format!("截至 {time}，"), format!("As of {time}, "))
     });
-    let line = |remark: Both| {
+    let line = |remark: Bilingual| {
         let begin = as_of.take();
         let begin = begin.unwrap_or_else(|| page.pick("注意：", "Note: ").to_owned());
-        let remark = remark.told(page.language);
+        let remark = remark.in_language(page.language);
         let end = page.pick("。", ".");
         Line::Strong(format!("{begin}{remark}{end}"))
     };

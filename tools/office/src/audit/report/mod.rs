@@ -17,13 +17,13 @@ mod page;
 
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
+use cairn_client::language::Language;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 
 use crate::evidence;
-use crate::text::language::Language;
 
 /// What a report is about.
 #[derive(Debug, Clone)]

@@ -3,10 +3,9 @@
 //! The page has no scripts, and loads nothing. All text is escaped, and its control characters are made
 //! visible, so text from the ledger cannot change what stands around it.
 
+use cairn_client::language::{Bilingual, Language};
 use cairn_client::text::timestamp;
 use cairn_ledger::visible;
-
-use crate::text::language::{Language, Text};
 
 const HEAD: &str = r#"<meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
@@ -101,7 +100,7 @@ impl Page {
     }
 
     /// A term in the page's language.
-    pub fn term(&self, text: Text) -> String {
+    pub fn term(&self, text: Bilingual<&'static str>) -> String {
         text.in_language(self.language).to_owned()
     }
 

@@ -4,6 +4,7 @@
 //! map. Others can still change the codes before the order is submitted.
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -14,7 +15,6 @@ use super::changes::current_changes;
 use super::left_out::LeftOut;
 use super::{Order, Signers};
 use crate::files::problems::Problems;
-use crate::text::language::Both;
 
 /// The expected result of an order.
 #[derive(Debug)]
@@ -26,7 +26,7 @@ pub struct Expected {
     /// The codes that the order would leave out.
     pub left_out: Vec<LeftOut>,
     /// How many codes of the list have which status now.
-    pub statuses: Both,
+    pub statuses: Bilingual,
     /// What the rules say about the order itself. None if it has no codes, and would not be submitted.
     pub rules: Option<v1::CheckEntryResponse>,
     /// Everything that was read is at least as new as this checkpoint.

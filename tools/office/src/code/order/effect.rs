@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_ledger::code::granters::Granters;
@@ -20,7 +21,6 @@ use super::overlap::Overlap;
 use crate::admin::members::granters::Situation;
 use crate::code::codes_file::{List, Listed};
 use crate::code::mandate::region_rule;
-use crate::text::language::Both;
 use crate::text::terms;
 
 /// A larger order holds up the ledger noticeably (docs/performance.md).
@@ -98,10 +98,10 @@ impl Effect {
     }
 
     /// How many codes have which status now, the strictest first.
-    pub fn statuses(&self) -> Both {
+    pub fn statuses(&self) -> Bilingual {
         let each = self.statuses.iter().rev().map(|(status, codes)| {
             let status = status.map_or_else(
-                || Both::of("已过期", "expired"),
+                || Bilingual::new("已过期", "expired"),
                 |it| terms::code_status(it).into(),
             );
             let codes = count(*codes);
@@ -111,18 +111,18 @@ impl Effect {
             )
         });
         let (zh, en): (Vec<String>, Vec<String>) = each.unzip();
-        Both::of(zh.join("，"), en.join(", "))
+        Bilingual::new(zh.join("，"), en.join(", "))
     }
 }
 
 /// What an approver has to know, who sees only the number of the codes. None if the order can ease nothing.
-pub fn for_approver(order: &v1::StatusOrder) -> Option<Both> {
+pub fn for_approver(order: &v1::StatusOrder) -> Option<Bilingual> {
     let strictest = v1::CodeState {
         status: CodeStatus::Red.into(),
         ..Default::default()
     };
     eases(order, &strictest, 0).map(|_| {
-        Both::of(
+        Bilingual::new(
             "这个决定会取代每个码现在的状态，包括更严格或更长的限制。草稿里没有名单，看不出是否有这样的码：\
              请向发码部门核实，对方起草时看到了人数和名单。",
             "this order replaces the present status of each of its codes, also a stricter or a longer one. The \
@@ -132,11 +132,11 @@ pub fn for_approver(order: &v1::StatusOrder) -> Option<Both> {
 }
 
 /// Says that an order for so many codes holds up all other entries, and how to avoid that. None for a smaller one.
-pub fn holds_up(codes: u64) -> Option<Both> {
+pub fn holds_up(codes: u64) -> Option<Bilingual> {
     let parts = codes.div_ceil(MAX_QUICK_CODES);
     let (all, most) = (count(codes), count(MAX_QUICK_CODES));
     (parts > 1).then(|| {
-        Both::of(
+        Bilingual::new(
             format!(
                 "这 {all} 个码一次全部改变，期间账本的其他记录都要等待：一百万个码约需两分钟。\
                  如果不必同时改变，请把名单分成 {parts} 份，每份不超过 {most} 个码，分别作出决定。"
@@ -154,7 +154,7 @@ pub fn holds_up(codes: u64) -> Option<Both> {
 pub async fn without_appeal(
     session: &Session,
     order: &v1::StatusOrder,
-) -> Result<Option<Both>, Failure> {
+) -> Result<Option<Bilingual>, Failure> {
     if order.status().max(order.on_lapse()) <= CodeStatus::Green {
         return Ok(None);
     }
@@ -170,14 +170,14 @@ pub async fn without_appeal(
             "这个账本没有授权单位，所以无法补上。".to_owned(),
             "This ledger has no granters who could give it one".to_owned(),
         ),
-        Both { zh, en } => (
+        Bilingual { zh, en } => (
             format!("须由以下授权单位中的 {required} 家签署地区规则，写明由谁处理申诉：{zh}。"),
             format!(
                 "{required} of the granters have to sign a region-rule that says who decides appeals: {en}"
             ),
         ),
     };
-    Ok(Some(Both::of(
+    Ok(Some(Bilingual::new(
         format!("现在没有人能申诉：地区“{region}”没有规定由谁处理申诉。{zh}"),
         format!("nobody can appeal now: the region \"{region}\" has no rule for appeals. {en}"),
     )))

@@ -31,6 +31,7 @@ use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::in_order;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::single;
@@ -46,7 +47,6 @@ use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 use super::codes_file::List;
 use super::{STEP_MS, can_continue_after, recent_times, states};
 use crate::files::problems::Problems;
-use crate::text::language::Both;
 use changes::{Change, before_newest_order, current_changes};
 use chunks::Chunks;
 use left_out::LeftOut;
@@ -341,7 +341,7 @@ impl Job<'_> {
             // A reviewed order has exactly the codes that its review has shown.
             for code in selection.left_out.iter().filter(|code| !code.is_allowed) {
                 let chinese = "这个决定会提前结束它的限制，而本单位的权限不允许；请删掉这一行";
-                problems.tell(code.line, || Both::of(chinese, code.reason()));
+                problems.tell(code.line, || Bilingual::new(chinese, code.reason()));
             }
         }
         if !problems.is_empty() {

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::many;
@@ -19,7 +20,6 @@ use super::left_out::{LeftOut, first_lines};
 use super::overlap::Easing;
 use crate::code::{edition, mandate, states};
 use crate::files::problems::Problems;
-use crate::text::language::Both;
 
 /// The time at which easing is judged: the earlier of this machine's and the latest certificate's. A clock that is
 /// ahead would otherwise take a restriction for lapsed.
@@ -37,7 +37,7 @@ pub(super) struct Selection {
     /// The other codes, in the order of their lines.
     pub left_out: Vec<LeftOut>,
     /// How many codes of the list have which status now.
-    pub statuses: Both,
+    pub statuses: Bilingual,
 }
 
 impl Selection {

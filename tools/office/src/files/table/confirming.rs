@@ -1,6 +1,7 @@
 //! Doubtful lines of a table: those that a person has to correct or confirm, and those that were confirmed.
 
 use cairn_client::cause::Cause;
+use cairn_client::language::Bilingual;
 use csv::StringRecord;
 
 use super::doubts::{Doubt, Habits, Used};
@@ -8,7 +9,6 @@ use super::{Part, Question, Subject, Table, TableError};
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::MARK;
 use crate::files::workbook::WorkbookError;
-use crate::text::language::Both;
 
 impl Table {
     /// Asks whether the first lines for which [`Table::body`] fails are right.
@@ -18,7 +18,7 @@ impl Table {
             return None;
         };
         let named: Vec<String> = lines.iter().map(u64::to_string).collect();
-        let button = Both::of(
+        let button = Bilingual::new(
             format!("第 {} 行没有错，照原样读取", named.join("、")),
             match &named[..] {
                 [line] => format!("Line {line} is right: read it as it is"),
@@ -59,7 +59,7 @@ impl Table {
 
     /// A warning that names the doubtful lines which are read because somebody has confirmed them.
     #[doc(hidden)]
-    pub fn confirmed(&self) -> Option<Both> {
+    pub fn confirmed(&self) -> Option<Bilingual> {
         let has_decision = [Part::LineChecks, Part::WidthChecks]
             .into_iter()
             .any(|part| self.reading.leaves_out(part));
@@ -76,7 +76,7 @@ impl Table {
             .ok()
             .filter(|()| !problems.is_empty())
             .map(|()| problems.lines())?;
-        Some(Both::of(
+        Some(Bilingual::new(
             format!("以下各行看起来有损坏，已按确认照原样读取：{}", lines.zh),
             format!(
                 "these lines look damaged, and are read as they stand because they were confirmed:{}",

@@ -4,12 +4,12 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_platform::text_file::Flaw;
 
 use crate::files::encoding::{Encoding, NoText};
 use crate::files::reading::ListSource;
 use crate::files::workbook::WorkbookError;
-use crate::text::language::Both;
 
 /// Why a file cannot be read. Invalid rows are reported separately.
 #[derive(Debug, thiserror::Error)]
@@ -66,17 +66,21 @@ struct LongLine(usize);
 /// A message in both languages. The released enum cannot get further variants.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.en)]
-struct WrongFile(Both);
+struct WrongFile(Bilingual);
 
 impl TableError {
     /// The error for a file with a secret key.
     pub(super) fn flawed(flaw: Flaw) -> TableError {
-        std::io::Error::other(WrongFile(Both::of(flaw.in_chinese(), flaw.to_string()))).into()
+        std::io::Error::other(WrongFile(Bilingual::new(
+            flaw.in_chinese(),
+            flaw.to_string(),
+        )))
+        .into()
     }
 
     /// The error for a text that lacks a column, and whose lines must not be shown.
     pub(super) fn no_list() -> TableError {
-        let told = Both::of(
+        let told = Bilingual::new(
             "这不是名单，或者缺少所需的列；名单应有一行写明各列的名称，下面每行一条记录",
             "this is not a list with the column that is needed; a list has a line that names the columns, \
              and rows below it",
@@ -97,7 +101,7 @@ impl TableError {
     }
 
     /// The message in both languages.
-    pub fn told(&self) -> Both {
+    pub fn told(&self) -> Bilingual {
         let zh = match self {
             TableError::Io(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
                 match error.get_ref().and_then(|inner| inner.downcast_ref()) {
@@ -139,7 +143,7 @@ impl TableError {
             TableError::NotClosed(line) => format!("第 {line} 行的引号没有闭合；请更正"),
             TableError::Csv(error) => format!("无法读取这个 CSV 文件（{error}）"),
         };
-        Both::of(zh, self.to_string())
+        Bilingual::new(zh, self.to_string())
     }
 
     /// The failure for the list with this path, which it names.

@@ -2,11 +2,11 @@
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 
 use super::sheet::Workbook;
 use crate::files::reading::{Part, Reading};
 use crate::files::workbook::{Cell, Marks, Sheet, column_name};
-use crate::text::language::{Both, Text};
 
 /// Number of lines, cells or sheets that are named. Others are counted.
 const MAX_NAMED: usize = 20;
@@ -20,9 +20,9 @@ pub(super) const SHEET_TAG: &str = "sheet";
 #[non_exhaustive]
 pub struct Question {
     /// What the list has, with sheets, lines or cells.
-    pub text: Both,
+    pub text: Bilingual,
     /// What can be answered, each with all decisions so far and this one.
-    pub answers: Vec<(Both, Reading)>,
+    pub answers: Vec<(Bilingual, Reading)>,
     /// What [`Asked`] recognises it by.
     pub(super) tag: Option<&'static str>,
 }
@@ -57,7 +57,7 @@ impl Asked {
     }
 }
 
-fn name_of(part: Part) -> Text {
+fn name_of(part: Part) -> Bilingual<&'static str> {
     let (zh, en) = match part {
         Part::HiddenRows => (
             "被隐藏或被筛选掉的行",
@@ -73,7 +73,7 @@ fn name_of(part: Part) -> Text {
         Part::LineChecks => ("对各行的检查", "checks of the lines"),
         Part::WidthChecks => ("对各行列数的检查", "checks of the widths of rows"),
     };
-    Text { zh, en }
+    Bilingual { zh, en }
 }
 
 /// The first of some names, and how many there are.
@@ -96,9 +96,9 @@ impl Places {
     }
 
     /// The names between the Chinese words `before` and `after`, and behind the English `noun`.
-    fn told(&self, before: &str, after: &str, noun: &str) -> Both {
+    fn told(&self, before: &str, after: &str, noun: &str) -> Bilingual {
         let plural = if self.count == 1 { "" } else { "s" };
-        let mut told = Both::of(
+        let mut told = Bilingual::new(
             format!("{before}{}{after}", self.named.join("、")),
             format!("{noun}{plural} {}", self.named.join(", ")),
         );
@@ -112,7 +112,7 @@ impl Places {
 }
 
 /// Where the sheet has this part, apart from what other decisions leave out. None if nowhere.
-fn find(workbook: &Workbook, part: Part) -> Option<Both> {
+fn find(workbook: &Workbook, part: Part) -> Option<Bilingual> {
     let sheet = workbook.sheet();
     let rows = || sheet.rows().filter(|row| !workbook.leaves_out_row(row));
     let line = |row: &[Cell]| row.first().map_or(0, Cell::line).to_string();
@@ -161,35 +161,35 @@ fn about_part(workbook: &Workbook, part: Part) -> Option<Question> {
     if reading.is_decided(part) {
         return None;
     }
-    let Both { zh, en } = find(workbook, part)?;
+    let Bilingual { zh, en } = find(workbook, part)?;
     let (advice, leave_out) = match part {
         Part::Formulas => (
-            Both::of(
+            Bilingual::new(
                 "请用表格软件打开文件，重新保存后再上传",
                 "open the file in a spreadsheet program, and save it again",
             ),
-            Both::of("当作空白", "Read them as empty"),
+            Bilingual::new("当作空白", "Read them as empty"),
         ),
         Part::UnknownFormats => (
-            Both::of(
+            Bilingual::new(
                 "这些单元格显示的内容可能与保存的不同，或带有删除线；请核对，或另存为“CSV UTF-8”",
                 "these cells may show another text than they store, or strike it out: check them, or save \
                  the sheet as \"CSV UTF-8\"",
             ),
-            Both::of("按保存的内容读取", "Read them as they are stored"),
+            Bilingual::new("按保存的内容读取", "Read them as they are stored"),
         ),
         _ => (
-            Both::of("请说明它们是否算在名单内", "say whether they count"),
-            Both::of("不算", "Leave them out"),
+            Bilingual::new("请说明它们是否算在名单内", "say whether they count"),
+            Bilingual::new("不算", "Leave them out"),
         ),
     };
     let mut answers = vec![(leave_out, reading.clone().leave_out(part))];
     let include = (
-        Both::of("算在内", "Include them"),
+        Bilingual::new("算在内", "Include them"),
         reading.clone().include(part),
     );
     answers.extend(part.can_be_included().then_some(include));
-    let text = Both::of(
+    let text = Bilingual::new(
         format!("工作表中有{}：{zh}；{}", name_of(part).zh, advice.zh),
         format!("the sheet has {}: {en}; {}", name_of(part).en, advice.en),
     );
@@ -200,7 +200,7 @@ fn about_part(workbook: &Workbook, part: Part) -> Option<Question> {
     })
 }
 
-fn sheets<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> Both {
+fn sheets<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> Bilingual {
     let sheets: Vec<&Sheet> = sheets.collect();
     let told = |(open, close, hidden): (&str, &str, &str)| {
         let places = Places::of(sheets.iter(), |sheet| {
@@ -209,16 +209,16 @@ fn sheets<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> Both {
         });
         places.told("工作表", "", "sheet")
     };
-    Both::of(
+    Bilingual::new(
         told(("“", "”", "（已隐藏）")).zh,
         told(("\"", "\"", " (hidden)")).en,
     )
 }
 
 /// The message for a sheet that is named, but is not among these.
-pub(super) fn no_such_sheet(name: &str, all: &[Sheet]) -> Both {
-    let Both { zh, en } = sheets(all.iter());
-    Both::of(
+pub(super) fn no_such_sheet(name: &str, all: &[Sheet]) -> Bilingual {
+    let Bilingual { zh, en } = sheets(all.iter());
+    Bilingual::new(
         format!("没有名为“{name}”且有内容的工作表；文件中有{zh}"),
         format!(
             "there is no sheet \"{name}\" with content; the workbook has the {en}; {WHICH_SHEET}"
@@ -233,14 +233,14 @@ fn about_sheets(workbook: &Workbook, may_skip_prose: bool) -> Option<Question> {
         return None;
     }
     let all = &workbook.book.sheets;
-    let Both { zh, en } = sheets(all.iter());
+    let Bilingual { zh, en } = sheets(all.iter());
     let answer = |sheet: &Sheet| {
         let name = &sheet.name;
-        let button = Both::of(format!("只读取“{name}”"), format!("Read only \"{name}\""));
+        let button = Bilingual::new(format!("只读取“{name}”"), format!("Read only \"{name}\""));
         (button, workbook.reading.clone().sheet(name))
     };
     Some(Question {
-        text: Both::of(
+        text: Bilingual::new(
             format!(
                 "{zh}都有内容，但只读取其中一张；请把所有人放到同一张表中，以免遗漏，并说明哪一张是名单"
             ),
@@ -282,11 +282,12 @@ pub(super) fn questions(workbook: &Workbook, may_skip_prose: bool) -> Vec<Questi
 }
 
 /// What was left out or included by a decision.
-pub(super) fn notes(workbook: &Workbook) -> Vec<Both> {
+pub(super) fn notes(workbook: &Workbook) -> Vec<Bilingual> {
     let mut notes = Vec::new();
     if workbook.other_sheets().next().is_some() {
-        let (Both { zh, en }, name) = (sheets(workbook.other_sheets()), &workbook.sheet().name);
-        notes.push(Both::of(
+        let (Bilingual { zh, en }, name) =
+            (sheets(workbook.other_sheets()), &workbook.sheet().name);
+        notes.push(Bilingual::new(
             format!("只读取工作表“{name}”，不读取{zh}"),
             format!("the sheet \"{name}\" is read, and not the {en}"),
         ));
@@ -295,12 +296,12 @@ pub(super) fn notes(workbook: &Workbook) -> Vec<Both> {
         .iter()
         .filter(|part| workbook.reading.is_decided(**part));
     notes.extend(decided.filter_map(|part| {
-        let (Both { zh, en }, name) = (find(workbook, *part)?, name_of(*part));
+        let (Bilingual { zh, en }, name) = (find(workbook, *part)?, name_of(*part));
         let (does, is) = match workbook.reading.leaves_out(*part) {
             true => ("不算", "left out"),
             false => ("算在内", "included"),
         };
-        Some(Both::of(
+        Some(Bilingual::new(
             format!("{}{does}：{zh}", name.zh),
             format!("{} are {is}: {en}", name.en),
         ))

@@ -27,6 +27,7 @@ mod text;
 
 use std::path::Path;
 
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use csv::StringRecord;
 
@@ -37,7 +38,6 @@ use self::text::{DELIMITERS, Text};
 use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
 use crate::files::workbook::{self, Mode, Numbers, WorkbookError};
-use crate::text::language::Both;
 
 #[doc(hidden)]
 pub use self::cells::cells_as_json;
@@ -253,7 +253,7 @@ impl Table {
         let tags = questions.iter().filter_map(|it| it.tag).collect();
         let texts = questions.into_iter().map(|question| question.text);
         let all = texts.reduce(|all, next| {
-            Both::of(
+            Bilingual::new(
                 format!("{}\n{}", all.zh, next.zh),
                 format!("{}\n{}", all.en, next.en),
             )
@@ -265,7 +265,7 @@ impl Table {
     }
 
     /// Which sheets of a workbook are not read, and what was included or left out by a decision.
-    pub fn notes(&self) -> Vec<Both> {
+    pub fn notes(&self) -> Vec<Bilingual> {
         let mut notes = match &self.source {
             Source::Text(_) => Vec::new(),
             Source::Sheet(workbook) => hidden::notes(workbook),
@@ -273,7 +273,7 @@ impl Table {
         let skipped = self.reading.skipped();
         if !skipped.is_empty() {
             let lines: Vec<String> = skipped.iter().map(u64::to_string).collect();
-            notes.push(Both::of(
+            notes.push(Bilingual::new(
                 format!("已跳过第 {} 行。", lines.join("、")),
                 format!("skipped as decided: line {}", lines.join(", ")),
             ));

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use crate::text::language::{Both, Text};
+use cairn_client::language::Bilingual;
 
 /// Why a workbook cannot be read.
 #[derive(Debug, thiserror::Error)]
@@ -25,14 +25,14 @@ pub enum WorkbookError {
         "this is {}, whatever the file is called; open it in a spreadsheet program, and save it as .xlsx",
         .0.en
     )]
-    OtherFormat(Text),
+    OtherFormat(Bilingual<&'static str>),
     /// The file is something else than a list.
     #[error(
         "this is {}, whatever the file is called; take the list out of it, or ask for the list as a \
          workbook or a CSV file",
         .0.en
     )]
-    NoWorkbook(Text),
+    NoWorkbook(Bilingual<&'static str>),
     /// The file unpacks to more than any list needs.
     #[error(
         "this workbook is too large: it unpacks to more than the largest list, of 4,000,000 rows, needs; \
@@ -41,10 +41,10 @@ pub enum WorkbookError {
     TooLarge,
     /// A person has to say how it is read. The tags name the questions.
     #[error("{}", .0.en)]
-    Undecided(Both, Vec<&'static str>),
+    Undecided(Bilingual, Vec<&'static str>),
     /// A person has to correct or confirm these lines, which may also be those of a text file.
     #[error("{}", .0.en)]
-    Doubtful(Both, Vec<u64>),
+    Doubtful(Bilingual, Vec<u64>),
 }
 
 impl WorkbookError {

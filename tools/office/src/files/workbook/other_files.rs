@@ -1,18 +1,19 @@
 //! Names files that are no lists, and lists in formats that are not read.
 
+use cairn_client::language::Bilingual;
+
 use super::error::WorkbookError;
-use crate::text::language::Text;
 
 /// Number of bytes at the beginning of a file in which its marks are searched.
 const BEGINNING: usize = 8 << 10;
 
 /// A list that a spreadsheet program can convert.
 const fn convertible(zh: &'static str, en: &'static str) -> WorkbookError {
-    WorkbookError::OtherFormat(Text { zh, en })
+    WorkbookError::OtherFormat(Bilingual { zh, en })
 }
 
 const fn no_list(zh: &'static str, en: &'static str) -> WorkbookError {
-    WorkbookError::NoWorkbook(Text { zh, en })
+    WorkbookError::NoWorkbook(Bilingual { zh, en })
 }
 
 pub(super) const OLD_EXCEL: WorkbookError = convertible(

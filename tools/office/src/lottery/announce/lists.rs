@@ -6,6 +6,7 @@
 use std::path::Path;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::{Bilingual, Language};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::count;
@@ -23,7 +24,6 @@ use crate::lottery::state::Proven;
 use crate::lottery::told;
 use crate::print::paper::minute;
 use crate::print::titled_list::Value;
-use crate::text::language::{Both, Language, Text};
 use crate::text::terms;
 
 pub use crate::print::titled_list::TitledList;
@@ -45,13 +45,13 @@ impl Kind {
     pub const ALL: &[Kind] = &[Kind::Winners, Kind::WaitingList, Kind::Choices];
 
     /// What people call it.
-    pub fn name(self) -> Text {
+    pub fn name(self) -> Bilingual<&'static str> {
         let (zh, en) = match self {
             Kind::Winners => ("中签名单", "Winners"),
             Kind::WaitingList => ("候补名单", "Waiting list"),
             Kind::Choices => ("选房结果表", "Choices"),
         };
-        Text { zh, en }
+        Bilingual { zh, en }
     }
 
     /// Whether a lottery with these rules has such a list.
@@ -105,7 +105,7 @@ impl<'a> Lists<'a> {
 
     /// Everybody who takes part, with the columns of `people`.
     pub fn applicants(&self, people: &PublicList) -> TitledList {
-        let kind = Text {
+        let kind = Bilingual {
             zh: "公示名单",
             en: "Applicants",
         };
@@ -127,7 +127,7 @@ impl<'a> Lists<'a> {
     ) -> Result<TitledList, Failure> {
         let lottery = self.lottery;
         if !kind.is_in(self.rules) {
-            let Text { zh, en } = kind.name();
+            let Bilingual { zh, en } = kind.name();
             let message = format!("the rules of lottery {} have no list \"{en}\"", lottery.id);
             return Err(Failure::not_found(message).in_chinese(format!("这次摇号没有{zh}。")));
         }
@@ -187,7 +187,7 @@ impl<'a> Lists<'a> {
             let winners = self.lottery.state.results.get(row.tier)?.winners;
             let position = row.rank.checked_sub(winners)? + 1;
             let status = terms::VERDICT.name(row.verdict.key());
-            let behind = [self.tier(row), text(status.told(self.language))];
+            let behind = [self.tier(row), text(status.in_language(self.language))];
             Some(self.row(Some(Value::Number(position)), row.serial, behind))
         };
         let position = Some(self.pick("候补顺序号", "Position"));
@@ -214,7 +214,11 @@ impl<'a> Lists<'a> {
             };
             let unit = Some(&*row.place.unit).filter(|_| turn == Turn::Chosen);
             let remarks = told::joined(told::choice_remarks(history), "；", "; ");
-            let behind = [result, unit.unwrap_or(""), remarks.told(self.language)];
+            let behind = [
+                result,
+                unit.unwrap_or(""),
+                remarks.in_language(self.language),
+            ];
             rows.push(self.row(Some(self.position(position)), row.serial, behind.map(text)));
         }
         let behind = [
@@ -262,7 +266,12 @@ impl<'a> Lists<'a> {
         }
     }
 
-    fn titled(&self, kind: Text, (header, rows): Table, notes: Vec<Both>) -> TitledList {
+    fn titled(
+        &self,
+        kind: Bilingual<&'static str>,
+        (header, rows): Table,
+        notes: Vec<Bilingual>,
+    ) -> TitledList {
         let kind = kind.in_language(self.language);
         let mut title = format!("{}{}{kind}", self.rules.title, self.pick(" ", ": "));
         if self.rules.test_draw {
@@ -278,33 +287,33 @@ impl<'a> Lists<'a> {
             "人"
         };
         let as_of = minute(self.lottery.checkpoint.latest_as_of_ms());
-        let subtitle = Both::of(
+        let subtitle = Bilingual::new(
             format!("共 {lines} {unit}。截至{}。", as_of.zh),
             format!("{lines} in all, as of {}.", as_of.en),
         );
         let contact = &self.rules.contact;
         let contact = (!contact.is_empty())
-            .then(|| Both::of(format!("咨询：{contact}"), format!("Contact: {contact}")));
+            .then(|| Bilingual::new(format!("咨询：{contact}"), format!("Contact: {contact}")));
         let contact = told::where_to_redeem(self.rules).or(contact);
         // An organiser can have several lotteries with one title.
         let id = self.lottery.id;
-        let id = Both::of(format!("摇号 ID：{id}"), format!("Lottery id: {id}"));
+        let id = Bilingual::new(format!("摇号 ID：{id}"), format!("Lottery id: {id}"));
         let notes = notes.into_iter().chain(contact).chain([id]);
         TitledList {
             language: self.language,
             kind,
             title,
-            subtitle: subtitle.told(self.language).to_owned(),
+            subtitle: subtitle.in_language(self.language).to_owned(),
             header,
             rows,
             notes: notes
-                .map(|note| note.told(self.language).replace('\n', " "))
+                .map(|note| note.in_language(self.language).replace('\n', " "))
                 .collect(),
         }
     }
 
     fn pick(&self, zh: &'static str, en: &'static str) -> &'static str {
-        Text { zh, en }.in_language(self.language)
+        Bilingual { zh, en }.in_language(self.language)
     }
 }
 

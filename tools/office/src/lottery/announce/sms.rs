@@ -9,6 +9,7 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::{Bilingual, Language};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -25,7 +26,6 @@ use crate::lottery::queries::standings::{self, Reach, Standing};
 use crate::lottery::state::Proven;
 use crate::lottery::told::where_to_redeem;
 use crate::print::paper::minute;
-use crate::text::language::{Both, Language};
 
 /// Hex digits of the chain id and of the lottery's id in a link. The page finds the lottery by them, and proves
 /// it; whole ids would more than double the price of a message.
@@ -141,7 +141,7 @@ pub async fn write(
         };
         let link = link(page, &session.chain.id, &lottery.id, number);
         let text = text(rules, number, &result, &link);
-        let text = text.told(mailing.language).to_owned();
+        let text = text.in_language(mailing.language).to_owned();
         lines.push([telephone, text, link, number.to_string()]);
     }
     if lines.is_empty() {
@@ -193,7 +193,7 @@ async fn results(
     lottery: &Proven,
     recipients: Recipients,
     progress: &dyn Progress,
-) -> Result<Vec<(u64, Both)>, Failure> {
+) -> Result<Vec<(u64, Bilingual)>, Failure> {
     let state = &lottery.state;
     let everybody = (0..state.rows).filter(|serial| takes_part(state, *serial));
     let reach = match (recipients, without_result(state)) {
@@ -219,7 +219,7 @@ async fn results(
 }
 
 /// What everybody is told while there is no result that counts.
-fn without_result(state: &v1::LotteryState) -> Option<Both> {
+fn without_result(state: &v1::LotteryState) -> Option<Bilingual> {
     let (zh, en) = match (state.stage(), state.seed.is_empty()) {
         (LotteryStage::Voided, _) => (
             "摇号已作废，没有人中签。",
@@ -236,37 +236,37 @@ fn without_result(state: &v1::LotteryState) -> Option<Both> {
             "you are registered, and nothing is drawn yet.",
         ),
     };
-    Some(Both::of(zh, en))
+    Some(Bilingual::new(zh, en))
 }
 
 /// The result of a row. Without a standing, it is neither a winner nor on a waiting list.
-fn result(state: &v1::LotteryState, standing: Option<&Standing>) -> Both {
+fn result(state: &v1::LotteryState, standing: Option<&Standing>) -> Bilingual {
     let position = standing.and_then(|standing| standing.choice_position);
     let mut told = match (standing.map(|standing| standing.verdict), position) {
-        (Some(Verdict::Won { .. }), Some(position)) => Both::of(
+        (Some(Verdict::Won { .. }), Some(position)) => Bilingual::new(
             format!("已中签，选房顺序号 {position}。"),
             format!("you have won, with position {position} in the order of choice."),
         ),
-        (Some(Verdict::Won { .. }), None) => Both::of("已中签。", "you have won."),
+        (Some(Verdict::Won { .. }), None) => Bilingual::new("已中签。", "you have won."),
         (Some(Verdict::Promoted { .. }), _) => {
-            Both::of("已递补中签。", "you have a prize from the waiting list.")
+            Bilingual::new("已递补中签。", "you have a prize from the waiting list.")
         }
-        (Some(Verdict::Waiting { place, .. }), _) => Both::of(
+        (Some(Verdict::Waiting { place, .. }), _) => Bilingual::new(
             format!("目前候补第 {place} 位。"),
             format!("you now have position {place} on the waiting list."),
         ),
-        (Some(Verdict::Struck { .. }), _) => Both::of(
+        (Some(Verdict::Struck { .. }), _) => Bilingual::new(
             "异议成立，资格已取消。",
             "you were struck after an objection.",
         ),
-        (Some(Verdict::Renounced { .. }), _) => Both::of(
+        (Some(Verdict::Renounced { .. }), _) => Bilingual::new(
             "已记为放弃名额。",
             "you are recorded as having given up the prize.",
         ),
         (Some(Verdict::Vacated { .. }), _) => {
-            Both::of("名额已失效。", "you have no prize any more.")
+            Bilingual::new("名额已失效。", "you have no prize any more.")
         }
-        _ => Both::of("没有中签。", "you have not won."),
+        _ => Bilingual::new("没有中签。", "you have not won."),
     };
     let mut add = |zh: &str, en: &str| {
         told.zh.push_str(zh);
@@ -279,12 +279,12 @@ fn result(state: &v1::LotteryState, standing: Option<&Standing>) -> Both {
         }
         if place.status() == PlaceStatus::Redeemed {
             add("已领取。", "You have redeemed it.");
-        } else if let Some(Both { zh, en }) = redeemable_until(state, place).map(minute) {
+        } else if let Some(Bilingual { zh, en }) = redeemable_until(state, place).map(minute) {
             add(
                 &format!("领取期限至{zh}。"),
                 &format!("The period to redeem it ends at {en}."),
             );
-            if let Some(Both { zh, en }) = state.rules.as_ref().and_then(where_to_redeem) {
+            if let Some(Bilingual { zh, en }) = state.rules.as_ref().and_then(where_to_redeem) {
                 add(&zh, &en);
             }
         }
@@ -306,13 +306,13 @@ fn result(state: &v1::LotteryState, standing: Option<&Standing>) -> Both {
 }
 
 /// The whole message. Words follow the link, so that what a service appends does not become part of it.
-fn text(rules: &v1::LotteryOpen, number: u64, result: &Both, link: &str) -> Both {
+fn text(rules: &v1::LotteryOpen, number: u64, result: &Bilingual, link: &str) -> Bilingual {
     let title = visible::escape(&rules.title);
     let (zh, en) = match rules.test_draw {
         true => ("测试摇号，结果无效", "Test draw, without any effect"),
         false => ("摇号通知", "Lottery"),
     };
-    Both::of(
+    Bilingual::new(
         format!(
             "{zh}：{title}，您的编号 {number}，{}查询 {link} 以查询结果为准。",
             result.zh

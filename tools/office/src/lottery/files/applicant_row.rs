@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use cairn_client::language::Bilingual;
 use cairn_ledger::ed25519;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::roster::MAX_WEIGHT;
@@ -11,7 +12,6 @@ use csv::StringRecord;
 
 use crate::files::entered::{self, Cell, Instead};
 use crate::files::table::{Rows, Table, TableError};
-use crate::text::language::Both;
 
 /// The relevant columns of the file. Others are ignored.
 #[derive(Debug, Clone, Default)]
@@ -69,13 +69,13 @@ pub(super) struct Row<'a> {
 
 /// Why a row is invalid.
 pub(super) struct RowError {
-    pub what: Both,
+    pub what: Bilingual,
     /// Whether the tier is a number that names none.
     pub is_number: bool,
 }
 
-impl From<Both> for RowError {
-    fn from(what: Both) -> RowError {
+impl From<Bilingual> for RowError {
+    fn from(what: Bilingual) -> RowError {
         RowError {
             what,
             is_number: false,
@@ -166,21 +166,21 @@ fn no_tier(field: &str, tiers: &[String]) -> RowError {
     let en = format!("no tier \"{field}\"; the rules have: {known}");
     match is_number(field) && !field.is_empty() {
         true => RowError {
-            what: Both::of(
+            what: Bilingual::new(
                 format!("{zh}。请说明这个数字的含义"),
                 format!("{en}; say what the number means"),
             ),
             is_number: true,
         },
-        false => Both::of(zh, en).into(),
+        false => Bilingual::new(zh, en).into(),
     }
 }
 
-fn weight_of(field: &str) -> Result<u32, Both> {
+fn weight_of(field: &str) -> Result<u32, Bilingual> {
     let weight = number(&plain(field)).and_then(|w| u32::try_from(w).ok());
     let allowed = weight.filter(|w| (1..=MAX_WEIGHT).contains(w));
     allowed.ok_or_else(|| {
-        Both::of(
+        Bilingual::new(
             format!("签数“{field}”应为 1 到 {MAX_WEIGHT} 的数字；请更正"),
             format!("the weight \"{field}\" is not a number from 1 to {MAX_WEIGHT}"),
         )
@@ -188,12 +188,12 @@ fn weight_of(field: &str) -> Result<u32, Both> {
 }
 
 /// Parses a holder key. An empty field means that the applicant has none.
-fn holder_key_of(field: &str) -> Result<Option<[u8; 32]>, Both> {
+fn holder_key_of(field: &str) -> Result<Option<[u8; 32]>, Bilingual> {
     let field = field.trim();
     if field.is_empty() {
         return Ok(None);
     }
-    let invalid = |en: &str| Both::of("持有人公钥不对；请申请人重新提供", en);
+    let invalid = |en: &str| Bilingual::new("持有人公钥不对；请申请人重新提供", en);
     let mut key = [0; 32];
     let read = hex::decode_to_slice(field, &mut key);
     read.map_err(|_| invalid("the holder key is not 64 hex digits"))?;

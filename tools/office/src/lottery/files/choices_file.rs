@@ -10,6 +10,7 @@
 use std::path::Path;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::spelling::plain;
 use cairn_proto::v1::ChoiceResult::{self, Absent, Chosen, Renounced};
@@ -22,7 +23,6 @@ use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::corruption;
 use crate::files::table::{ListSource, Table, TableError};
-use crate::text::language::{Both, Text};
 
 pub use super::offer::Offer;
 
@@ -47,7 +47,7 @@ const RESULT_NAMES: [(&str, ChoiceResult); 13] = [
     ("书面放弃", Renounced),
 ];
 
-const NO_UNIT: Text = Text {
+const NO_UNIT: Bilingual<&str> = Bilingual {
     zh: "没有填写所选的房号；请补上",
     en: "the unit that was chosen is missing",
 };
@@ -94,7 +94,7 @@ impl Offer {
     }
 
     /// Like [`Offer::check`], with the message in both languages.
-    pub fn check_in_both(&self, choice: &Choice) -> Result<(), Both> {
+    pub fn check_in_both(&self, choice: &Choice) -> Result<(), Bilingual> {
         match choice.result {
             Chosen => self.expect(&choice.unit),
             _ => Ok(()),
@@ -203,7 +203,11 @@ pub fn headed(table: Table) -> Table {
 }
 
 /// What a line says. None if the winner's turn is still to come.
-fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<Choice>, Both> {
+fn choice(
+    winner: Cell<'_>,
+    unit: Cell<'_>,
+    result_text: &str,
+) -> Result<Option<Choice>, Bilingual> {
     let unit = entered::unit(unit)?;
     // A dash stands for "nothing yet" in this column, too.
     let has_result = entered::unit(Cell::typed(result_text)) != Ok(None);
@@ -216,7 +220,7 @@ fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<
     }
     let typed = number(&plain(written)).filter(|_| !winner.is_date);
     let typed = typed.ok_or_else(|| {
-        Both::of(
+        Bilingual::new(
             format!("“{written}”不是申请人的编号；请更正"),
             format!("\"{written}\" is not the number of an applicant"),
         )
@@ -227,7 +231,7 @@ fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<
         Some((_, result)) => *result,
         None if !has_result => Chosen,
         None => {
-            return Err(Both::of(
+            return Err(Bilingual::new(
                 format!("不认识“{result_text}”这一结果；请写“已选”“未到场”或“放弃”"),
                 format!(
                     "the result \"{result_text}\" is not known; write chosen, absent or renounced"
@@ -237,7 +241,7 @@ fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<
     };
     match (result == Chosen, unit) {
         (true, None) => Err(NO_UNIT.into()),
-        (false, Some(_)) => Err(Both::of(
+        (false, Some(_)) => Err(Bilingual::new(
             format!("“{result_text}”与房号互相矛盾；请删掉其中一个"),
             format!("\"{result_text}\" and a unit contradict each other"),
         )),

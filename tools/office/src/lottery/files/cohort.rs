@@ -9,6 +9,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use cairn_client::cause::Cause;
+use cairn_client::language::Bilingual;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::roster::TagKey;
 use cairn_ledger::spelling::name;
@@ -21,7 +22,6 @@ use crate::files::problems::Problems;
 use crate::files::spreadsheet;
 use crate::files::table::{Table, TableError};
 use crate::files::totals::{self, TOTAL};
-use crate::text::language::{Both, Text};
 
 pub use super::applicant_row::{ColumnNames, RowRules};
 
@@ -169,12 +169,12 @@ impl Cohort {
             problems.tell(self.lines[*serial], || instead.told());
         }
         let mut doubtful = Vec::new();
-        let mut doubt = |serial: usize, what: &dyn Fn() -> Both| {
+        let mut doubt = |serial: usize, what: &dyn Fn() -> Bilingual| {
             let line = self.lines[serial];
             if serial >= settled && !confirmed.contains(&line) {
                 problems.tell(line, || {
-                    let Both { zh, en } = what();
-                    Both::of(
+                    let Bilingual { zh, en } = what();
+                    Bilingual::new(
                         format!("{zh}；如果确实是另一个人，请确认这一行"),
                         format!("{en}; if this is a person of its own, confirm the line"),
                     )
@@ -189,7 +189,7 @@ impl Cohort {
             doubt(*serial, &|| TOTAL.into());
         }
         if self.ends_with_count() {
-            let count = Text {
+            let count = Bilingual {
                 zh: "这是上面的人数，不是申请人；请删掉这一行",
                 en: "this is the number of the people above, not a person; delete the line",
             };
@@ -204,7 +204,7 @@ impl Cohort {
             if self.inner_tags[first] != self.inner_tags[again] && self.instead(again).is_none() {
                 let before = self.lines[first];
                 doubt(again, &|| {
-                    Both::of(
+                    Bilingual::new(
                         format!("可能与第 {before} 行是同一个人，只是写法不同；请删掉一行"),
                         format!(
                             "probably the same person as in line {before}, spelled differently; delete \
@@ -228,7 +228,7 @@ impl Cohort {
     }
 
     /// The first of the `settled` rows whose value would be refused today: its line, and why.
-    pub(super) fn first_flawed(&self, settled: usize) -> Option<(u64, Both)> {
+    pub(super) fn first_flawed(&self, settled: usize) -> Option<(u64, Bilingual)> {
         let mut lost = self
             .flawed
             .iter()
@@ -377,7 +377,7 @@ impl Cohort {
         for (first, again) in repeats(&self.inner_tags).into_iter().filter(is_known) {
             let before = self.lines[first];
             problems.tell(self.lines[again], || {
-                Both::of(
+                Bilingual::new(
                     format!("与第 {before} 行是同一个人；请删掉一行"),
                     format!("the same person as in line {before}"),
                 )
@@ -431,7 +431,7 @@ fn note_positions(
     for (number, line) in positions {
         problems.tell(*line, || {
             let (zh, en) = (tiers.join("、"), tiers.join(", "));
-            Both::of(
+            Bilingual::new(
                 format!("不清楚“{number}”指哪个组别，规则中有：{zh}；请写组别名称，或说明数字的含义"),
                 format!(
                     "it is not clear which tier \"{number}\" means; the rules have: {en}; write their \

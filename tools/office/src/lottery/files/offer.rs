@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::text::nearest;
 use cairn_ledger::lottery::unit::plain_name;
 use csv::StringRecord;
@@ -13,14 +14,13 @@ use crate::files::entered::{self, made_a_date};
 use crate::files::problems::Problems;
 use crate::files::table::{ListSource, Table, TableError};
 use crate::files::totals;
-use crate::text::language::{Both, Text};
 
 /// Names of the column with the units.
 pub(super) const UNITS: [&str; 5] = ["unit", "房号", "房源", "房源编号", "房屋编号"];
 /// The numbers with which spreadsheet programs store the days from 2000 to 2050.
 const DAYS: std::ops::RangeInclusive<u32> = 36_526..=55_153;
 
-const TOTAL: Text = Text {
+const TOTAL: Bilingual<&str> = Bilingual {
     zh: "这一行像是合计或备注，不是房源；请删掉这一行",
     en: "this looks like a total or a note, not like a unit; delete the line",
 };
@@ -86,7 +86,7 @@ impl Offer {
         let units = units.map_err(|error| error.failure(&list.path))?;
         let name = list.path.display().to_string();
         if units.is_empty() && problems.is_empty() {
-            let none = Both::of("文件中没有房源；请检查文件", "the file contains no units");
+            let none = Bilingual::new("文件中没有房源；请检查文件", "the file contains no units");
             return Err(none.into_failure(Failure::failed).during(&name));
         }
         Ok((Offer::of(&name, &units), problems))
@@ -98,11 +98,11 @@ impl Offer {
     }
 
     /// Fails unless a unit is on offer. Its name can be written in another way.
-    pub(super) fn expect(&self, unit: &str) -> Result<(), Both> {
+    pub(super) fn expect(&self, unit: &str) -> Result<(), Bilingual> {
         if self.places.contains_key(&plain_name(unit)) {
             return Ok(());
         }
-        let mut told = Both::of(
+        let mut told = Bilingual::new(
             format!("房源清单中没有“{unit}”"),
             format!("the unit \"{unit}\" is not in {}", self.name),
         );
@@ -145,8 +145,8 @@ fn units_in(table: Table, problems: &mut Problems) -> Result<Vec<String>, TableE
 }
 
 /// The problem with a unit that line `first` has, too.
-fn same_unit(first: u64) -> Both {
-    Both::of(
+fn same_unit(first: u64) -> Bilingual {
+    Bilingual::new(
         format!(
             "与第 {first} 行是同一个房号；请更正其中一行。如果楼栋和房号分在两列，请合并成一列，例如“3栋1201”"
         ),

@@ -9,6 +9,7 @@
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::system;
 use cairn_client::text::count;
@@ -25,7 +26,6 @@ use crate::lottery::files::roster;
 use crate::lottery::files::tag_files::{self, Of};
 use crate::lottery::files::tag_key::{self, Office};
 use crate::lottery::state::Proven;
-use crate::text::language::Both;
 
 /// What the roster is compared with.
 #[derive(Debug)]
@@ -144,12 +144,12 @@ fn read_receipts(
             Some(Some(_)) => findings.tell(
                 None,
                 Some(serial),
-                Both::of("这一编号有两份凭证", "the row has two receipts"),
+                Bilingual::new("这一编号有两份凭证", "the row has two receipts"),
             ),
             None => findings.tell(
                 None,
                 Some(serial),
-                Both::of(
+                Bilingual::new(
                     "有凭证，但账本上没有这一编号",
                     "there is a receipt, but no such row",
                 ),

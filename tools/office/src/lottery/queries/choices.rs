@@ -7,6 +7,7 @@ use std::collections::HashSet;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -23,7 +24,6 @@ use crate::lottery::files::record::Record;
 use crate::lottery::likeness::likeness;
 use crate::lottery::state::Proven;
 use crate::lottery::told;
-use crate::text::language::Both;
 
 /// A row that has a prize, or had one.
 #[derive(Debug, Clone, PartialEq)]
@@ -250,10 +250,10 @@ impl Choosers {
         lottery: &v1::LotteryState,
         choice: &v1::UnitChoice,
         corrects: bool,
-    ) -> Result<(), Both> {
+    ) -> Result<(), Bilingual> {
         let (serial, result) = (choice.serial, choice.result());
         let name = |serial: u64| told::row(RowName::of(lottery, serial));
-        let (Both { zh, en }, next) = (name(serial), self.whose_turn());
+        let (Bilingual { zh, en }, next) = (name(serial), self.whose_turn());
         let taken = self.taken(lottery, choice);
         let mut rows = self.rows.iter_mut();
         let row = rows.find(|row| row.serial == serial && is_contestable(row.place.status()));
@@ -262,7 +262,7 @@ impl Choosers {
                 true => "",
                 false => "; correct the number or, if the prize was lost since, delete the line",
             };
-            Both::of(
+            Bilingual::new(
                 format!("{zh}没有名额，或名额已失效。请核对编号。"),
                 format!("{en} has no prize, or has it no more{advice}"),
             )
@@ -275,7 +275,7 @@ impl Choosers {
         let has_chosen = !row.place.unit.is_empty();
         if has_chosen && (result == ChoiceResult::Absent || !corrects) {
             let unit = &row.place.unit;
-            return Err(Both::of(
+            return Err(Bilingual::new(
                 format!("{zh}已选 {unit}。如果记错了，请单独更正这一户的房号。"),
                 format!(
                     "{en} has chosen {unit}; if that is wrong, record the right unit by itself, \
@@ -287,7 +287,7 @@ impl Choosers {
         let needs_turn = result == ChoiceResult::Absent || !had_turn;
         if needs_turn && !next.contains(&serial) {
             return Err(match next.first().map(|next| name(*next)) {
-                Some(next) => Both::of(
+                Some(next) => Bilingual::new(
                     format!(
                         "现在轮到{}，不是{zh}。有人没有来的，请先记为未到场。",
                         next.zh
@@ -298,11 +298,11 @@ impl Choosers {
                         next.en
                     ),
                 ),
-                None if self.order.is_none() => Both::of(
+                None if self.order.is_none() => Bilingual::new(
                     "这次摇号没有选房顺序，只能记录放弃名额。",
                     "the lottery has no order of choice, so prizes can only be renounced",
                 ),
-                None => Both::of(
+                None => Bilingual::new(
                     format!("所有人都已轮到，{zh}也已轮到过。"),
                     format!("nobody has a turn left, and {en} had one"),
                 ),
@@ -322,7 +322,7 @@ impl Choosers {
 
     /// Says who else has the unit of a choice. Without a list of units, nothing else shows that two
     /// names mean one flat, so a name that is alike counts, too.
-    fn taken(&self, lottery: &v1::LotteryState, choice: &v1::UnitChoice) -> Option<Both> {
+    fn taken(&self, lottery: &v1::LotteryState, choice: &v1::UnitChoice) -> Option<Bilingual> {
         let key = match lottery.listed_units {
             0 => likeness,
             _ => plain_name,
@@ -331,9 +331,9 @@ impl Choosers {
         let others = self.rows.iter().filter(|row| row.serial != choice.serial);
         let mut holders = others.filter(|row| !row.place.unit.is_empty());
         let holder = holders.find(|row| key(&row.place.unit) == wanted)?;
-        let Both { zh, en } = told::row(RowName::of(lottery, holder.serial));
+        let Bilingual { zh, en } = told::row(RowName::of(lottery, holder.serial));
         let unit = &holder.place.unit;
-        Some(Both::of(
+        Some(Bilingual::new(
             format!("{unit} 已被{zh}选定。请核对房号。"),
             format!("{en} has chosen {unit}"),
         ))

@@ -5,6 +5,7 @@
 
 use std::collections::HashMap;
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::{count, many};
 use cairn_ledger::lottery::roster::{self, Row};
 use cairn_ledger::lottery::rows::{RowName, takes_part};
@@ -14,7 +15,6 @@ use serde::Serialize;
 use crate::files::problems::MAX_SHOWN;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::receipts::Receipt;
-use crate::text::language::Both;
 
 /// Maximum number of findings that are listed. All are counted.
 pub const MAX_LISTED: usize = 1_000;
@@ -70,11 +70,11 @@ pub fn compare(
         let Some(serial) = by_tag.get(tag).copied() else {
             let before = removed.get(tag).map(|serial| *serial as u64);
             let what = match before {
-                Some(_) => Both::of(
+                Some(_) => Bilingual::new(
                     "此人已从名单移除，没有重新登记",
                     "missing: this person's row was removed, and there is no other",
                 ),
-                None => Both::of(
+                None => Bilingual::new(
                     "此人没有登记",
                     "missing: no row on the ledger has this person's tag",
                 ),
@@ -84,7 +84,7 @@ pub fn compare(
         };
         // The people in a list differ, so the registrar's inner tags are wrong.
         if std::mem::replace(&mut wanted[serial], true) {
-            let what = Both::of(
+            let what = Bilingual::new(
                 "此人没有登记：对应的编号属于另一行",
                 "missing: the only row with this line's tag is that of another line",
             );
@@ -95,7 +95,7 @@ pub fn compare(
             Some((before, at)) if in_order && serial < before => findings.tell(
                 Some(line),
                 Some(serial as u64),
-                Both::of(
+                Bilingual::new(
                     format!("顺序不同：在账本上排在第 {at} 行的人之前"),
                     format!("moved: on the ledger this row stands before that of line {at}"),
                 ),
@@ -108,7 +108,7 @@ pub fn compare(
         }
     }
     for (serial, _) in roster.taking_part().filter(|(serial, _)| !wanted[*serial]) {
-        let what = Both::of(
+        let what = Bilingual::new(
             "账本上有这一编号，名单里却没有这个人",
             "extra: nobody in the list has this row's tag",
         );
@@ -123,27 +123,27 @@ pub(crate) fn differs(
     receipt: Option<&Receipt>,
     row: &Row,
     tiers: &[&str],
-) -> Option<Both> {
+) -> Option<Bilingual> {
     let (on_ledger, in_list) = ((row.tier, row.weight), cohort.cell(person));
     if on_ledger != in_list {
         return Some(changed(on_ledger, in_list, tiers));
     }
     let Some(receipt) = receipt else {
-        return Some(Both::of(
+        return Some(Bilingual::new(
             "这一编号没有凭证，无法证明它属于谁",
             "there is no receipt for this row, so nobody can show whose it is",
         ));
     };
     let identity = cohort.identity(person);
     if receipt.identity != identity {
-        return Some(Both::of(
+        return Some(Bilingual::new(
             "这一编号的凭证是另一个人的",
             "the receipt of this row is another person's",
         ));
     }
     let opened = roster::commitment(&receipt.salt, identity.as_bytes(), &receipt.holder_key);
     (opened.0 != row.commitment).then(|| {
-        Both::of(
+        Bilingual::new(
             "凭证与账本上的这一编号对不上",
             "the row's commitment does not open with the receipt's salt, identity and holder key",
         )
@@ -151,7 +151,7 @@ pub(crate) fn differs(
 }
 
 /// Describes a difference in tier, in the number of tickets, or in both.
-pub(crate) fn changed(on_ledger: (u32, u32), in_list: (u32, u32), tiers: &[&str]) -> Both {
+pub(crate) fn changed(on_ledger: (u32, u32), in_list: (u32, u32), tiers: &[&str]) -> Bilingual {
     let name = |tier: u32| {
         let name = usize::try_from(tier).ok().and_then(|at| tiers.get(at));
         name.map_or_else(|| tier.to_string(), |name| format!("\"{name}\""))
@@ -167,7 +167,7 @@ pub(crate) fn changed(on_ledger: (u32, u32), in_list: (u32, u32), tiers: &[&str]
         zh.push(format!("账本上有 {} 签，名单里是 {list} 签", on_ledger.1));
         parts.push(format!("the row has {row}, the list says {list}"));
     }
-    Both::of(zh.join("；"), format!("changed: {}", parts.join("; ")))
+    Bilingual::new(zh.join("；"), format!("changed: {}", parts.join("; ")))
 }
 
 /// The differences between roster and list.
@@ -210,11 +210,11 @@ impl<'a> Findings<'a> {
     /// Adds a finding.
     pub fn add(&mut self, line: Option<u64>, serial: Option<u64>, what: impl Into<String>) {
         let what = what.into();
-        self.tell(line, serial, Both::of(what.clone(), what));
+        self.tell(line, serial, Bilingual::new(what.clone(), what));
     }
 
     /// Adds a finding that is described in both languages.
-    pub(crate) fn tell(&mut self, line: Option<u64>, serial: Option<u64>, what: Both) {
+    pub(crate) fn tell(&mut self, line: Option<u64>, serial: Option<u64>, what: Bilingual) {
         self.count += 1;
         if self.listed.len() < MAX_LISTED {
             let row = serial.map(|serial| RowName::of(self.lottery, serial));

@@ -1,5 +1,6 @@
 //! The section about one attempt: its seed, the draw, and what followed.
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::edition::OBJECTIONS_OUTLIVE_VOID;
 use cairn_ledger::lottery::beacon;
@@ -11,7 +12,6 @@ use cairn_proto::v1::{self, LotteryStage};
 
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
-use super::words::Both;
 use crate::lottery::queries::history::{Attempt, Entry, Objected};
 
 /// Maximum number of batches in the table. If there are more, only the first and the last are
@@ -22,7 +22,7 @@ const MAX_BATCHES: usize = 60;
 pub fn section(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let (state, all) = (attempt.state, subject.rules.max_attempts);
     let number = state.attempt;
-    page.section(Both::of(
+    page.section(Bilingual::new(
         format!("第 {number} 次摇号（最多 {all} 次）"),
         format!("Attempt {number} of at most {all}"),
     ));
@@ -31,7 +31,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
         seed(page, subject, attempt);
         contributions(page, subject, attempt);
     } else {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "种子尚未开始提交。",
             "Contributions to the seed have not begun.",
         ));
@@ -51,11 +51,11 @@ fn void(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     };
     page.markup("<div class=\"box bad\">");
     page.paragraph(match attempt.state.seed.is_empty() {
-        true => Both::of(
+        true => Bilingual::new(
             "本次摇号在产生结果之前被成员机构作废。",
             "Members voided this attempt before it was drawn.",
         ),
-        false => Both::of(
+        false => Bilingual::new(
             "本次摇号在产生结果之后被成员机构作废；结果仍保留在账本上，供人比较。",
             "Members voided this attempt after it was drawn; what was drawn stays on the ledger, for \
              all to compare.",
@@ -85,7 +85,7 @@ fn void(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
 
 fn seed(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let state = attempt.state;
-    page.heading(Both::of("种子", "Seed"));
+    page.heading(Bilingual::new("种子", "Seed"));
     let mut facts = Vec::new();
     if let Some((entry, roll)) = attempt.dice {
         facts.extend(digits(subject, state, entry, roll));
@@ -100,7 +100,7 @@ fn seed(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
         true => fact(
             "种子",
             "Seed",
-            Cell::Bilingual(Both::of("尚无", "not known")),
+            Cell::Bilingual(Bilingual::new("尚无", "not known")),
         ),
         false => fact("种子", "Seed", hash(&state.seed)),
     });
@@ -112,7 +112,7 @@ fn digits(
     lottery: &v1::LotteryState,
     entry: &Recorded,
     roll: &v1::DiceRoll,
-) -> [(Both, Cell); 3] {
+) -> [(Bilingual, Cell); 3] {
     let recording = hash(&roll.evidence_hash);
     if !roll.callers.is_empty() {
         let called = Cell::Bilingual(called(subject, lottery));
@@ -131,7 +131,7 @@ fn digits(
 }
 
 /// Says which applicant called which digit, in their order.
-pub fn called(subject: &Subject<'_>, lottery: &v1::LotteryState) -> Both {
+pub fn called(subject: &Subject<'_>, lottery: &v1::LotteryState) -> Bilingual {
     let one = |called: Digit| {
         let (number, digit) = (count(subject.number_of(called.caller)), called.digit);
         let zh = format!("{number} 号报 {digit}");
@@ -139,14 +139,14 @@ pub fn called(subject: &Subject<'_>, lottery: &v1::LotteryState) -> Both {
     };
     let digits = journey::digits(lottery).into_iter();
     let (zh, en): (Vec<String>, Vec<String>) = digits.map(one).unzip();
-    Both::of(zh.join("，"), en.join(", "))
+    Bilingual::new(zh.join("，"), en.join(", "))
 }
 
-fn round(chain: &v1::BeaconChain, attempt: &Attempt<'_>) -> Vec<(Both, Cell)> {
+fn round(chain: &v1::BeaconChain, attempt: &Attempt<'_>) -> Vec<(Bilingual, Cell)> {
     let state = attempt.state;
     let certified = match state.close_certified {
-        true => Both::of("是：在该轮时间之前", "yes, before the time of the round"),
-        false => Both::of("否", "no"),
+        true => Bilingual::new("是：在该轮时间之前", "yes, before the time of the round"),
+        false => Bilingual::new("否", "no"),
     };
     let mut facts = vec![
         fact(
@@ -187,7 +187,7 @@ fn round(chain: &v1::BeaconChain, attempt: &Attempt<'_>) -> Vec<(Both, Cell)> {
         None => facts.push(fact(
             "信标记录",
             "The round",
-            Cell::Bilingual(Both::of("未记录", "not recorded")),
+            Cell::Bilingual(Bilingual::new("未记录", "not recorded")),
         )),
     }
     facts
@@ -213,11 +213,11 @@ fn contributions(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) 
             _ => {
                 let none = || Cell::Text(String::new());
                 let why = if state.dropped.contains(key) {
-                    Both::of("前次缺席，已除名", "dropped: absent in an earlier attempt")
+                    Bilingual::new("前次缺席，已除名", "dropped: absent in an earlier attempt")
                 } else if state.stage() == LotteryStage::Contributing {
-                    Both::of("至此尚未提交", "did not contribute yet")
+                    Bilingual::new("至此尚未提交", "did not contribute yet")
                 } else {
-                    Both::of("未提交", "did not contribute")
+                    Bilingual::new("未提交", "did not contribute")
                 };
                 vec![name, Cell::Bilingual(why), none(), none()]
             }
@@ -225,17 +225,20 @@ fn contributions(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) 
     };
     let rows: Vec<Vec<Cell>> = subject.rules.contributors.iter().map(row).collect();
     let header = [
-        Both::of("机构", "Institution"),
-        Both::of("提交时间", "Contributed at"),
-        Both::of("记录位置与编号", "Leaf and entry id"),
-        Both::of("签名", "Signature"),
+        Bilingual::new("机构", "Institution"),
+        Bilingual::new("提交时间", "Contributed at"),
+        Bilingual::new("记录位置与编号", "Leaf and entry id"),
+        Bilingual::new("签名", "Signature"),
     ];
-    page.heading(Both::of("各机构的提交与缺席", "Contributions and absences"));
+    page.heading(Bilingual::new(
+        "各机构的提交与缺席",
+        "Contributions and absences",
+    ));
     page.table(&header, &rows);
 }
 
 fn results(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
-    page.heading(Both::of("结果", "Results"));
+    page.heading(Bilingual::new("结果", "Results"));
     for (tier, result) in attempt.tiers() {
         let mut facts = vec![
             (subject.tier_word(), Cell::Text(tier.name.clone())),
@@ -283,7 +286,7 @@ fn results(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
 fn batches(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let all = &attempt.batches;
     let per_batch = u64::from(subject.rules.rows_per_batch);
-    page.heading(Both::of(
+    page.heading(Bilingual::new(
         format!("已公布 {} 批", count(all.len() as u64)),
         format!("{} batches published", count(all.len() as u64)),
     ));
@@ -302,7 +305,7 @@ fn batches(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
         true => all.first().into_iter().chain(all.last()).map(row).collect(),
     };
     if all.len() > MAX_BATCHES {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "此处只列首批与末批；各批均在公开记录之内，并已逐一核对。",
             "Only the first and the last are listed; all of them are in the public record, and each \
              was compared.",
@@ -310,9 +313,9 @@ fn batches(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     }
     let header = [
         subject.tier_word(),
-        Both::of("批次", "Batch"),
-        Both::of("名次", "Ranks"),
-        Both::of("记录位置与编号", "Leaf and entry id"),
+        Bilingual::new("批次", "Batch"),
+        Bilingual::new("名次", "Ranks"),
+        Bilingual::new("记录位置与编号", "Leaf and entry id"),
     ];
     page.table(&header, &rows);
 }
@@ -321,17 +324,17 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     if attempt.objections.is_empty() {
         return;
     }
-    page.heading(Both::of("异议及其处理", "Objections and rulings"));
+    page.heading(Bilingual::new("异议及其处理", "Objections and rulings"));
     for objected in &attempt.objections {
         page.facts(&objection(subject, objected));
     }
     if attempt.state.objections_open > 0 && attempt.void.is_some() {
         page.paragraph(match OBJECTIONS_OUTLIVE_VOID.applies_to(attempt.state) {
-            false => Both::of(
+            false => Bilingual::new(
                 "本次摇号作废时，未处理的异议随之终止。",
                 "The objections without a ruling ended with this attempt.",
             ),
-            true => Both::of(
+            true => Bilingual::new(
                 "本次摇号作废时尚未处理的异议，由下一次摇号继续处理。",
                 "The objections without a ruling stay open in the next attempt, if there is one.",
             ),
@@ -347,17 +350,17 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
         ));
     }
     if attempt.state.tainted {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "对整次摇号的异议成立：本次摇号只能作废。",
             "An objection against the attempt as a whole was upheld, so it can only be voided.",
         ));
     }
 }
 
-fn objection(subject: &Subject<'_>, objected: &Objected<'_>) -> Vec<(Both, Cell)> {
+fn objection(subject: &Subject<'_>, objected: &Objected<'_>) -> Vec<(Bilingual, Cell)> {
     let (entry, objection) = objected.objection;
     let about = match objection.serials.is_empty() {
-        true => Cell::Bilingual(Both::of("整次摇号", "the attempt as a whole")),
+        true => Cell::Bilingual(Bilingual::new("整次摇号", "the attempt as a whole")),
         false => subject.numbers(objection.serials.iter().copied()),
     };
     let mut facts = vec![
@@ -400,7 +403,7 @@ fn promotions(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     if attempt.promotions.is_empty() {
         return;
     }
-    page.heading(Both::of("递补", "Promotions from the waiting list"));
+    page.heading(Bilingual::new("递补", "Promotions from the waiting list"));
     let free = match attempt.choices.is_empty() {
         true => subject.by_number(
             "空出名额的序号（异议成立，或逾期未领）",
@@ -431,7 +434,7 @@ fn certificate(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let Some((entry, certificate)) = attempt.certificate else {
         return;
     };
-    page.heading(Both::of("公证", "The notary's certificate"));
+    page.heading(Bilingual::new("公证", "The notary's certificate"));
     page.facts(&[
         fact(
             "公证时间",

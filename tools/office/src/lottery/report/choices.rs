@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::rounds::order_of_choice;
@@ -14,7 +15,6 @@ use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 use super::form::Form;
 use super::html::{Cell, Html};
 use super::subject::{Subject, hash, number, place};
-use super::words::Both;
 use crate::lottery::queries::history::{Attempt, Entry, History};
 use crate::lottery::told;
 
@@ -33,8 +33,8 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     }
     let last = last_choices(attempt);
     page.section(match order {
-        Some(_) => Both::of("选房顺序与选定结果", "Order of choice, and what was chosen"),
-        None => Both::of("放弃名额", "Prizes that were given up"),
+        Some(_) => Bilingual::new("选房顺序与选定结果", "Order of choice, and what was chosen"),
+        None => Bilingual::new("放弃名额", "Prizes that were given up"),
     });
     page.facts(&changes(subject, attempt, &last));
     if let Some(tier) = order {
@@ -81,7 +81,7 @@ fn changes(
     subject: &Subject<'_>,
     attempt: &Attempt<'_>,
     last: &LastChoices<'_>,
-) -> Vec<(Both, Cell)> {
+) -> Vec<(Bilingual, Cell)> {
     let who = |result: ChoiceResult| -> Vec<u64> {
         let all = last.values().filter(|choice| choice.result() == result);
         all.map(|choice| choice.serial).collect()
@@ -99,7 +99,7 @@ fn changes(
         ("递补", "Moved up", promoted.collect()),
     ] {
         if !serials.is_empty() {
-            facts.push((Both::of(zh, en), subject.numbers(serials)));
+            facts.push((Bilingual::new(zh, en), subject.numbers(serials)));
         }
     }
     facts
@@ -157,13 +157,13 @@ fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
         let mut cells = vec![
             match chooser.rank {
                 Some(rank) => number(rank),
-                None => Cell::Bilingual(Both::of("递补", "moved up")),
+                None => Cell::Bilingual(Bilingual::new("递补", "moved up")),
             },
             number(subject.number_of(chooser.serial)),
             match chooser.outcome(subject.form) {
                 Some(outcome) => outcome,
                 None if stage == LotteryStage::Certified => {
-                    Cell::Bilingual(Both::of("尚未选择", "has not chosen yet"))
+                    Cell::Bilingual(Bilingual::new("尚未选择", "has not chosen yet"))
                 }
                 // Nobody can choose before the notary's certificate, and after a test draw at all.
                 None => Cell::Text(String::new()),
@@ -174,11 +174,13 @@ fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
     };
     let rows: Vec<Vec<Cell>> = choosers.iter().take(LISTED).map(row).collect();
     let mut header = vec![
-        Both::of("顺序", "Turn"),
+        Bilingual::new("顺序", "Turn"),
         subject.by_number("序号", "Serial"),
-        Both::of("选定", "Chosen"),
+        Bilingual::new("选定", "Chosen"),
     ];
-    header.extend(has_remarks.then(|| Both::of("备注，详见“须知”", "Remarks; details are above")));
+    header.extend(
+        has_remarks.then(|| Bilingual::new("备注，详见“须知”", "Remarks; details are above")),
+    );
     page.table(&header, &rows);
     note_truncation(page, choosers.len());
 }
@@ -193,7 +195,7 @@ fn remarks(history: Option<&ChoiceHistory>) -> Cell {
 fn note_truncation(page: &mut Html, all: usize) {
     if all > LISTED {
         let [listed, all] = [LISTED, all].map(|rows| count(rows as u64));
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             format!("此处只列前 {listed} 行，共 {all} 行；其余见账本的公开记录。"),
             format!(
                 "These are the first {listed} rows of {all}. The public record has the others."
@@ -208,17 +210,17 @@ impl Chooser<'_> {
         let result = self.last.map(v1::UnitChoice::result);
         // Nobody can lose a prize that was given up.
         if self.is_struck && result != Some(ChoiceResult::Renounced) {
-            let ruled = Both::of("名额经异议处理决定取消", "lost the prize by a ruling");
+            let ruled = Bilingual::new("名额经异议处理决定取消", "lost the prize by a ruling");
             return Some(Cell::Bilingual(ruled));
         }
         Some(match (self.last?, result?) {
             (_, ChoiceResult::Unspecified) => return None,
             (choice, ChoiceResult::Chosen) => Cell::Text(choice.unit.clone()),
             (_, ChoiceResult::Renounced) => Cell::Bilingual(match form {
-                Form::First => Both::of("书面放弃", "gave up the prize in writing"),
-                _ => Both::of("被记为放弃", "recorded as having given up the prize"),
+                Form::First => Bilingual::new("书面放弃", "gave up the prize in writing"),
+                _ => Bilingual::new("被记为放弃", "recorded as having given up the prize"),
             }),
-            (_, ChoiceResult::Absent) => Cell::Bilingual(Both::of("未到场", "did not come")),
+            (_, ChoiceResult::Absent) => Cell::Bilingual(Bilingual::new("未到场", "did not come")),
         })
     }
 }
@@ -238,12 +240,12 @@ fn entries(page: &mut Html, subject: &Subject<'_>, entries: &[Entry<'_, v1::Unit
     };
     let rows: Vec<Vec<Cell>> = entries.iter().take(LISTED).map(row).collect();
     let header = [
-        Both::of(subject.counting("人数"), "People"),
-        Both::of("签署", "Signed by"),
-        Both::of("笔录或放弃书的指纹", "Hash of the minutes or renunciation"),
-        Both::of("记录位置与编号", "Leaf and entry id"),
+        Bilingual::new(subject.counting("人数"), "People"),
+        Bilingual::new("签署", "Signed by"),
+        Bilingual::new("笔录或放弃书的指纹", "Hash of the minutes or renunciation"),
+        Bilingual::new("记录位置与编号", "Leaf and entry id"),
     ];
-    page.heading(Both::of("选定记录", "Where it is recorded"))
+    page.heading(Bilingual::new("选定记录", "Where it is recorded"))
         .table(&header, &rows);
     note_truncation(page, entries.len());
 }

@@ -3,6 +3,7 @@
 //! It names the lottery, participants, times, rounds and winners. Hashes are in the appendix. That of a
 //! test draw has no place for signature and seal: nobody certifies it.
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::lottery::rows::taking_part;
 use cairn_ledger::lottery::{beacon, journey};
@@ -11,7 +12,6 @@ use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 use super::form::Form;
 use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, number};
-use super::words::Both;
 use super::{attempt, choices, notes, summary};
 use crate::lottery::queries::history::Attempt;
 use crate::lottery::state;
@@ -23,8 +23,8 @@ const LISTED: usize = 20_000;
 /// Writes the page. `link` is the address at which anybody can check the lottery with a browser.
 pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
     let heading = match subject.rules.test_draw {
-        false => Both::of("摇号事实报告", "Facts of one lottery"),
-        true => Both::of("测试摇号事实报告", "Facts of a test draw"),
+        false => Bilingual::new("摇号事实报告", "Facts of one lottery"),
+        true => Bilingual::new("测试摇号事实报告", "Facts of a test draw"),
     };
     page.markup("<section class=\"cover\">\n<h1>")
         .bilingual(heading)
@@ -83,15 +83,15 @@ pub fn winners(page: &mut Html, subject: &Subject<'_>) {
 }
 
 /// Says that the list of winners is not that of people who have a prize now, and where that is.
-fn not_current(attempt: &Attempt<'_>) -> Both {
+fn not_current(attempt: &Attempt<'_>) -> Bilingual {
     match choices::published_order(attempt) {
-        Some(_) => Both::of(
+        Some(_) => Bilingual::new(
             "以下为摇号当时的中签结果，并非现有名额者的名单。现有名额者，以及其后的放弃、异议处理决定取消和递补，\
              见“选房顺序与选定结果”一节的表格。",
             "This is what was drawn, not the list of those who have a prize now. For them, and for who gave \
              up or lost a prize or moved up, see the table under “Order of choice, and what was chosen”.",
         ),
-        None => Both::of(
+        None => Bilingual::new(
             "以下为摇号当时的中签结果，并非现有名额者的名单。其后如有放弃、异议处理决定取消或递补，本报告另行列明。",
             "This is what was drawn, not the list of those who have a prize now. If anybody gave up or lost \
              a prize or moved up later, this report says so separately.",
@@ -99,21 +99,26 @@ fn not_current(attempt: &Attempt<'_>) -> Both {
     }
 }
 
-fn summary(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
+fn summary(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
     let (state, rules) = (&subject.record.lottery.state, subject.rules);
     let (people, won) = (taking_part(state), state::winners(state));
     let name = |key: &[u8]| subject.record.names.get(key).to_owned();
     let number = |zh: &str, en: &str, number: u64| {
         let shown = count(number);
-        Cell::Bilingual(Both::of(format!("{shown} {zh}"), format!("{shown} {en}")))
+        Cell::Bilingual(Bilingual::new(
+            format!("{shown} {zh}"),
+            format!("{shown} {en}"),
+        ))
     };
     let winners = match subject.form {
         Form::Third => subject.counting("人"),
         _ => "名".to_owned(),
     };
     let drawn = match (state.stage(), state.seed.is_empty()) {
-        (LotteryStage::Voided, _) => Cell::Bilingual(Both::of("无：已作废", "nobody: voided")),
-        (_, true) => Cell::Bilingual(Both::of("尚未摇号", "not drawn yet")),
+        (LotteryStage::Voided, _) => {
+            Cell::Bilingual(Bilingual::new("无：已作废", "nobody: voided"))
+        }
+        (_, true) => Cell::Bilingual(Bilingual::new("尚未摇号", "not drawn yet")),
         (_, false) if rules.order_of_choice && state.completed_at_ms > 0 => number(
             &format!("{winners}，名单见后页"),
             "winners: see the next pages",
@@ -149,7 +154,7 @@ fn summary(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
 
 /// How long the list was public, its corrections, and the digits that applicants called. Nothing for
 /// lotteries without these rules.
-fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
+fn preparation(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
     let state = &subject.record.lottery.state;
     let mut facts = Vec::new();
     if let Some(notice) = journey::notices(state, subject.now_ms()).last() {
@@ -165,7 +170,7 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
         let added: u64 = corrections.iter().map(|correction| correction.added).sum();
         let all = [corrections.len() as u64, state.removed.len() as u64, added];
         let [times, removed, added] = all.map(count);
-        let corrected = Both::of(
+        let corrected = Bilingual::new(
             subject.counting(&format!("{times} 次：移除 {removed} 人，增加 {added} 人")),
             format!("{times}: {removed} removed, {added} added"),
         );
@@ -189,7 +194,7 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
 /// The institutions whose contributions are in the seed.
 fn seed_makers(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Cell {
     if state.seed.is_empty() {
-        return Cell::Bilingual(Both::of("尚无", "not known"));
+        return Cell::Bilingual(Bilingual::new("尚无", "not known"));
     }
     let gave = |c: &&v1::Contributor| {
         let mut given = state.contributions.iter();
@@ -198,7 +203,7 @@ fn seed_makers(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Cell {
     let names = rules.contributors.iter().filter(gave);
     let names: Vec<&str> = names.map(|c| c.institution.as_str()).collect();
     match names.is_empty() {
-        true => Cell::Bilingual(Both::of("无机构提交", "no institution contributed")),
+        true => Cell::Bilingual(Bilingual::new("无机构提交", "no institution contributed")),
         false => Cell::Text(names.join("\n")),
     }
 }
@@ -210,14 +215,17 @@ fn times(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let round = round.map_or(0, |chain| beacon::round_time_ms(chain, state.beacon_round));
     let mut moments = subject.contributions(attempt);
     moments.extend([
-        (round, Both::of("信标公布，结果确定", "The beacon decided")),
+        (
+            round,
+            Bilingual::new("信标公布，结果确定", "The beacon decided"),
+        ),
         (
             state.completed_at_ms,
-            Both::of("结果全部公布", "All was published"),
+            Bilingual::new("结果全部公布", "All was published"),
         ),
         (
             state.certified_at_ms,
-            Both::of("公证", "The notary certified it"),
+            Bilingual::new("公证", "The notary certified it"),
         ),
     ]);
     moments.retain(|(at, _)| *at > 0);
@@ -238,7 +246,7 @@ fn rounds(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
             0 => number(tier.quota),
             left => {
                 let [quota, left] = [u64::from(tier.quota), left].map(count);
-                Cell::Bilingual(Both::of(
+                Cell::Bilingual(Bilingual::new(
                     format!("{quota}，另有前轮余下 {left}"),
                     format!("{quota}, and {left} left from earlier rounds"),
                 ))
@@ -250,9 +258,9 @@ fn rounds(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let rows: Vec<Vec<Cell>> = attempt.tiers().map(row).collect();
     let header = [
         subject.tier_word(),
-        Both::of("名额", "Places"),
-        Both::of("参加", "Took part"),
-        Both::of("中签", "Won"),
+        Bilingual::new("名额", "Places"),
+        Bilingual::new("参加", "Took part"),
+        Bilingual::new("中签", "Won"),
     ];
     page.table(&header, &rows);
 }
@@ -300,7 +308,7 @@ impl<'a> Winners<'a> {
         }
         if all > most {
             let (most, all) = (count(most as u64), count(all as u64));
-            page.paragraph(Both::of(
+            page.paragraph(Bilingual::new(
                 format!("此处为前 {most} 名，共 {all} 名；其余见后文及账本的公开记录。"),
                 format!("These are the first {most} of {all}; the others are listed below, or in the public record."),
             ));
@@ -313,7 +321,7 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
     let choices = attempt.choices.iter().flat_map(|(_, body)| &body.choices);
     let mut results = choices.map(v1::UnitChoice::result);
     if results.any(|result| result == ChoiceResult::Renounced) {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "摇号之后，因放弃、异议处理决定或递补，名额有变动：见后文。",
             "After the draw, winners gave up prizes, or rulings or promotions changed who has one: \
              see below.",
@@ -325,7 +333,7 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
         single && objected.decision() == RulingDecision::Upheld
     });
     if struck || !attempt.promotions.is_empty() {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "摇号之后，因异议处理决定或递补，名额有变动：见附录。",
             "After the draw, rulings or promotions changed who has a prize: see the appendix.",
         ));
@@ -334,7 +342,7 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
 
 fn signatures(page: &mut Html, subject: &Subject<'_>) {
     if subject.has_full_layout() {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "公证员签名及印章的效力及于本报告全部页面；各页页脚均载有同一摇号 ID 及页码。",
             "Signature and seal cover all pages. Each has the same lottery id and its page number at the \
              foot.",
@@ -342,9 +350,9 @@ fn signatures(page: &mut Html, subject: &Subject<'_>) {
     }
     page.markup("<div class=\"sign\">\n");
     for label in [
-        Both::of("公证员签名", "The notary's signature"),
-        Both::of("日期", "Date"),
-        Both::of("盖章", "Seal"),
+        Bilingual::new("公证员签名", "The notary's signature"),
+        Bilingual::new("日期", "Date"),
+        Bilingual::new("盖章", "Seal"),
     ] {
         page.markup("<div>").bilingual(label).markup("</div>\n");
     }
@@ -358,7 +366,7 @@ fn check(page: &mut Html, link: Option<&str>) {
     page.markup("<div class=\"check\">\n")
         .qr(&qr)
         .markup("<div>");
-    page.paragraph(Both::of(
+    page.paragraph(Bilingual::new(
         "任何人都可以扫描此码，在自己的手机上核对本次摇号，或把它重做一遍。",
         "Anybody can scan this code to check this lottery on their own phone, or to draw it again.",
     ));

@@ -4,9 +4,8 @@
 //! today's terms, and this module turns their Chinese back. What the first form lacks, the sections
 //! leave out themselves.
 
+use cairn_client::language::Bilingual;
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
-
-use crate::text::language::Both;
 
 /// The newest edition of the rules that the first form knows.
 pub const LAST_EDITION: u32 = 4;
@@ -55,40 +54,40 @@ pub fn chinese(mut text: &str) -> String {
 }
 
 /// The stage of a lottery.
-pub fn stage(stage: LotteryStage) -> Both {
+pub fn stage(stage: LotteryStage) -> Bilingual {
     match stage {
-        LotteryStage::Unspecified => Both::of("未知", "unknown"),
-        LotteryStage::Open => Both::of("登记中", "open: rows are registered"),
-        LotteryStage::Frozen => Both::of("名册已冻结", "frozen: no rows can be added"),
-        LotteryStage::Contributing => Both::of("提交种子中", "contributing to the seed"),
-        LotteryStage::Drawing => Both::of("已抽签，公布中", "drawn, being published"),
-        LotteryStage::Complete => Both::of("已全部公布", "complete: all is published"),
-        LotteryStage::Certified => Both::of("已公证", "certified by the notary"),
-        LotteryStage::Voided => Both::of("已作废", "voided"),
+        LotteryStage::Unspecified => Bilingual::new("未知", "unknown"),
+        LotteryStage::Open => Bilingual::new("登记中", "open: rows are registered"),
+        LotteryStage::Frozen => Bilingual::new("名册已冻结", "frozen: no rows can be added"),
+        LotteryStage::Contributing => Bilingual::new("提交种子中", "contributing to the seed"),
+        LotteryStage::Drawing => Bilingual::new("已抽签，公布中", "drawn, being published"),
+        LotteryStage::Complete => Bilingual::new("已全部公布", "complete: all is published"),
+        LotteryStage::Certified => Bilingual::new("已公证", "certified by the notary"),
+        LotteryStage::Voided => Bilingual::new("已作废", "voided"),
     }
 }
 
 /// The role of an institution.
-pub fn role(role: Role) -> Both {
+pub fn role(role: Role) -> Bilingual {
     match role {
-        Role::Unspecified => Both::of("无", "no role"),
-        Role::Notary => Both::of("公证机构", "notary"),
-        Role::Government => Both::of("政府部门", "government"),
-        Role::Institute => Both::of("研究机构", "institute"),
-        Role::Organiser => Both::of("主办方", "organiser"),
-        Role::Registrar => Both::of("登记方", "registrar"),
-        Role::Authority => Both::of("主管机关", "authority"),
-        Role::Health => Both::of("卫生部门", "health"),
-        Role::PointOfSale => Both::of("销售点", "point of sale"),
+        Role::Unspecified => Bilingual::new("无", "no role"),
+        Role::Notary => Bilingual::new("公证机构", "notary"),
+        Role::Government => Bilingual::new("政府部门", "government"),
+        Role::Institute => Bilingual::new("研究机构", "institute"),
+        Role::Organiser => Bilingual::new("主办方", "organiser"),
+        Role::Registrar => Bilingual::new("登记方", "registrar"),
+        Role::Authority => Bilingual::new("主管机关", "authority"),
+        Role::Health => Bilingual::new("卫生部门", "health"),
+        Role::PointOfSale => Bilingual::new("销售点", "point of sale"),
     }
 }
 
 /// The decision about an objection.
-pub fn decision(decision: RulingDecision) -> Both {
+pub fn decision(decision: RulingDecision) -> Bilingual {
     match decision {
-        RulingDecision::Unspecified => Both::of("待裁定", "waits for a ruling"),
-        RulingDecision::Dismissed => Both::of("驳回", "dismissed"),
-        RulingDecision::Upheld => Both::of("成立", "upheld"),
+        RulingDecision::Unspecified => Bilingual::new("待裁定", "waits for a ruling"),
+        RulingDecision::Dismissed => Bilingual::new("驳回", "dismissed"),
+        RulingDecision::Upheld => Bilingual::new("成立", "upheld"),
     }
 }
 

@@ -1,9 +1,10 @@
 //! The forms of a report, and the parts of those in Chinese.
 
+use cairn_client::language::Bilingual;
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
 use super::first_form;
-use super::words::{self, Both};
+use super::words;
 
 /// The form of a report. One record always gives the same bytes in one form, so a change of the text
 /// needs a new form once reports in the present one are sealed.
@@ -92,21 +93,21 @@ impl Form {
         }
     }
 
-    pub(super) fn stage(self, stage: LotteryStage) -> Both {
+    pub(super) fn stage(self, stage: LotteryStage) -> Bilingual {
         match self {
             Form::First => first_form::stage(stage),
             _ => words::stage(stage),
         }
     }
 
-    pub(super) fn role(self, role: Role) -> Both {
+    pub(super) fn role(self, role: Role) -> Bilingual {
         match self {
             Form::First => first_form::role(role),
             _ => words::role(role),
         }
     }
 
-    pub(super) fn decision(self, decision: RulingDecision) -> Both {
+    pub(super) fn decision(self, decision: RulingDecision) -> Bilingual {
         match self {
             Form::First => first_form::decision(decision),
             _ => words::decision(decision),

@@ -4,12 +4,13 @@
 //! and its control characters are made visible ([`visible`]), so it cannot change the text around
 //! it.
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::{count, timestamp};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::visible;
 
 use super::form::Form;
-use super::words::{Both, duration};
+use super::words::duration;
 use crate::lottery::told::BEIJING_MS;
 use crate::print::qr::Qr;
 
@@ -128,7 +129,7 @@ pub enum Cell {
     /// A name and its key.
     Named(String, String),
     /// Text from this program, in both languages.
-    Bilingual(Both),
+    Bilingual(Bilingual),
     /// A time in milliseconds since 1970.
     Time(u64),
     /// A duration in milliseconds.
@@ -138,7 +139,7 @@ pub enum Cell {
 impl Html {
     /// Begins a page with this title. A mark is at the top of each printed page, and a lottery's id at its
     /// foot.
-    pub fn new(form: Form, title: &str, mark: Option<Both>, id: Option<Hash>) -> Html {
+    pub fn new(form: Form, title: &str, mark: Option<Bilingual>, id: Option<Hash>) -> Html {
         let mut page = Html {
             written: String::new(),
             form,
@@ -212,7 +213,7 @@ impl Html {
     }
 
     /// Adds a text in the languages of the form.
-    pub fn bilingual(&mut self, both: Both) -> &mut Html {
+    pub fn bilingual(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<span lang=\"zh-Hans\">").chinese(&both.zh);
         if self.form != Form::Third {
             self.markup("</span> <span class=\"en\" lang=\"en\">")
@@ -222,7 +223,7 @@ impl Html {
     }
 
     /// Adds a paragraph in each language of the form.
-    pub fn paragraph(&mut self, both: Both) -> &mut Html {
+    pub fn paragraph(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<p lang=\"zh-Hans\">").chinese(&both.zh);
         if self.form != Form::Third {
             self.markup("</p>\n<p class=\"en\" lang=\"en\">")
@@ -232,17 +233,17 @@ impl Html {
     }
 
     /// Adds the heading of a section.
-    pub fn section(&mut self, both: Both) -> &mut Html {
+    pub fn section(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<h2>").bilingual(both).markup("</h2>\n")
     }
 
     /// Adds a heading within a section.
-    pub fn heading(&mut self, both: Both) -> &mut Html {
+    pub fn heading(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<h3>").bilingual(both).markup("</h3>\n")
     }
 
     /// Adds a table with names and values. Nothing if it is empty.
-    pub fn facts(&mut self, facts: &[(Both, Cell)]) -> &mut Html {
+    pub fn facts(&mut self, facts: &[(Bilingual, Cell)]) -> &mut Html {
         if facts.is_empty() {
             return self;
         }
@@ -256,7 +257,7 @@ impl Html {
     }
 
     /// Adds a table with a header. Nothing if it has no rows.
-    pub fn table(&mut self, header: &[Both], rows: &[Vec<Cell>]) -> &mut Html {
+    pub fn table(&mut self, header: &[Bilingual], rows: &[Vec<Cell>]) -> &mut Html {
         if rows.is_empty() {
             return self;
         }
@@ -278,7 +279,7 @@ impl Html {
     }
 
     /// Adds a list of sentences.
-    pub fn list(&mut self, sentences: &[Both]) -> &mut Html {
+    pub fn list(&mut self, sentences: &[Bilingual]) -> &mut Html {
         self.markup("<ul>\n");
         for sentence in sentences {
             self.markup("<li>")
@@ -326,26 +327,26 @@ impl Html {
 }
 
 /// Formats a time to the second.
-pub fn second(ms: u64) -> Both {
-    let Both { zh, en } = time(ms - ms % 1_000);
-    Both::of(zh.replace(".000", ""), en.replace(".000", ""))
+pub fn second(ms: u64) -> Bilingual {
+    let Bilingual { zh, en } = time(ms - ms % 1_000);
+    Bilingual::new(zh.replace(".000", ""), en.replace(".000", ""))
 }
 
 /// Formats the time from one second to another.
-pub fn period(from_ms: u64, until_ms: u64) -> Both {
+pub fn period(from_ms: u64, until_ms: u64) -> Bilingual {
     let [from, until] = [from_ms, until_ms].map(second);
     let until_zh = until.zh.replace("北京时间 ", "");
     let from_en = from.en.replace(" UTC", "");
-    Both::of(
+    Bilingual::new(
         format!("{} 至 {until_zh}", from.zh),
         format!("{from_en} to {}", until.en),
     )
 }
 
 /// Formats a time in Beijing and in UTC.
-fn time(ms: u64) -> Both {
+fn time(ms: u64) -> Bilingual {
     let shown = |ms: u64| timestamp(ms).replace('T', " ").replace('Z', "");
-    Both {
+    Bilingual {
         zh: format!("北京时间 {}", shown(ms.saturating_add(BEIJING_MS))),
         en: format!("{} UTC", shown(ms)),
     }
@@ -361,16 +362,16 @@ mod tests {
         let mut page = Html::new(
             Form::Second,
             "<script>alert(1)</script>",
-            Some(Both::of(evil, evil)),
+            Some(Bilingual::new(evil, evil)),
             None,
         );
-        page.facts(&[(Both::of(evil, evil), Cell::Text(evil.to_owned()))]);
+        page.facts(&[(Bilingual::new(evil, evil), Cell::Text(evil.to_owned()))]);
         page.table(
-            &[Both::of(evil, evil)],
+            &[Bilingual::new(evil, evil)],
             &[vec![Cell::Hash(evil.to_owned())]],
         );
-        page.paragraph(Both::of(evil, evil))
-            .list(&[Both::of(evil, evil)]);
+        page.paragraph(Bilingual::new(evil, evil))
+            .list(&[Bilingual::new(evil, evil)]);
         let page = page.finish();
         assert!(!page.contains("<script"), "{page}");
         assert!(!page.contains("src='"), "{page}");
@@ -381,7 +382,7 @@ mod tests {
 
     #[test]
     fn a_page_asks_for_nothing() {
-        for mark in [None, Some(Both::of("测试", "test"))] {
+        for mark in [None, Some(Bilingual::new("测试", "test"))] {
             let page = Html::new(Form::Second, "Masks", mark, Some(Hash::ZERO)).finish();
             for word in [
                 "http:", "https:", "url(", "@import", "<link", "<img", "<script", "src=",
@@ -394,8 +395,13 @@ mod tests {
 
     #[test]
     fn a_mark_stands_in_a_header_around_the_whole_page() {
-        let mut page = Html::new(Form::Second, "Masks", Some(Both::of("测试", "test")), None);
-        page.paragraph(Both::of("正文", "text"));
+        let mut page = Html::new(
+            Form::Second,
+            "Masks",
+            Some(Bilingual::new("测试", "test")),
+            None,
+        );
+        page.paragraph(Bilingual::new("正文", "text"));
         let page = page.finish();
         let [mark, text] = ["测试", "正文"].map(|word| page.find(word));
         assert!(mark.is_some() && mark < text, "{page}");

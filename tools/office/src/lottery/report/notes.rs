@@ -3,6 +3,7 @@
 //!
 //! The first page says in a few words which of these the lottery has. The first form has neither.
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::lottery::caveat::Caveat;
 use cairn_ledger::lottery::choices::ChoiceHistory;
@@ -13,11 +14,10 @@ use super::form::Form;
 use super::html::{Cell, Html};
 use super::sealed_forms;
 use super::subject::{Subject, fact};
-use super::words::Both;
 use crate::lottery::told;
 
 /// The row of the first page.
-pub fn on_cover(subject: &Subject<'_>) -> Option<(Both, Cell)> {
+pub fn on_cover(subject: &Subject<'_>) -> Option<(Bilingual, Cell)> {
     if subject.form == Form::First {
         return None;
     }
@@ -61,22 +61,22 @@ pub fn on_cover(subject: &Subject<'_>) -> Option<(Both, Cell)> {
     let counted = counted.into_iter().filter(|(number, ..)| *number > 0);
     let counted = counted.map(|(number, zh, en)| {
         let number = count(number);
-        Both::of(format!("{zh}：{number}"), format!("{en}: {number}"))
+        Bilingual::new(format!("{zh}：{number}"), format!("{en}: {number}"))
     });
     let is_open_to_choice = facts.influence.source != SeedSource::PublicBeacon;
     let influence = is_open_to_choice.then(|| match facts.influence.is_one_institution() {
-        Some(true) => Both::of(
+        Some(true) => Bilingual::new(
             "一家单位就能挑选结果",
             "one institution could have chosen the result",
         ),
-        _ => Both::of("未使用公共随机数", "no public beacon"),
+        _ => Bilingual::new("未使用公共随机数", "no public beacon"),
     });
-    let attempt = Both::of(
+    let attempt = Bilingual::new(
         format!("第 {} 次摇号", facts.attempt),
         format!("attempt {}", facts.attempt),
     );
-    let incomplete =
-        may_lack_choices(subject).then(|| Both::of("选房记载可能不全", "choices may be missing"));
+    let incomplete = may_lack_choices(subject)
+        .then(|| Bilingual::new("选房记载可能不全", "choices may be missing"));
     let all = std::iter::once(attempt)
         .chain(influence)
         .chain(counted)
@@ -95,7 +95,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
         return;
     }
     let facts = &subject.facts;
-    page.section(Both::of("须知", "What to know about this result"));
+    page.section(Bilingual::new("须知", "What to know about this result"));
     let mut notes = vec![told::attempt(facts), told::influence(&facts.influence)];
     notes.extend(match subject.may_be_sealed {
         true => sealed_forms::others(&facts.others),
@@ -104,7 +104,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     notes.extend(told::postponements(facts));
     notes.extend(alike(subject));
     notes.extend(may_lack_choices(subject).then(|| {
-        Both::of(
+        Bilingual::new(
             "这场摇号开设于规则第 5 版之前：如果公开记录漏掉了更换房号、补选或放弃，本报告无法发现。请自己从节点导出记录。",
             "this lottery was opened before edition 5: if its record lacks a replaced unit, a late \
              choice or a renunciation, this report cannot detect it; export the record from a node \
@@ -124,7 +124,7 @@ pub fn may_lack_choices(subject: &Subject<'_>) -> bool {
         && subject.record.lottery.state.certified_at_ms > 0
 }
 
-fn alike(subject: &Subject<'_>) -> Vec<Both> {
+fn alike(subject: &Subject<'_>) -> Vec<Bilingual> {
     told::alike(&subject.record.lottery.state, &subject.choices)
 }
 
@@ -138,7 +138,7 @@ fn changes(page: &mut Html, subject: &Subject<'_>) {
         rows.extend(events.map(|event| (row.clone(), Cell::Bilingual(event))));
     }
     if !rows.is_empty() {
-        page.heading(Both::of(
+        page.heading(Bilingual::new(
             "未到场、更换房号与放弃",
             "Absences, replaced units and renunciations",
         ))

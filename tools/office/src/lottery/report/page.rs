@@ -1,5 +1,6 @@
 //! The report's main part: the order of its sections, rules, tiers and cosigners.
 
+use cairn_client::language::Bilingual;
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::beacon::round_time_ms;
@@ -11,7 +12,7 @@ use super::form::{Form, Part};
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
 use super::summary::chinese;
-use super::words::{self, Both};
+use super::words;
 use super::{attempt, caveats, choices, cover, notes, roster, statement, summary};
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::History;
@@ -92,7 +93,7 @@ fn begin(subject: &Subject<'_>, name: &str) -> Html {
     let foot = subject.has_full_layout().then_some(id);
     let mark = rules
         .test_draw
-        .then(|| Both::of("测试摇号，结果无效", "Test draw: the result has no effect"));
+        .then(|| Bilingual::new("测试摇号，结果无效", "Test draw: the result has no effect"));
     let test = match (rules.test_draw, form) {
         (false, _) => "",
         (true, Form::Third) => "测试",
@@ -122,7 +123,10 @@ fn grounds(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
 
 fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
     let lottery = &subject.record.lottery;
-    page.section(Both::of("附录：事实依据", "Appendix: the facts behind it"));
+    page.section(Bilingual::new(
+        "附录：事实依据",
+        "Appendix: the facts behind it",
+    ));
     let header = lottery.checkpoint.header();
     page.facts(&[
         fact("摇号 ID", "Lottery", Cell::Hash(lottery.id.to_string())),
@@ -156,7 +160,7 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
     }
     page.markup("<div class=\"box\">");
     let drawn = match subject.history.is_drawn() {
-        true if subject.rules.representatives > 0 => Both::of(
+        true if subject.rules.representatives > 0 => Bilingual::new(
             "本报告的每一个数字均取自经认证的账本状态或经证明已记入账本的记录。生成本报告时，名单及其更正、\
              申请人所报数字、种子、签号、排名、分界、各批结果、递补及选择均已重新计算，结果与账本一致。",
             "Every figure here is from a certified state of the ledger or from an entry that is proven \
@@ -164,14 +168,14 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
              ranking, cut-offs, batches, promotions and choices were computed again and are what the \
              ledger says.",
         ),
-        true => Both::of(
+        true => Bilingual::new(
             "本报告的每一个数字均取自经认证的账本状态或经证明已记入账本的记录。生成本报告时，名单、骰子、\
              种子、签号、排名、分界、各批结果及递补均已重新计算，结果与账本一致。",
             "Every figure here is from a certified state of the ledger or from an entry that is proven \
              to be recorded. When this report was made, roster, dice, seed, tickets, ranking, \
              cut-offs, batches and promotions were computed again and are what the ledger says.",
         ),
-        false => Both::of(
+        false => Bilingual::new(
             "本报告的每一个数字均取自经认证的账本状态或经证明已记入账本的记录。摇号尚未进行。",
             "Every figure here is from a certified state of the ledger or from an entry that is proven \
              to be recorded. Nothing was drawn yet.",
@@ -179,7 +183,7 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
     };
     page.paragraph(drawn);
     if notes::may_lack_choices(subject) {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "就选房而言，这只说明公开记录中的各项符合规则；账本上可能还有其他各项。",
             "For choices, this means only that those in the record obey the rules. The ledger may have \
              others.",
@@ -187,18 +191,19 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
     }
     page.markup("</div>\n");
     if lottery.state.stage() == LotteryStage::Voided {
-        page.markup("<div class=\"box bad\">").paragraph(Both::of(
-            "最后一次摇号已作废，不再有下一次：无人中签。",
-            "The last attempt was voided, and there is no further one: nobody won.",
-        ));
+        page.markup("<div class=\"box bad\">")
+            .paragraph(Bilingual::new(
+                "最后一次摇号已作废，不再有下一次：无人中签。",
+                "The last attempt was voided, and there is no further one: nobody won.",
+            ));
         page.markup("</div>\n");
     }
 }
 
 fn rules(page: &mut Html, subject: &Subject<'_>) {
     let (rules, opening) = (subject.rules, subject.history.opening);
-    page.section(Both::of("规则", "Rules"));
-    page.paragraph(Both::of(
+    page.section(Bilingual::new("规则", "Rules"));
+    page.paragraph(Bilingual::new(
         "规则自记入账本时起不可更改。",
         "Nobody could change the rules after they were recorded.",
     ));
@@ -250,7 +255,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
     facts.extend(beacon(subject));
     facts.extend(list_and_choice(rules));
     let window = |ms: u64| match ms {
-        0 => Cell::Bilingual(Both::of("无", "none")),
+        0 => Cell::Bilingual(Bilingual::new("无", "none")),
         ms => Cell::Duration(ms),
     };
     facts.extend([
@@ -280,7 +285,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
 
 /// How the list is published and numbered, and whether winners choose. Nothing for lotteries without
 /// these rules.
-fn list_and_choice(rules: &v1::LotteryOpen) -> Vec<(Both, Cell)> {
+fn list_and_choice(rules: &v1::LotteryOpen) -> Vec<(Bilingual, Cell)> {
     let mut facts = Vec::new();
     if rules.notice_ms > 0 {
         let notice = Cell::Duration(rules.notice_ms);
@@ -304,9 +309,9 @@ fn list_and_choice(rules: &v1::LotteryOpen) -> Vec<(Both, Cell)> {
 }
 
 /// Describes how the seed is made.
-fn beacon(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
+fn beacon(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
     let Some(beacon) = subject.beacon else {
-        let closed = Both::of(
+        let closed = Bilingual::new(
             "封闭式：须全部未除名的机构提交，无信标",
             "closed: it needs every institution that was not dropped, and no beacon",
         );
@@ -317,11 +322,11 @@ fn beacon(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
         )];
     };
     let open = match beacon.private {
-        false => Both::of(
+        false => Bilingual::new(
             "各机构按时提交，再加公共随机信标",
             "contributions in time, and a public beacon's round",
         ),
-        true => Both::of(
+        true => Bilingual::new(
             "各机构按时提交，再加私有信标：持有其密钥者可预知每一轮",
             "contributions in time, and the round of a private beacon: whoever holds its key knows \
              every round in advance",
@@ -360,11 +365,11 @@ fn beacon(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
 fn tiers(page: &mut Html, subject: &Subject<'_>) {
     let mut header = vec![
         subject.tier_word(),
-        Both::of("名额", "Places"),
-        Both::of("候补", "Waiting list"),
+        Bilingual::new("名额", "Places"),
+        Bilingual::new("候补", "Waiting list"),
     ];
     if subject.has_rounds() {
-        header.push(Both::of(
+        header.push(Bilingual::new(
             "未中签者及余下名额转入",
             "Rows not drawn, and places left, enter",
         ));
@@ -374,20 +379,20 @@ fn tiers(page: &mut Html, subject: &Subject<'_>) {
         let mut row = vec![Cell::Text(tier.name.clone()), quota, waiting];
         if subject.has_rounds() {
             let next = rounds::next_tier(subject.rules, at);
-            let none = || Cell::Bilingual(Both::of("无", "none"));
+            let none = || Cell::Bilingual(Bilingual::new("无", "none"));
             row.push(next.map_or_else(none, |next| subject.tier_name(next)));
         }
         row
     };
     let rows: Vec<Vec<Cell>> = (0..).zip(&subject.rules.tiers).map(row).collect();
     let heading = match subject.has_rounds() {
-        false => Both::of("组别与名额", "Tiers and prizes"),
-        true => Both::of("轮次与名额", "Rounds and prizes"),
+        false => Bilingual::new("组别与名额", "Tiers and prizes"),
+        true => Bilingual::new("轮次与名额", "Rounds and prizes"),
     };
     page.heading(heading).table(&header, &rows);
     let header = [
-        Both::of("可提交随机数的机构", "May contribute to the seed"),
-        Both::of("公钥", "Public key"),
+        Bilingual::new("可提交随机数的机构", "May contribute to the seed"),
+        Bilingual::new("公钥", "Public key"),
     ];
     let contributor =
         |c: &v1::Contributor| vec![Cell::Text(c.institution.clone()), hash(&c.seed_key)];
@@ -403,7 +408,7 @@ fn units(page: &mut Html, subject: &Subject<'_>) {
     if rules.units.is_empty() {
         return;
     }
-    page.heading(Both::of("房源清单", "List of units"));
+    page.heading(Bilingual::new("房源清单", "List of units"));
     page.facts(&[
         fact("套数", "Units", number(rules.units.len() as u64)),
         fact(
@@ -417,8 +422,8 @@ fn units(page: &mut Html, subject: &Subject<'_>) {
 fn cosigners(page: &mut Html, subject: &Subject<'_>) {
     let checkpoint = &subject.record.lottery.checkpoint;
     let header = checkpoint.header();
-    page.section(Both::of("认证", "Who cosigned"));
-    page.paragraph(Both::of(
+    page.section(Bilingual::new("认证", "Who cosigned"));
+    page.paragraph(Bilingual::new(
         "下列成员机构认证了本报告所依据的账本状态。",
         "These members cosigned the state of the ledger that this report is made from.",
     ));
@@ -435,9 +440,9 @@ fn cosigners(page: &mut Html, subject: &Subject<'_>) {
         })
         .collect();
     let columns = [
-        Both::of("机构", "Institution"),
-        Both::of("类别", "Role"),
-        Both::of("认证时间（其自身时钟）", "Cosigned at, by its own clock"),
+        Bilingual::new("机构", "Institution"),
+        Bilingual::new("类别", "Role"),
+        Bilingual::new("认证时间（其自身时钟）", "Cosigned at, by its own clock"),
     ];
     page.table(&columns, &rows);
     page.facts(&[
@@ -461,14 +466,14 @@ fn cosigners(page: &mut Html, subject: &Subject<'_>) {
         fact("成员届次", "Epoch of the members", number(header.epoch)),
     ]);
     if checkpoint.detect_only() {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "注意：按此账本的认证规则，单一机构可使同一高度出现另一份状态；这会被发现，但不能事先阻止。",
             "Note: under this ledger's policy a single institution could get another state certified \
              at this height; that would be detected, but not prevented.",
         ));
     }
     if checkpoint.members_detect_only() {
-        page.paragraph(Both::of(
+        page.paragraph(Bilingual::new(
             "注意：按此账本早先的认证规则，单一机构可自行选定其后的全部成员。",
             "Note: under an earlier policy of this ledger, a single institution could have chosen all \
              later members.",

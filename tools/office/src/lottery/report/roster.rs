@@ -1,12 +1,12 @@
 //! The section about the roster: how many rows it has, how long it was public, and its corrections.
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::lottery::journey::{self, Correction, Notice, NoticeEnd};
 use cairn_proto::v1::{self, LotteryStage};
 
 use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
-use super::words::Both;
 use crate::lottery::queries::history::Entry;
 
 /// Writes the section.
@@ -16,19 +16,19 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     // A correction opens the roster again.
     let freeze = subject.history.freezes.last();
     let freeze = freeze.filter(|_| state.stage() != LotteryStage::Open);
-    page.section(Both::of("名单", "Roster"));
-    page.paragraph(Both::of(
+    page.section(Bilingual::new("名单", "Roster"));
+    page.paragraph(Bilingual::new(
         "账本上没有身份信息，只有加密指纹与去重标签。",
         "The ledger contains no identities, only salted commitments, and tags that reveal \
          duplicates.",
     ));
     if freeze.is_some() {
         page.paragraph(match corrections.is_empty() {
-            true => Both::of(
+            true => Bilingual::new(
                 "锁定之后没有增删。",
                 "After the freeze, no row was added or removed.",
             ),
-            false => Both::of(
+            false => Bilingual::new(
                 "最后一次锁定之后没有增删。此前的更正见下。",
                 "After the last freeze, no row was added or removed. The corrections before it are \
                  listed below.",
@@ -65,7 +65,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
         None => facts.push(fact(
             "锁定",
             "Freeze",
-            Cell::Bilingual(Both::of("尚未锁定", "not frozen yet")),
+            Cell::Bilingual(Bilingual::new("尚未锁定", "not frozen yet")),
         )),
     }
     page.facts(&facts);
@@ -91,19 +91,19 @@ fn public_times(page: &mut Html, subject: &Subject<'_>) {
     };
     let rows: Vec<Vec<Cell>> = notices.iter().map(row).collect();
     let header = [
-        Both::of("公示时间", "Public from – to"),
-        Both::of("终止原因", "What ended it"),
+        Bilingual::new("公示时间", "Public from – to"),
+        Bilingual::new("终止原因", "What ended it"),
     ];
-    page.heading(Both::of("名单公示", "Notice periods"))
+    page.heading(Bilingual::new("名单公示", "Notice periods"))
         .table(&header, &rows);
 }
 
-fn end(notice: &Notice, now_ms: u64) -> Both {
+fn end(notice: &Notice, now_ms: u64) -> Bilingual {
     match notice.end {
-        Some(NoticeEnd::Correction) => Both::of("名单更正", "the roster was corrected"),
-        Some(NoticeEnd::Seed) => Both::of("开始产生种子", "the seed began"),
-        None if notice.until_ms <= now_ms => Both::of("公示期满", "the notice period ended"),
-        None => Both::of("公示期将满", "the notice period will end"),
+        Some(NoticeEnd::Correction) => Bilingual::new("名单更正", "the roster was corrected"),
+        Some(NoticeEnd::Seed) => Bilingual::new("开始产生种子", "the seed began"),
+        None if notice.until_ms <= now_ms => Bilingual::new("公示期满", "the notice period ended"),
+        None => Bilingual::new("公示期将满", "the notice period will end"),
     }
 }
 
@@ -114,7 +114,7 @@ fn corrected(
     (entry, body): &Entry<'_, v1::RosterCorrection>,
     correction: &Correction<'_>,
 ) {
-    page.heading(Both::of(
+    page.heading(Bilingual::new(
         format!("第 {at} 次更正"),
         format!("Correction {at}"),
     ));
@@ -159,7 +159,7 @@ fn corrected(
 fn added(subject: &Subject<'_>, correction: &Correction<'_>) -> Cell {
     let first = correction.state.rows;
     match correction.added {
-        0 => Cell::Bilingual(Both::of("无", "none")),
+        0 => Cell::Bilingual(Bilingual::new("无", "none")),
         1 => number(subject.number_of(first)),
         added => {
             let [first, last] =

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use cairn_client::language::Bilingual;
 use cairn_client::text::{count, many};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::caveat::Caveat;
@@ -11,7 +12,6 @@ use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::others::{self, OtherDraws};
 
-use super::words::Both;
 use crate::lottery::files::record::Record;
 use crate::lottery::told;
 
@@ -34,9 +34,9 @@ pub fn forget_hearings(choices: &mut BTreeMap<u64, ChoiceHistory>) {
     }
 }
 
-pub fn others(others: &OtherDraws) -> Option<Both> {
-    let (all, Both { zh, en }) = told::listed_others(others)?;
-    Some(Both::of(
+pub fn others(others: &OtherDraws) -> Option<Bilingual> {
+    let (all, Bilingual { zh, en }) = told::listed_others(others)?;
+    Some(Bilingual::new(
         format!(
             "主办方另有 {} 场正式摇号已经摇出，但公证处没有确认：{zh}。如果它们为同一件事而摇，\
              就可能有人在几个结果中作了挑选。",
@@ -50,9 +50,9 @@ pub fn others(others: &OtherDraws) -> Option<Both> {
     ))
 }
 
-pub fn caveat(caveat: Caveat) -> Both {
+pub fn caveat(caveat: Caveat) -> Bilingual {
     match caveat {
-        Caveat::OtherDraws => Both::of(
+        Caveat::OtherDraws => Bilingual::new(
             "同一件事只摇了这一场：主办方还有其他已摇出而未确认的摇号",
             "that this is the only draw for its event: the organiser has others that are not certified",
         ),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use cairn_client::language::Bilingual;
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
@@ -17,7 +18,6 @@ use cairn_proto::v1::{self, SeedProfile};
 use super::form::Form;
 use super::html::Cell;
 use super::sealed_forms;
-use super::words::Both;
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::{Attempt, History};
 use crate::text::beacon::completing;
@@ -74,7 +74,7 @@ impl<'a> Subject<'a> {
 
     /// When contributions begin, and when they ended as far as that is recorded. A closed lottery has no
     /// close: it waits for everybody, and the last contribution decides.
-    pub fn contributions(&self, attempt: &Attempt<'_>) -> Vec<(u64, Both)> {
+    pub fn contributions(&self, attempt: &Attempt<'_>) -> Vec<(u64, Bilingual)> {
         let (state, rules) = (attempt.state, self.rules);
         let Some(begins) = seed_begins(state) else {
             return Vec::new();
@@ -82,8 +82,8 @@ impl<'a> Subject<'a> {
         let (close, now) = (state.contributions_close_ms, self.now_ms());
         // Without digits, the end of the notice period begins them, and is known before.
         let label = match begins <= now {
-            true => Both::of("各机构开始提交", "Contributions began"),
-            false => Both::of("各机构将开始提交", "Contributions will begin"),
+            true => Bilingual::new("各机构开始提交", "Contributions began"),
+            false => Bilingual::new("各机构将开始提交", "Contributions will begin"),
         };
         let mut moments = vec![(begins, label)];
         if rules.seed_profile() == SeedProfile::Closed {
@@ -91,16 +91,19 @@ impl<'a> Subject<'a> {
                 .contributions
                 .last()
                 .filter(|_| !state.seed.is_empty());
-            let label = Both::of("最后一家提交，结果确定", "The last contribution decided");
+            let label = Bilingual::new("最后一家提交，结果确定", "The last contribution decided");
             moments.extend(last.map(|last| (last.timestamp_ms, label)));
         } else if attempt.void.is_some() && !state.close_certified {
             // The attempt may have been voided before.
-            let label = Both::of("原定提交截止", "Contributions were to close");
+            let label = Bilingual::new("原定提交截止", "Contributions were to close");
             moments.push((close, label));
         } else if close < now {
-            moments.push((close, Both::of("提交截止", "Contributions closed")));
+            moments.push((close, Bilingual::new("提交截止", "Contributions closed")));
         } else {
-            moments.push((close, Both::of("提交将截止", "Contributions will close")));
+            moments.push((
+                close,
+                Bilingual::new("提交将截止", "Contributions will close"),
+            ));
         }
         moments
     }
@@ -115,17 +118,17 @@ impl<'a> Subject<'a> {
         let all = serials.into_iter();
         let all: Vec<String> = all.map(|serial| count(self.number_of(serial))).collect();
         match all.is_empty() {
-            true => Cell::Bilingual(Both::of("无", "none")),
+            true => Cell::Bilingual(Bilingual::new("无", "none")),
             false => Cell::Text(all.join("  ")),
         }
     }
 
     /// Words about serials. Where people are counted from another number than 0, the report shows their
     /// numbers instead, and says so.
-    pub fn by_number(&self, zh: &str, en: &str) -> Both {
+    pub fn by_number(&self, zh: &str, en: &str) -> Bilingual {
         match self.rules.first_number {
-            0 => Both::of(zh, en),
-            _ => Both {
+            0 => Bilingual::new(zh, en),
+            _ => Bilingual {
                 zh: zh.replace("序号", "编号"),
                 en: en.replace("Serial", "Number").replace("serial", "number"),
             },
@@ -158,17 +161,17 @@ impl<'a> Subject<'a> {
     }
 
     /// What a tier is called. Consecutive ones are rounds.
-    pub fn tier_word(&self) -> Both {
+    pub fn tier_word(&self) -> Bilingual {
         match self.has_rounds() {
-            false => Both::of("组别", "Tier"),
-            true => Both::of("轮次", "Round"),
+            false => Bilingual::new("组别", "Tier"),
+            true => Bilingual::new("轮次", "Round"),
         }
     }
 
     /// The name of a tier, or of the order of choice behind the last one.
     pub fn tier_name(&self, tier: u32) -> Cell {
         if rounds::choice_tier(self.rules) == Some(tier) {
-            return Cell::Bilingual(Both::of("选房顺序", "order of choice"));
+            return Cell::Bilingual(Bilingual::new("选房顺序", "order of choice"));
         }
         let tier = self.rules.tiers.get(tier as usize);
         Cell::Text(tier.map(|tier| tier.name.clone()).unwrap_or_default())
@@ -201,8 +204,8 @@ pub fn place(entry: &Recorded) -> Cell {
 }
 
 /// A row in a table of facts.
-pub fn fact(zh: &str, en: &str, value: Cell) -> (Both, Cell) {
-    (Both::of(zh, en), value)
+pub fn fact(zh: &str, en: &str, value: Cell) -> (Bilingual, Cell) {
+    (Bilingual::new(zh, en), value)
 }
 
 /// A number, as a table cell.
@@ -213,7 +216,7 @@ pub fn number(number: impl Into<u64>) -> Cell {
 /// A hash, as a table cell, or a note if it is empty.
 pub fn hash(bytes: &[u8]) -> Cell {
     match bytes.is_empty() {
-        true => Cell::Bilingual(Both::of("无", "none")),
+        true => Cell::Bilingual(Bilingual::new("无", "none")),
         false => Cell::Hash(hex::encode(bytes)),
     }
 }

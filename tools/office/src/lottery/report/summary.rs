@@ -1,6 +1,7 @@
 //! What only the third form has: objections, changes of prizes and the waiting list in words and numbers, so that
 //! the pages that the notary signs need no appendix to be understood.
 
+use cairn_client::language::Bilingual;
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
@@ -11,7 +12,6 @@ use cairn_proto::v1::{LotteryStage, RulingDecision};
 use super::choices::struck;
 use super::html::{Cell, Html};
 use super::subject::{Subject, number};
-use super::words::Both;
 use crate::lottery::files::roster;
 use crate::lottery::queries::history::Objected;
 
@@ -19,18 +19,18 @@ use crate::lottery::queries::history::Objected;
 const LISTED: usize = 5_000;
 
 /// A text of the third form, which has no English.
-pub fn chinese(text: impl Into<String>) -> Both {
-    Both::of(text, "")
+pub fn chinese(text: impl Into<String>) -> Bilingual {
+    Bilingual::new(text, "")
 }
 
 /// The lines of the first page that the notary fills in by hand. Anything typed would have to be kept with the
 /// record, or the report could not be reproduced.
-pub fn blanks() -> [(Both, Cell); 2] {
+pub fn blanks() -> [(Bilingual, Cell); 2] {
     ["公证书编号", "摇号地点"].map(|name| (chinese(name), Cell::Text(String::new())))
 }
 
 /// The lines of the first page about what happened after the draw.
-pub fn on_cover(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
+pub fn on_cover(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
     let Some(attempt) = subject.history.attempts.last() else {
         return Vec::new();
     };

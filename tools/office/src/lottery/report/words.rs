@@ -1,35 +1,35 @@
 //! Terms of the report, in Chinese and English. Names are from the table of [`terms`].
 
+use cairn_client::language::Bilingual;
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
-pub use crate::text::language::Both;
 use crate::text::terms;
 
 /// The stage of a lottery.
-pub fn stage(stage: LotteryStage) -> Both {
+pub fn stage(stage: LotteryStage) -> Bilingual {
     terms::stage(stage).into()
 }
 
 /// The role of an institution.
-pub fn role(role: Role) -> Both {
+pub fn role(role: Role) -> Bilingual {
     terms::role(role).into()
 }
 
 /// The decision about an objection.
-pub fn decision(decision: RulingDecision) -> Both {
+pub fn decision(decision: RulingDecision) -> Bilingual {
     terms::decision(decision).into()
 }
 
 /// Yes or no.
-pub fn yes(holds: bool) -> Both {
+pub fn yes(holds: bool) -> Bilingual {
     match holds {
-        true => Both::of("是", "yes"),
-        false => Both::of("否", "no"),
+        true => Bilingual::new("是", "yes"),
+        false => Bilingual::new("否", "no"),
     }
 }
 
 /// A duration in its largest whole unit.
-pub fn duration(ms: u64) -> Both {
+pub fn duration(ms: u64) -> Bilingual {
     let units = [
         (86_400_000, "天", "days"),
         (3_600_000, "小时", "hours"),
@@ -42,7 +42,7 @@ pub fn duration(ms: u64) -> Both {
     let (number, zh, en) = whole.map_or((ms, "毫秒", "milliseconds"), |(unit, zh, en)| {
         (ms / unit, *zh, *en)
     });
-    Both::of(format!("{number} {zh}"), format!("{number} {en}"))
+    Bilingual::new(format!("{number} {zh}"), format!("{number} {en}"))
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -34,7 +35,6 @@ use crate::lottery::queries::units;
 use crate::lottery::row_name::serial_in;
 use crate::lottery::state::Proven;
 use crate::lottery::told;
-use crate::text::language::Both;
 
 /// Choices to record.
 #[derive(Debug)]
@@ -219,7 +219,7 @@ fn spell_as_listed<'a>(listed: &[String], choices: impl Iterator<Item = &'a mut 
 }
 
 /// Fails if the rules list the units, and the chosen one is not among them.
-fn expect_listed(listed: &[String], choice: &v1::UnitChoice) -> Result<(), Both> {
+fn expect_listed(listed: &[String], choice: &v1::UnitChoice) -> Result<(), Bilingual> {
     let unit = &choice.unit;
     if listed.is_empty() || choice.result() != ChoiceResult::Chosen || is_listed(listed, unit) {
         return Ok(());
@@ -228,7 +228,7 @@ fn expect_listed(listed: &[String], choice: &v1::UnitChoice) -> Result<(), Both>
         Some(near) => (format!("相近的有 {near}。"), format!("; there is: {near}")),
         None => (String::new(), String::new()),
     };
-    Err(Both::of(
+    Err(Bilingual::new(
         format!("房源清单上没有“{unit}”。{zh}请核对房号。"),
         format!("the unit \"{unit}\" is not in the list of units in the lottery's rules{en}"),
     ))
@@ -241,7 +241,7 @@ fn lacks_hearing(
     choosers: &mut Choosers,
     choice: &v1::UnitChoice,
     now_ms: u64,
-) -> Option<Both> {
+) -> Option<Bilingual> {
     let row = choosers
         .rows
         .iter_mut()
@@ -264,17 +264,17 @@ fn lacks_hearing(
         ),
         _ => "; run the same command again after that".to_owned(),
     };
-    let (Both { zh, en }, unit) = (told::row(name), &row.place.unit);
-    Some(Both::of(
+    let (Bilingual { zh, en }, unit) = (told::row(name), &row.place.unit);
+    Some(Bilingual::new(
         format!("{zh}已选 {unit}。{}", why.zh),
         format!("{en} has {unit}, and {}{advice}", why.en),
     ))
 }
 
 /// The failure for a choice that the ledger would reject, with its line if it is from a list.
-fn refused(line: Option<u64>, why: Both) -> Failure {
+fn refused(line: Option<u64>, why: Bilingual) -> Failure {
     let why = match line {
-        Some(line) => Both::of(
+        Some(line) => Bilingual::new(
             format!("第 {line} 行：{}", why.zh),
             format!("line {line}: {}", why.en),
         ),

@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::edition::{LOTTERY_CONTACTS, UNIT_LISTS};
 use cairn_proto::v1;
 
 use crate::lottery::likeness::likeness;
 use crate::lottery::told;
-use crate::text::language::Both;
 
 /// Applicants have less than a day to correct the list, to object or to redeem a prize.
 pub const SHORT_PERIODS: Intent = Intent {
@@ -48,7 +48,7 @@ pub struct Hazard {
     /// The intent with which the organiser accepts the hazard.
     pub intent: Intent,
     /// What can happen to applicants.
-    pub effect: Both,
+    pub effect: Bilingual,
 }
 
 impl Hazard {
@@ -77,7 +77,7 @@ pub fn find(rules: &v1::LotteryOpen, edition: u32) -> Vec<Hazard> {
 }
 
 /// A period of 0 is not short: the rules then state that there is no such period.
-fn short_periods(rules: &v1::LotteryOpen) -> Option<Both> {
+fn short_periods(rules: &v1::LotteryOpen) -> Option<Bilingual> {
     let periods = [
         (rules.notice_ms, "公示期", "the notice period"),
         (
@@ -96,23 +96,23 @@ fn short_periods(rules: &v1::LotteryOpen) -> Option<Both> {
         .filter(|(ms, ..)| (1..DAY_MS).contains(ms));
     let short = short.map(|(ms, zh, en)| {
         let length = told::period(ms);
-        Both::of(
+        Bilingual::new(
             format!("{zh}只有 {}", length.zh),
             format!("{en} is only {}", length.en),
         )
     });
-    let Both { zh, en } = told::joined(short, "；", "; ");
+    let Bilingual { zh, en } = told::joined(short, "；", "; ");
     (!en.is_empty()).then(|| {
-        Both::of(
+        Bilingual::new(
             format!("{zh}。不足一天，申请人很难及时得知并作出反应。请延长期限，或改为测试摇号。"),
             format!("{en}. In a real draw, applicants can easily miss a period of less than a day"),
         )
     })
 }
 
-fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
+fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Bilingual> {
     (UNIT_LISTS.is_in(edition) && rules.order_of_choice && rules.units.is_empty()).then(|| {
-        Both::of(
+        Bilingual::new(
             "规则中没有房源清单：账本会接受不存在的房号，也会把同一套房源的两种写法当作两套。请在开设前加上房源清单。",
             "the rules have no list of units (units_file), so the ledger would accept a flat that does not \
              exist, or one flat under two names",
@@ -120,10 +120,10 @@ fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
     })
 }
 
-fn without_contact(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
+fn without_contact(rules: &v1::LotteryOpen, edition: u32) -> Option<Bilingual> {
     let is_missing = LOTTERY_CONTACTS.is_in(edition) && rules.contact.is_empty();
     (is_missing && rules.redemption_window_ms > 0).then(|| {
-        Both::of(
+        Bilingual::new(
             "规则中没有咨询方式：结果、凭证和短信都不会告诉中签者到哪里领取。请在咨询方式里写明领取地点。",
             "the rules have no contact, so no result, receipt or text message tells winners where to redeem their \
              prizes. Name the counters in the contact",
@@ -132,7 +132,7 @@ fn without_contact(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
 }
 
 /// Reports only the first pair of names.
-fn similar_units(units: &[String]) -> Option<Both> {
+fn similar_units(units: &[String]) -> Option<Bilingual> {
     let mut seen: BTreeMap<String, &String> = BTreeMap::new();
     let mut pairs = Vec::new();
     for unit in units {
@@ -142,7 +142,7 @@ fn similar_units(units: &[String]) -> Option<Both> {
     }
     let (one, other) = pairs.first()?;
     let count = pairs.len();
-    Some(Both::of(
+    Some(Bilingual::new(
         format!(
             "房源清单上的“{one}”和“{other}”可能是同一套房源，账本却会把它们当作两套（这样的情况共 {count} 处）。请在开设前核对清单。"
         ),
@@ -153,11 +153,11 @@ fn similar_units(units: &[String]) -> Option<Both> {
     ))
 }
 
-fn fewer_units(rules: &v1::LotteryOpen) -> Option<Both> {
+fn fewer_units(rules: &v1::LotteryOpen) -> Option<Bilingual> {
     let units = rules.units.len() as u64;
     let prizes: u64 = rules.tiers.iter().map(|tier| u64::from(tier.quota)).sum();
     (units > 0 && units < prizes).then(|| {
-        Both::of(
+        Bilingual::new(
             format!(
                 "房源清单上只有 {units} 套房源，名额却有 {prizes} 个：排在后面的中签人可能无房可选。请在开设前核对清单和名额。"
             ),

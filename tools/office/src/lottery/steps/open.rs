@@ -8,6 +8,7 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::{drafts, file, single};
@@ -26,7 +27,6 @@ use crate::lottery::files::rules_file;
 use crate::lottery::queries::list;
 use crate::lottery::state::{Proven, found_draws, name_in};
 use crate::lottery::told;
-use crate::text::language::Both;
 
 /// What the ledger says about an opening that is not recorded yet.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ pub struct Review {
     /// could be computed.
     pub others: OtherDraws,
     /// What everybody has to read before signing.
-    pub warnings: Vec<Both>,
+    pub warnings: Vec<Bilingual>,
 }
 
 /// Reads rules from a TOML file, and checks them as nodes do, as far as that needs no other state than
@@ -138,7 +138,7 @@ fn too_few_contributors(
     let contributors = rules.contributors.iter().map(|c| c.institution.as_str());
     let contributors: Vec<&str> = contributors.collect();
     let (zh, en) = (contributors.join("、"), contributors.join(", "));
-    Both::of(
+    Bilingual::new(
         format!(
             "封闭式摇号须有至少两家单位确认开摇，其中一家既不是主办方，也不是登记单位，否则结果可以被挑选。\
              现在确认开摇的是：{zh}；登记单位是：{registrar}。请增加一家单位，或改用公共随机数。"
@@ -153,14 +153,14 @@ fn too_few_contributors(
 }
 
 /// Warns if a counter cannot tell whose paper receipt it sees.
-fn at_the_counter(rules: &v1::LotteryOpen) -> Option<Both> {
+fn at_the_counter(rules: &v1::LotteryOpen) -> Option<Bilingual> {
     let rule = IdentityRule::named(&rules.identity_rule);
     let has_documents = matches!(
         rule,
         Some(IdentityRule::ResidentId | IdentityRule::Document)
     );
     (rules.redemption_window_ms > 0 && !has_documents).then(|| {
-        Both::of(
+        Bilingual::new(
             "名单不按证件号码登记：没有智能手机的中签者凭纸质凭证领取时，柜台无法用证件号码核对是不是本人。",
             "people are not registered by the number of a document, so a counter cannot check by that number whether \
              a paper receipt belongs to the person who brings it",

@@ -6,6 +6,7 @@
 
 use cairn_client::clock;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
@@ -21,7 +22,6 @@ use crate::lottery::files::receipt_file::ReceiptFile;
 use crate::lottery::files::receipts::Receipt;
 use crate::lottery::queries::applicant;
 use crate::lottery::state::Proven;
-use crate::text::language::Both;
 
 /// Why no key can sign a redemption code.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -92,15 +92,15 @@ pub fn proven_attempt(chain: &Chain, file: &ReceiptFile) -> Result<Option<Certif
 
 /// The holder key of a paper receipt that a counter has scanned. Fails if it redeems no prize of this lottery.
 #[doc(hidden)]
-pub fn holder_of_paper(file: &ReceiptFile, lottery: &Proven) -> Result<SigningKey, Both> {
+pub fn holder_of_paper(file: &ReceiptFile, lottery: &Proven) -> Result<SigningKey, Bilingual> {
     if file.lottery_id != lottery.id {
-        return Err(Both::of(
+        return Err(Bilingual::new(
             "这是另一次摇号的凭证。",
             "This is the receipt of another lottery.",
         ));
     }
     holder(&file.receipt, None).map_err(|_| {
-        Both::of(
+        Bilingual::new(
             "这张凭证里没有领取密钥，不能凭它领取。请中签者出示最初拿到的凭证，或用自己的密钥生成领取码。",
             "This receipt has no holder key, so it redeems nothing. Ask for the receipt that the winner got first, or \
              for a code from the winner's own key.",

@@ -16,6 +16,7 @@ use std::sync::{Mutex, PoisonError};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -37,46 +38,46 @@ use crate::lottery::queries::ledger_rows::LedgerRows;
 use crate::lottery::queries::listed::Listed;
 use crate::lottery::state::Proven;
 use crate::print::mask::end_of_number;
-use crate::print::paper::{self, Both, Sheet};
+use crate::print::paper::{self, Sheet};
 use crate::print::qr::Qr;
 
-const TITLE: Both<'static> = ("登记凭证", "Receipt");
-const TEST_TITLE: Both<'static> = ("测试摇号（无效）", "Test draw: not valid");
+const TITLE: Bilingual<&str> = Bilingual::borrowed("登记凭证", "Receipt");
+const TEST_TITLE: Bilingual<&str> = Bilingual::borrowed("测试摇号（无效）", "Test draw: not valid");
 
 /// Number of sheets in a file of a stack, which then has about 6 MB.
 const STACKED: usize = 100;
 
-const KEEP_STEP: Both<'static> = (
+const KEEP_STEP: Bilingual<&str> = Bilingual::borrowed(
     "妥善保管。拿到此码的人可以查看结果，并可能冒领。",
     "Keep it safe. Whoever has the code can see your result, and may fetch your prize.",
 );
 /// For a sheet that shows only the end of the identity. Only the whole one opens the applicant's row.
-const KEEP_NUMBER_STEP: Both<'static> = (
+const KEEP_NUMBER_STEP: Bilingual<&str> = Bilingual::borrowed(
     "妥善保管。二维码含完整证件号码，他人可凭它查结果、冒领。",
     "Keep it safe. The QR code has your whole ID number, shows your result, and may fetch your prize.",
 );
-const STEPS: [Both<'static>; 2] = [
-    (
+const STEPS: [Bilingual<&str>; 2] = [
+    Bilingual::borrowed(
         "摇号之后，用手机扫描此码。",
         "After the draw, scan the code with a phone.",
     ),
-    (
+    Bilingual::borrowed(
         "手机会自己核对结果。您不必相信任何人，包括本单位。",
         "The phone verifies the result itself. You need not trust anybody, including us.",
     ),
 ];
 
 /// In place of the last of the [`STEPS`], for which a sheet has no room then.
-const REDEEM_STEP: Both<'static> = (
+const REDEEM_STEP: Bilingual<&str> = Bilingual::borrowed(
     "中签后，带此凭证和本人证件到柜台领取。没有手机也可以。",
     "If you win, take this sheet and your ID to the counter. You need no phone for that.",
 );
 
-const TEST_STEP: Both<'static> = (
+const TEST_STEP: Bilingual<&str> = Bilingual::borrowed(
     "这是测试摇号，结果无效，任何人都不会因此获得名额或房源。",
     "This is a test draw. Its result does not count, and nobody gets a prize or a home by it.",
 );
-const NOTICE_STEP: Both<'static> = (
+const NOTICE_STEP: Bilingual<&str> = Bilingual::borrowed(
     "名单公示期间，请核对自己的信息。如有错误，请联系上方“异议受理”所列的单位。",
     "While the list is public, check what it says about you. If something is wrong, tell the office \
      named above under “Objections to”.",
@@ -215,7 +216,7 @@ fn content_for(
         it.redemption_window_ms > 0 && !is_test && file.receipt.holder_secret.is_some()
     });
     let last = [STEPS[0], redeems.map_or(STEPS[1], |_| REDEEM_STEP)];
-    let steps: Vec<Both<'_>> = steps.into_iter().flatten().chain(last).collect();
+    let steps: Vec<Bilingual<&str>> = steps.into_iter().flatten().chain(last).collect();
     // In the notice period, the sheet has the contact already.
     let counter = redeems
         .filter(|_| notice.is_none())
@@ -228,18 +229,39 @@ fn content_for(
     };
     // Lists of older versions lack title, office and date.
     let facts = [
-        (("申请人", "Applicant"), applicant),
-        (("组别", "Tier"), tier),
-        (("签数", "Tickets"), tickets),
-        (("摇号名称", "Title"), about.title.clone()),
-        (("登记单位", "Office"), about.office.clone()),
-        (("登记日期", "Date"), about.date.clone()),
-        (("异议受理", "Objections to"), objections_to),
-        (("异议截止", "Objections until"), objections_until),
-        (("领取咨询", "Where to redeem"), counter.unwrap_or_default()),
-        (("摇号 ID", "Lottery"), file.lottery_id.to_string()),
-        (("账本编号", "Ledger"), file.chain_id.to_string()),
-        (("网址", "Address"), node.to_owned()),
+        (Bilingual::borrowed("申请人", "Applicant"), applicant),
+        (Bilingual::borrowed("组别", "Tier"), tier),
+        (Bilingual::borrowed("签数", "Tickets"), tickets),
+        (
+            Bilingual::borrowed("摇号名称", "Title"),
+            about.title.clone(),
+        ),
+        (
+            Bilingual::borrowed("登记单位", "Office"),
+            about.office.clone(),
+        ),
+        (Bilingual::borrowed("登记日期", "Date"), about.date.clone()),
+        (
+            Bilingual::borrowed("异议受理", "Objections to"),
+            objections_to,
+        ),
+        (
+            Bilingual::borrowed("异议截止", "Objections until"),
+            objections_until,
+        ),
+        (
+            Bilingual::borrowed("领取咨询", "Where to redeem"),
+            counter.unwrap_or_default(),
+        ),
+        (
+            Bilingual::borrowed("摇号 ID", "Lottery"),
+            file.lottery_id.to_string(),
+        ),
+        (
+            Bilingual::borrowed("账本编号", "Ledger"),
+            file.chain_id.to_string(),
+        ),
+        (Bilingual::borrowed("网址", "Address"), node.to_owned()),
     ];
     let facts = facts
         .into_iter()
@@ -249,7 +271,7 @@ fn content_for(
         title: if is_test { TEST_TITLE } else { TITLE },
         qr: &Qr::of_long(&link)?,
         shape: "",
-        beside: (&format!("{number} 号"), &format!("Number {number}")),
+        beside: Bilingual { zh: &format!("{number} 号"), en: &format!("Number {number}") },
         facts,
         steps: &steps,
     };

@@ -10,6 +10,7 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many};
@@ -24,7 +25,6 @@ use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::receipts::{Lines, Receipt, ReceiptsError};
 use crate::lottery::queries::compare_roster::{Finding, Findings, OnLedger, differs};
 use crate::lottery::queries::ledger_rows::LedgerRows;
-use crate::text::language::Both;
 
 /// The corrected list.
 pub struct Corrected<'a> {
@@ -76,7 +76,7 @@ pub async fn match_lines(
 #[derive(Debug)]
 pub struct Differences {
     /// Rows that take part and that the list contradicts: the line, if it has one, the serial, and what differs.
-    pub contradicted: Vec<(Option<u64>, u64, Both)>,
+    pub contradicted: Vec<(Option<u64>, u64, Bilingual)>,
     /// Lines of people who were removed, which have to be deleted or confirmed.
     pub unchanged: Problems,
 }
@@ -198,13 +198,13 @@ impl Matched {
         &self,
         list: &Corrected<'_>,
         earlier: &Earlier<'_>,
-    ) -> Vec<(Option<u64>, u64, Both)> {
+    ) -> Vec<(Option<u64>, u64, Bilingual)> {
         let (roster, people) = (earlier.roster, list.people);
         let tiers = roster.tiers();
         let mut found = Vec::new();
         for (serial, row) in roster.taking_part() {
             let Some(person) = self.people[serial] else {
-                let what = Both::of(
+                let what = Bilingual::new(
                     "此人仍在参加，但名单里没有",
                     "this person takes part, but is not in the list",
                 );
@@ -216,7 +216,7 @@ impl Matched {
                 .holder_key(person)
                 .is_some_and(|key| receipt.holder_key != key);
             let what = match differs(people, person, Some(receipt), row, &tiers) {
-                None if other_key => Some(Both::of(
+                None if other_key => Some(Bilingual::new(
                     "名单里是另一个领取密钥",
                     "changed: the list has another holder key",
                 )),
@@ -267,7 +267,7 @@ impl Matched {
                 let row = RowName::of(roster.lottery, *serial as u64);
                 problems.tell(line, || {
                     let number = row.value();
-                    Both::of(
+                    Bilingual::new(
                         format!(
                             "此人已作为 {number} 号从名单中移除，这一行却没有变；请删掉这一行，如果此人重新参加，请确认"
                         ),

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use bytes::Bytes;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
@@ -17,7 +18,6 @@ use cairn_proto::v1;
 use crate::evidence::document_hash;
 use crate::lottery::queries::list;
 use crate::lottery::state::Proven;
-use crate::text::language::Both;
 
 /// Without the absentees, too few institutions contribute to a closed lottery.
 pub const TOO_FEW_CONTRIBUTORS: Intent = Intent {
@@ -71,7 +71,7 @@ pub async fn too_few_contributors(
     session: &Session,
     lottery: &Proven,
     void: &v1::LotteryVoid,
-) -> Result<Option<Both>, Failure> {
+) -> Result<Option<Bilingual>, Failure> {
     if void.absentees.is_empty() {
         return Ok(None);
     }
@@ -93,7 +93,7 @@ pub async fn too_few_contributors(
             "the result of the next attempt could be chosen",
         ),
     };
-    Ok(Some(Both::of(
+    Ok(Some(Bilingual::new(
         format!("除去缺席的单位后，确认开摇的单位太少：{zh}"),
         format!("too few institutions contribute without the absentees, so {en}"),
     )))

@@ -10,70 +10,70 @@
 //! assert_eq!(terms::VERDICT.name("not-won").zh, "没有中签");
 //! ```
 
+use cairn_client::language::Bilingual;
 use cairn_proto::v1::{
     ChoiceResult, CodeStatus, EntryKind, LotteryStage, RejectReason, Role, RulingDecision,
 };
-
-use super::language::{Both, Text};
 
 include!("generated.rs");
 
 /// Texts of one kind, by their keys.
 #[derive(Debug)]
-pub struct Group(&'static [(&'static str, Text)]);
+pub struct Group(&'static [(&'static str, Bilingual<&'static str>)]);
 
 impl Group {
     /// The text with this key. `not-won`, `not won` and `NOT_WON` are the same key.
-    pub fn get(&self, key: &str) -> Option<Text> {
+    pub fn get(&self, key: &str) -> Option<Bilingual<&'static str>> {
         let key = key.to_lowercase().replace(['_', ' '], "-");
         let row = self.0.iter().find(|(known, _)| *known == key);
         row.map(|(_, text)| *text)
     }
 
     /// The text with this key, or the key itself if the table does not have it.
-    pub fn name(&self, key: &str) -> Both {
-        self.get(key).map_or_else(|| Both::of(key, key), Both::from)
+    pub fn name(&self, key: &str) -> Bilingual {
+        self.get(key)
+            .map_or_else(|| Bilingual::new(key, key), Bilingual::from)
     }
 
     /// The text for a value of an enum. The generator ensures that the table has it.
-    fn of_value(&self, prefix: &str, name: &'static str) -> Text {
+    fn of_value(&self, prefix: &str, name: &'static str) -> Bilingual<&'static str> {
         let text = self.get(name.strip_prefix(prefix).unwrap_or(name));
-        text.unwrap_or(Text { zh: name, en: name })
+        text.unwrap_or(Bilingual { zh: name, en: name })
     }
 }
 
 /// The stage of a lottery.
-pub fn stage(stage: LotteryStage) -> Text {
+pub fn stage(stage: LotteryStage) -> Bilingual<&'static str> {
     STAGE.of_value("LOTTERY_STAGE_", stage.as_str_name())
 }
 
 /// The role of an author or a member.
-pub fn role(role: Role) -> Text {
+pub fn role(role: Role) -> Bilingual<&'static str> {
     ROLE.of_value("ROLE_", role.as_str_name())
 }
 
 /// A kind of entry.
-pub fn kind(kind: EntryKind) -> Text {
+pub fn kind(kind: EntryKind) -> Bilingual<&'static str> {
     KIND.of_value("ENTRY_KIND_", kind.as_str_name())
 }
 
 /// The colour of a health code. [`STATUS`] also has the statuses that follow from time.
-pub fn code_status(status: CodeStatus) -> Text {
+pub fn code_status(status: CodeStatus) -> Bilingual<&'static str> {
     STATUS.of_value("CODE_STATUS_", status.as_str_name())
 }
 
 /// The decision about an objection.
-pub fn decision(decision: RulingDecision) -> Text {
+pub fn decision(decision: RulingDecision) -> Bilingual<&'static str> {
     DECISION.of_value("RULING_DECISION_", decision.as_str_name())
 }
 
 /// What a winner did when it was their turn to choose.
-pub fn choice(result: ChoiceResult) -> Text {
+pub fn choice(result: ChoiceResult) -> Bilingual<&'static str> {
     CHOICE.of_value("CHOICE_RESULT_", result.as_str_name())
 }
 
 /// Why an entry was rejected.
-pub fn reject_reason(reason: RejectReason) -> Text {
+pub fn reject_reason(reason: RejectReason) -> Bilingual<&'static str> {
     REJECT_REASON.of_value("REJECT_REASON_", reason.as_str_name())
 }
 
@@ -84,7 +84,9 @@ mod tests {
 
     use super::*;
 
-    fn all<T: TryFrom<i32>>(name: fn(T) -> Text) -> Vec<Text> {
+    fn all<T: TryFrom<i32>>(
+        name: fn(T) -> Bilingual<&'static str>,
+    ) -> Vec<Bilingual<&'static str>> {
         let values = (0..1000).filter_map(|number| T::try_from(number).ok());
         values.map(name).collect()
     }
@@ -121,6 +123,6 @@ mod tests {
         for key in ["not-won", "not won", "NOT_WON"] {
             assert_eq!(VERDICT.name(key).zh, "没有中签");
         }
-        assert_eq!(VERDICT.name("newer"), Both::of("newer", "newer"));
+        assert_eq!(VERDICT.name("newer"), Bilingual::new("newer", "newer"));
     }
 }

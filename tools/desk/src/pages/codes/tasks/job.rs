@@ -8,6 +8,7 @@ use std::sync::Arc;
 use cairn_client::cause::Cause;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::parse_hash;
 use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
@@ -16,7 +17,6 @@ use cairn_office::code::codes_file;
 use cairn_office::code::issue::{self, Issue, People};
 use cairn_office::code::order::{self, Approval, Order, Signers, changed_since};
 use cairn_office::code::renew::Renew;
-use cairn_office::language::Both;
 use cairn_proto::v1::EntryKind;
 
 use super::{ApprovalStage, Task, authority};
@@ -40,9 +40,9 @@ pub async fn start(
     task.write(&desk.folder)?;
     let ours = desk.clone();
     let title = match task.order {
-        Some(_) => Both::of("正在改变状态", "Changing the status"),
-        None if task.renew_until_ms.is_some() => Both::of("正在续期", "Renewing the codes"),
-        None => Both::of("正在发放健康码", "Issuing the codes"),
+        Some(_) => Bilingual::new("正在改变状态", "Changing the status"),
+        None if task.renew_until_ms.is_some() => Bilingual::new("正在续期", "Renewing the codes"),
+        None => Bilingual::new("正在发放健康码", "Issuing the codes"),
     };
     let job = desk.jobs.start(&task.job_key(), title, async move |job| {
         run(&ours, task, &passphrases, &job).await
@@ -56,7 +56,7 @@ async fn run(
     mut task: Task,
     passphrases: &Passphrases,
     job: &Job,
-) -> Result<Both, DeskError> {
+) -> Result<Bilingual, DeskError> {
     let mut session = desk.connect().await?;
     // An order is urgent, and the ledger checks the states that it has read.
     if task.issue.is_none() && task.renew_until_ms.is_none() {
@@ -84,7 +84,7 @@ async fn run(
         };
         let issued = issue::issue(&session, &signer, what, job).await?;
         let codes = count(issued.codes);
-        Both::of(
+        Bilingual::new(
             format!("已发放 {codes} 个健康码。新码从绿色开始。"),
             format!("{codes} codes are issued. New codes begin as green."),
         )
@@ -134,7 +134,7 @@ async fn run(
                 task.draft = id.to_string();
                 task.write(&desk.folder)?;
                 exchange::send(desk, &session, &*signers.authority).await;
-                return Ok(Both::of("", ""));
+                return Ok(Bilingual::new("", ""));
             }
             Err(failure) if failure.refused_for().is_some() => {
                 let changed = changed_since(&session, &task.resume_file(&desk.folder)).await?;
@@ -150,7 +150,7 @@ async fn run(
                 task.changed_lines = listed.map(|it| it.line).collect();
                 task.write(&desk.folder)?;
                 // The page names them.
-                return Ok(Both::of("", ""));
+                return Ok(Bilingual::new("", ""));
             }
             report => {
                 let ordered = report?.ordered.ok_or_else(DeskError::unknown_step)?;

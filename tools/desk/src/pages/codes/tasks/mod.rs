@@ -10,6 +10,7 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::text::count;
 use cairn_client::{drafts, system};
@@ -18,7 +19,6 @@ use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::codes_file::{List, Listed};
 use cairn_office::code::states;
-use cairn_office::language::Both;
 use cairn_office::table::{ListSource, Reading};
 use cairn_office::terms;
 use cairn_platform::own_file;
@@ -349,11 +349,11 @@ impl Task {
     }
 
     /// Notes that its order is in effect, and has changed so many codes.
-    pub fn finish_order(&mut self, id: &Hash, changed: u32) -> Both {
+    pub fn finish_order(&mut self, id: &Hash, changed: u32) -> Bilingual {
         let [zh, en] = [Messages::CHINESE, Messages::ENGLISH]
             .map(|msg| msg.order_is_in_effect(count(changed.into())));
         (self.order_id, self.done) = (id.to_string(), (zh.clone(), en.clone()));
-        Both::of(zh, en)
+        Bilingual::new(zh, en)
     }
 
     /// The key of its job.

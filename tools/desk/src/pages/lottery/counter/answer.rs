@@ -59,7 +59,7 @@ impl Till<'_> {
         };
         let holder = match holder_of_paper(&paper, self.lottery) {
             Ok(holder) => holder,
-            Err(why) => return Ok(self.no(why.told(msg.0))),
+            Err(why) => return Ok(self.no(why.in_language(msg.0))),
         };
         let mut answer = if is_new {
             Answer::of(
@@ -158,11 +158,11 @@ impl Till<'_> {
             None => {
                 let why = DeskError::from(failure).headline();
                 match is_refused {
-                    true => self.no(why.told(msg.0)),
+                    true => self.no(why.in_language(msg.0)),
                     false => Answer::of(
                         "unknown",
                         &msg.not_yet_hand_over(),
-                        &html! { p { (untrusted(why.told(msg.0))) } },
+                        &html! { p { (untrusted(why.in_language(msg.0))) } },
                     ),
                 }
             }
@@ -177,7 +177,7 @@ impl Till<'_> {
         );
         if place.status() != PlaceStatus::Redeemed {
             let why = DeskError::rejected(RejectReason::RedemptionTwice, "").headline();
-            return Ok(html! { p { (why.told(msg.0)) } });
+            return Ok(html! { p { (why.in_language(msg.0)) } });
         }
         let shop = authors::name(self.session, &place.shop).await?;
         Ok(

@@ -108,7 +108,7 @@ async fn take_turn(desk: &Arc<Desk>, lottery: Hash, form: Form) -> Result<(), De
         let answered = answer(&ours, &lottery, &form, &typed, paper).await;
         let answer = answered.as_ref().cloned().unwrap_or_else(|error| {
             let (msg, why) = (ours.messages(), error.headline());
-            let why = html! { p { (untrusted(why.told(msg.0))) } };
+            let why = html! { p { (untrusted(why.in_language(msg.0))) } };
             Answer::of("unknown", &msg.not_yet_hand_over(), &why)
         });
         ours.counter().end(at_ms, answer);

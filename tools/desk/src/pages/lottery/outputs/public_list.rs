@@ -4,8 +4,8 @@
 //! masked whatever was chosen.
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Language;
 use cairn_client::text::count;
-use cairn_office::language::Language;
 use cairn_office::lottery::public_list::{Columns, Personal, PublicList};
 use cairn_platform::own_file;
 use cairn_proto::v1;

@@ -6,9 +6,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::{Bilingual, Language};
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
-use cairn_office::language::{Both, Language};
 use cairn_office::lottery::announce::links;
 use cairn_office::lottery::announce::lists::{Kind, Lists, TitledList, write_workbook};
 use cairn_office::lottery::announce::sms::{self, Mailing, Recipients};
@@ -56,7 +56,7 @@ pub enum Order {
 }
 
 impl Order {
-    fn title(&self) -> Both {
+    fn title(&self) -> Bilingual {
         let (zh, en) = match self {
             Order::Receipts(_) => ("正在生成凭证", "Writing the receipts"),
             Order::Links => ("正在生成链接名单", "Writing the links"),
@@ -66,7 +66,7 @@ impl Order {
             Order::Sms(..) => ("正在生成短信文件", "Writing the messages"),
             Order::Report => ("正在生成报告", "Writing the report"),
         };
-        Both::of(zh, en)
+        Bilingual::new(zh, en)
     }
 }
 
@@ -116,7 +116,7 @@ pub fn start(desk: &Arc<Desk>, id: Hash, order: Order) -> Result<Arc<Job>, DeskE
                 Order::Report => writer.report().await?,
             }
             // The page shows the files.
-            Ok(Both::of("", ""))
+            Ok(Bilingual::new("", ""))
         })
 }
 

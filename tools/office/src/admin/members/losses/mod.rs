@@ -5,10 +5,10 @@
 
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_ledger::{epochs, policy};
 use cairn_proto::v1::{self, EntryKind, Role};
 
-use crate::text::language::Both;
 use crate::text::terms;
 
 const MEMBER_ROLES: [Role; 3] = [Role::Notary, Role::Government, Role::Institute];
@@ -58,7 +58,7 @@ fn too_few(members: usize) -> Failure {
 }
 
 /// The warnings about the members that a change, a preparation or a restart proposes. Needs no node.
-pub fn of_draft(entry: &v1::SignedEntry) -> Vec<Both> {
+pub fn of_draft(entry: &v1::SignedEntry) -> Vec<Bilingual> {
     next_members(entry).as_ref().map(of).unwrap_or_default()
 }
 
@@ -77,13 +77,13 @@ fn next_members(entry: &v1::SignedEntry) -> Option<v1::MemberSet> {
 }
 
 /// The warnings about these members. Empty if any one institution may be lost, or if the rules reject the policy.
-pub fn of(set: &v1::MemberSet) -> Vec<Both> {
+pub fn of(set: &v1::MemberSet) -> Vec<Bilingual> {
     let set = &numbered(set.clone());
     if policy::check(set).is_err() || survives_any_loss(set) {
         return Vec::new();
     }
     let mut notes = Vec::new();
-    let mut note = |members: &[&v1::Member], text: fn(&str, &str) -> Both| {
+    let mut note = |members: &[&v1::Member], text: fn(&str, &str) -> Bilingual| {
         if !members.is_empty() {
             let names = either(
                 members
@@ -95,7 +95,7 @@ pub fn of(set: &v1::MemberSet) -> Vec<Both> {
     };
     let nodes = needed(set, can_certify);
     note(&nodes, |zh, en| {
-        Both::of(
+        Bilingual::new(
             format!("{zh}的节点停机期间，任何记录都得不到认证。"),
             format!("nothing is certified while {en} is down"),
         )
@@ -105,7 +105,7 @@ pub fn of(set: &v1::MemberSet) -> Vec<Both> {
     // One of an institution's several nodes may still be replaced.
     restarts.retain(|lost| !can_certify(set, &without(set, |it| it.raft_id == lost.raft_id)));
     note(&recovers, |zh, en| {
-        Both::of(
+        Bilingual::new(
             format!("{zh}丢失磁盘后，只要节点的密钥还在，就可以用 cairn-node recover 自行恢复。"),
             format!(
                 "after a lost disk, {en} returns with cairn-node recover, if it still has the node's keys"
@@ -113,14 +113,14 @@ pub fn of(set: &v1::MemberSet) -> Vec<Both> {
         )
     });
     if !can_govern(set, &without(set, |_| false)) {
-        notes.push(Both::of(
+        notes.push(Bilingual::new(
             "有机构签名密钥的成员太少，因此永远不能变更成员，也不能进行灾难恢复。请为每家成员机构指定 office_key。",
             "too few members have an office key, so nobody can ever change the members or make a disaster recovery; give each an office_key",
         ));
         return notes;
     }
     note(&restarts, |zh, en| {
-        Both::of(
+        Bilingual::new(
             format!("{zh}丢失磁盘后，所有成员机构都必须从备份进行灾难恢复。"),
             format!(
                 "after a lost disk at {en}, all members have to make a disaster recovery from a backup"
@@ -128,7 +128,7 @@ pub fn of(set: &v1::MemberSet) -> Vec<Both> {
         )
     });
     note(&needed(set, can_govern), |zh, en| {
-        Both::of(
+        Bilingual::new(
             format!(
                 "{zh}的机构签名密钥一旦丢失，就无法补救：再也不能变更成员、提交单位或密钥，也不能进行灾难恢复。请保存备用副本。"
             ),
@@ -236,20 +236,20 @@ fn other_policy(set: &v1::MemberSet) -> Option<v1::QuorumPolicy> {
     None
 }
 
-fn advise_member(set: &v1::MemberSet) -> Both {
+fn advise_member(set: &v1::MemberSet) -> Bilingual {
     let Some((threshold, roles)) = further_member(set) else {
-        return Both::of(
+        return Bilingual::new(
             "要避免这种情况，需要更多机构加入，使得缺少任何一家时，成员数和角色数仍然足够。",
             "to avoid this, add institutions until enough members and roles are left without any one",
         );
     };
-    let Both { zh, en } = if roles == MEMBER_ROLES {
-        Both::of("不限", "any")
+    let Bilingual { zh, en } = if roles == MEMBER_ROLES {
+        Bilingual::new("不限", "any")
     } else {
         either(roles.into_iter().map(terms::role).map(|it| (it.zh, it.en)))
     };
     let en = en.to_lowercase();
-    Both::of(
+    Bilingual::new(
         format!(
             "要避免这种情况，请增加一家成员机构（角色：{zh}），并要求至少 {threshold} 家签名。"
         ),
@@ -257,7 +257,7 @@ fn advise_member(set: &v1::MemberSet) -> Both {
     )
 }
 
-fn advise_policy(set: &v1::MemberSet) -> Option<Both> {
+fn advise_policy(set: &v1::MemberSet) -> Option<Bilingual> {
     let (now, next) = (set.policy?, other_policy(set)?);
     let (mut keys, mut zh, mut en) = (Vec::new(), "", "");
     if next.threshold != now.threshold {
@@ -274,14 +274,14 @@ fn advise_policy(set: &v1::MemberSet) -> Option<Both> {
         en = "; one institution can then make a fork, which is only detected";
     }
     let keys = keys.join(", ");
-    Some(Both::of(
+    Some(Bilingual::new(
         format!("也可以在方案的 [policy] 中设置 {keys}{zh}。"),
         format!("or set {keys} in the plan's [policy]{en}"),
     ))
 }
 
 /// Joins Chinese and English names with "or", each of them once.
-fn either<'a>(names: impl Iterator<Item = (&'a str, &'a str)>) -> Both {
+fn either<'a>(names: impl Iterator<Item = (&'a str, &'a str)>) -> Bilingual {
     let (mut zh, mut en) = (Vec::new(), Vec::new());
     for name in names {
         if !en.contains(&name.1) {
@@ -289,7 +289,7 @@ fn either<'a>(names: impl Iterator<Item = (&'a str, &'a str)>) -> Both {
             en.push(name.1);
         }
     }
-    Both::of(zh.join("或"), en.join(" or "))
+    Bilingual::new(zh.join("或"), en.join(" or "))
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use cairn_client::language::Bilingual;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
@@ -18,7 +19,6 @@ use crate::files::problems::wrong_width;
 use crate::files::shape::{self, SEVERAL, Shape};
 use crate::files::totals::Nobody;
 use crate::files::{scanner, spreadsheet, totals};
-use crate::text::language::Both;
 
 /// Number of rows from which the habits of a list are learnt.
 const SAMPLE: usize = 1000;
@@ -57,11 +57,11 @@ impl Doubt {
     }
 
     /// What is wrong, and behind a semicolon what to do.
-    pub fn told(&self) -> Both {
+    pub fn told(&self) -> Bilingual {
         match *self {
             Doubt::Swallowed(ref rows) => {
                 let (count, rows) = (rows.len(), quoted(rows));
-                Both::of(
+                Bilingual::new(
                     format!(
                         "有一个单元格里像是包含了名单的其他 {count} 行，这些人会被漏掉：{rows}；请删掉多余的引号，让每人各占一行"
                     ),
@@ -71,29 +71,29 @@ impl Doubt {
                     ),
                 )
             }
-            Doubt::Width(fields, header, others) if fields == header => Both::of(
+            Doubt::Width(fields, header, others) if fields == header => Bilingual::new(
                 format!("这一行有 {fields} 列，其他行有 {others} 列；请检查是否多了或少了分隔符"),
                 format!("{fields} fields, other rows have {others}; {DELIMITER}"),
             ),
             Doubt::Width(fields, header, _) => {
-                let Both { zh, en } = wrong_width(fields, header);
+                let Bilingual { zh, en } = wrong_width(fields, header);
                 let en = format!("{en}; {DELIMITER}");
-                Both::of(format!("{zh}，检查是否多了或少了分隔符"), en)
+                Bilingual::new(format!("{zh}，检查是否多了或少了分隔符"), en)
             }
-            Doubt::Stray => Both::of(
+            Doubt::Stray => Bilingual::new(
                 "有一个引号没有配对，把几个单元格或几行并在了一起；请删掉这个引号",
                 "a stray quotation mark joins several cells or lines; remove it",
             ),
-            Doubt::Beyond => Both::of(
+            Doubt::Beyond => Bilingual::new(
                 "最后一列之后还有内容，这一行可能错了列；请把各项移到对应的列，或给这一列起个名称",
                 "there is a value behind the last column, so others may have moved; put each below its name",
             ),
-            Doubt::Shifted => Both::of(
+            Doubt::Shifted => Bilingual::new(
                 "这一行的内容像是错了列；请把各项移到对应的列",
                 "the values seem to have moved to other columns; put each below its name",
             ),
             Doubt::Several => SEVERAL.into(),
-            Doubt::Quote => Both::of(
+            Doubt::Quote => Bilingual::new(
                 "引号会被当作号码或姓名的一部分；请删掉引号",
                 "a quotation mark would become a part of the number or name; remove it",
             ),
@@ -101,9 +101,9 @@ impl Doubt {
     }
 
     /// Like [`Doubt::told`], for a line that nobody has confirmed.
-    pub fn asked(&self) -> Both {
-        let Both { zh, en } = self.told();
-        Both::of(
+    pub fn asked(&self) -> Bilingual {
+        let Bilingual { zh, en } = self.told();
+        Bilingual::new(
             format!("{zh}。如果没有错，请确认这一行"),
             format!("{en}, or confirm the line"),
         )

@@ -12,6 +12,7 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Language;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -31,7 +32,6 @@ use crate::lottery::files::own_list;
 use crate::lottery::row_name::names;
 use crate::lottery::state::Proven;
 use crate::print::mask::mask;
-use crate::text::language::Language;
 
 pub use crate::print::mask::Personal;
 pub use columns::{Column, Columns, UNMASKED_NUMBERS};
