@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::kv::PutOptions;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, entries, keyed, nodes, proofs, session, single, trust};
+use cairn_client::{drafts, entries, keyed, proofs, session, single, trust};
 use cairn_json::{pass, proof, write};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::{canonical, verify};
@@ -92,9 +93,10 @@ impl Session {
             pin: id(py, "the chain id", chain_id)?,
             timeout: timeout.map_err(|_| usage(py, "the timeout must be seconds"))?,
             max_age: max_age.map_err(|_| usage(py, "max_age must be seconds, or None"))?,
+            failed_nodes: FailedNodes::new(log_warning),
+            show_waiting: None,
         };
         let settings = settings.with_replicas(replicas);
-        nodes::show_failed(log_warning);
         let session = wait(py, settings.timeout, session::connect(&settings))?;
         Ok(Session {
             session: Arc::new(session),

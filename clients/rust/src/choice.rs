@@ -20,7 +20,7 @@ use crate::age::{Age, LastAnswer, RENEWED_WITHIN_MS, is_old};
 use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link, Nodes, Patience, is_retryable};
-use crate::{failed_nodes, system};
+use crate::system;
 
 /// Pause after the nodes were asked for a recent certificate in vain.
 const ASK_AGAIN_MS: u64 = 10_000;
@@ -157,7 +157,7 @@ impl Choice {
         };
         // An honest node may refuse what another one accepts, for example by its clock. It gives a reason.
         if code == Code::NotFound && !has_reason {
-            failed_nodes::report(self.nodes.url(link), &failure);
+            self.nodes.report_failed(link, &failure);
         }
         // It has more than the first node, so it is at least as recent.
         self.time(other)

@@ -16,7 +16,6 @@ use tonic_types::StatusExt as _;
 
 use crate::cause::Cause;
 use crate::cause_key::NOT_CERTIFIED;
-use crate::failed_nodes;
 use crate::failure::{Failure, FailureKind};
 use crate::members_only::is_from_replica;
 use crate::nodes::{Link, Nodes, Patience, is_retryable};
@@ -189,7 +188,7 @@ impl Session {
                 }
                 _ => continue,
             };
-            failed_nodes::report(self.choice().nodes.url(link), &failure);
+            self.choice().nodes.report_failed(link, &failure);
         }
     }
 

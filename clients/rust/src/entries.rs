@@ -8,9 +8,9 @@ use tonic::Status;
 
 use crate::cause::Cause;
 use crate::failure::Failure;
+use crate::inclusion;
 use crate::index::{IndexSearch, Needs};
 use crate::session::{Patience, Session, ledger_client};
-use crate::{failed_nodes, inclusion};
 
 /// Maximum number of envelopes that a node returns at once.
 const PAGE: u32 = 1_000;
@@ -136,7 +136,7 @@ pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
             if session.with_each_node(check).await.is_ok() {
                 for (link, _) in &answers[..at] {
                     let why = format!("it sent another entry than that at leaf {leaf}");
-                    failed_nodes::report(nodes.url(*link), &why);
+                    nodes.report_failed(*link, &why);
                 }
                 return Ok(entry.clone());
             }

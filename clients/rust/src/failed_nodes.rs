@@ -1,55 +1,71 @@
-//! Names the nodes whose answers were false or had no proof.
+//! Keeps track of the nodes whose responses were false or had no proof.
 //!
-//! A node is named if it reports a fault of its own, or after another one has answered better: if all fail alike,
-//! the cause is elsewhere. The list is process-wide, because the released `show_failed` is.
+//! A node is reported if it admits a fault of its own, or after another node has responded better. If all nodes fail
+//! alike, the cause is elsewhere.
 
 use std::collections::BTreeMap;
-use std::fmt::Display;
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// A node is named at most once in this time, however often it fails.
+/// A node is reported at most once in this time, however often it fails.
 const REPEAT_AFTER: Duration = Duration::from_secs(600);
 
-static SHOW: OnceLock<fn(&str)> = OnceLock::new();
-/// By URL: when the node was named, and why.
-static NAMED: Mutex<BTreeMap<String, (Instant, String)>> = Mutex::new(BTreeMap::new());
+type Callback = dyn Fn(&str) + Send + Sync;
+/// By URL: when the node was reported, and why.
+type Reports = BTreeMap<String, (Instant, String)>;
 
-/// From now on, `show` gets a sentence that names a node whose answer was false or had no proof, at most once
-/// in ten minutes for each node. Only the first call of this function has an effect.
-pub fn show_failed(show: fn(&str)) {
-    let _ = SHOW.set(show);
+/// The nodes that have failed in the last ten minutes. Clones share the list.
+#[derive(Clone, Default)]
+pub struct FailedNodes {
+    show: Option<Arc<Callback>>,
+    reports: Arc<Mutex<Reports>>,
 }
 
-/// The URLs of the nodes that were named in the last ten minutes, each with the reason.
-#[doc(hidden)]
-pub fn failed_lately() -> Vec<(String, String)> {
-    let named = named();
-    let named = named
-        .iter()
-        .map(|(url, (_, why))| (url.clone(), why.clone()));
-    named.collect()
-}
-
-pub(crate) fn report(url: &str, why: &dyn Display) {
-    let why = why.to_string();
-    let why = why.lines().next().unwrap_or_default();
-    {
-        let mut named = named();
-        if named.contains_key(url) {
-            return;
+impl FailedNodes {
+    /// An empty list. `show` gets a warning for each node that is added.
+    pub fn new(show: impl Fn(&str) + Send + Sync + 'static) -> FailedNodes {
+        FailedNodes {
+            show: Some(Arc::new(show)),
+            reports: Arc::default(),
         }
-        named.insert(url.to_owned(), (Instant::now(), why.to_owned()));
     }
-    if let Some(show) = SHOW.get() {
-        show(&format!(
-            "the answer of {url} was not used, and another node was asked: {why}"
-        ));
+
+    /// The URLs of the nodes, each with the reason.
+    pub fn recent(&self) -> Vec<(String, String)> {
+        let reports = self.reports();
+        let nodes = reports
+            .iter()
+            .map(|(url, (_, why))| (url.clone(), why.clone()));
+        nodes.collect()
+    }
+
+    pub(crate) fn report(&self, url: &str, why: &dyn fmt::Display) {
+        let why = why.to_string();
+        let why = why.lines().next().unwrap_or_default();
+        {
+            let mut reports = self.reports();
+            if reports.contains_key(url) {
+                return;
+            }
+            reports.insert(url.to_owned(), (Instant::now(), why.to_owned()));
+        }
+        if let Some(show) = &self.show {
+            show(&format!(
+                "the answer of {url} was not used, and another node was asked: {why}"
+            ));
+        }
+    }
+
+    fn reports(&self) -> MutexGuard<'_, Reports> {
+        let mut reports = self.reports.lock().unwrap_or_else(PoisonError::into_inner);
+        reports.retain(|_, (at, _)| at.elapsed() < REPEAT_AFTER);
+        reports
     }
 }
 
-fn named() -> MutexGuard<'static, BTreeMap<String, (Instant, String)>> {
-    let mut named = NAMED.lock().unwrap_or_else(PoisonError::into_inner);
-    named.retain(|_, (at, _)| at.elapsed() < REPEAT_AFTER);
-    named
+impl fmt::Debug for FailedNodes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_map().entries(self.recent()).finish()
+    }
 }

@@ -156,7 +156,7 @@ pub mod drafts;
 mod endpoints;
 pub mod entries;
 mod epochs;
-mod failed_nodes;
+pub mod failed_nodes;
 pub mod failure;
 mod faults;
 pub mod file;

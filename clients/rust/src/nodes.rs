@@ -4,7 +4,6 @@
 //! an error that no later try can avoid, or a false answer, each other node is asked once. Whether an answer
 //! is recent is checked in `choice`, and whether it is true in `session`.
 
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -18,19 +17,16 @@ use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use crate::attempts::AttemptLog;
+use crate::failed_nodes::FailedNodes;
 use crate::failure::Failure;
 use crate::hosts::{self, Host};
 use crate::members_only::{MemberChannel, Role, is_from_replica};
 use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
-use crate::{endpoints, failed_nodes, faults, path_prefix, system};
+use crate::{endpoints, faults, path_prefix, system};
 
 #[doc(hidden)]
 pub use cairn_net::address::implies_tls;
-
-#[doc(hidden)]
-pub use crate::failed_nodes::failed_lately;
-pub use crate::failed_nodes::show_failed;
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
 /// asked for: behind a load balancer, it leads to another node.
@@ -51,15 +47,6 @@ const FIRST_PAUSE: Duration = Duration::from_millis(50);
 const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// People who have waited so long for a call are told what it waits for.
 const NOTIFY_AFTER: Duration = Duration::from_secs(5);
-
-/// Shows people what a call waits for.
-static ON_WAITING: OnceLock<fn(&str)> = OnceLock::new();
-
-/// From now on, `show` gets a sentence if a call has to be tried again for seconds, once for each session.
-/// Only the first call of this function has an effect.
-pub fn show_waiting(show: fn(&str)) {
-    let _ = ON_WAITING.set(show);
-}
 
 /// One connection to one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,6 +96,8 @@ pub struct Nodes {
     timeout: Duration,
     /// Whether people were notified that a call takes long.
     notified: AtomicBool,
+    show_waiting: Option<fn(&str)>,
+    failed_nodes: FailedNodes,
 }
 
 impl Nodes {
@@ -156,6 +145,8 @@ impl Nodes {
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
             notified: AtomicBool::new(false),
+            show_waiting: settings.show_waiting,
+            failed_nodes: settings.failed_nodes.clone(),
         }
     }
 
@@ -254,6 +245,11 @@ impl Nodes {
         &self.all[link.0].0
     }
 
+    /// Reports that the response of this node was false or had no proof.
+    pub(crate) fn report_failed(&self, link: Link, why: &dyn std::fmt::Display) {
+        self.failed_nodes.report(self.url(link), why);
+    }
+
     /// Whether one node's word confirms that of the other. Whoever has a name can give it more addresses, so
     /// these count as one, unless there is no other name.
     pub(crate) fn confirms(&self, one: Link, other: Link) -> bool {
@@ -336,7 +332,7 @@ impl Nodes {
         };
         for other in self.other_links(link) {
             if let Ok(answer) = self.attempt(patience, ask(other)).await {
-                failed_nodes::report(self.url(link), &failure);
+                self.report_failed(link, &failure);
                 self.use_link(other);
                 return Ok((other, answer));
             }
@@ -443,7 +439,7 @@ impl Nodes {
                 None => failure,
             });
         }
-        if let Some(show) = ON_WAITING.get()
+        if let Some(show) = self.show_waiting
             && let Some(text) = waiting_message(what, waited, backoff.left(), attempts)
             && !self.notified.swap(true, Ordering::Relaxed)
         {
@@ -452,7 +448,7 @@ impl Nodes {
         self.move_on(link);
         if backoff.pause().await {
             if self.count() > 1 && is_fault_of_node(status) {
-                failed_nodes::report(self.url(link), &Failure::from(status.clone()).during(what));
+                self.report_failed(link, &Failure::from(status.clone()).during(what));
             }
             return Ok(());
         }
@@ -591,6 +587,35 @@ mod tests {
         assert!(!nodes.confirms(Link(0), Link(2)));
         let nodes = of(&["http://a:1"]);
         assert!(nodes.confirms(Link(0), Link(1)) && !nodes.confirms(Link(0), Link(2)));
+    }
+
+    #[tokio::test]
+    async fn only_sessions_with_the_same_settings_share_their_failed_nodes() {
+        let (sender, warnings) = std::sync::mpsc::channel();
+        let settings = |name: &'static str| {
+            let sender = sender.clone();
+            Settings::new(Default::default(), ["http://a.invalid:1"])
+                .show_failed(move |text| sender.send(format!("{name}: {text}")).unwrap())
+        };
+        let report = |settings: &Settings| {
+            let nodes = Nodes::new(settings).unwrap();
+            nodes.report_failed(Link(0), &"no proof");
+        };
+        let first = settings("first");
+        let second = settings("second");
+
+        report(&first);
+        report(&first.clone());
+        assert_eq!(first.failed_nodes.recent().len(), 1);
+        assert_eq!(second.failed_nodes.recent(), []);
+
+        report(&second);
+        let warning =
+            "the answer of http://a.invalid:1 was not used, and another node was asked: no proof";
+        assert_eq!(
+            Vec::from_iter(warnings.try_iter()),
+            [format!("first: {warning}"), format!("second: {warning}")]
+        );
     }
 
     #[test]

@@ -13,7 +13,6 @@ use tonic::Status;
 
 use crate::cause::Cause;
 use crate::cause_key::WRONG_ANSWER;
-use crate::failed_nodes;
 use crate::failure::{Failure, FailureKind};
 use crate::ids::EntryKey;
 use crate::nodes::Link;
@@ -60,7 +59,7 @@ impl Session {
             return Err(unproven.swap_remove(0).1);
         };
         for (link, failure) in unproven {
-            failed_nodes::report(self.choice().nodes.url(link), &failure);
+            self.choice().nodes.report_failed(link, &failure);
         }
         Ok(status)
     }

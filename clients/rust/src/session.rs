@@ -36,11 +36,11 @@ use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
 use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::failure::{Failure, FailureKind};
+use crate::file;
 use crate::nodes::{CallError, Link, Nodes};
 use crate::not_grpc::NotGrpc;
 use crate::outbox::Outbox;
 use crate::settings::Settings;
-use crate::{failed_nodes, file};
 
 pub use crate::ids::{EntryKey, parse_hash};
 #[allow(deprecated)]
@@ -349,7 +349,7 @@ impl Session {
                 done => {
                     // Of several nodes that answered, any may be the one that failed.
                     if sources.len() == 1 && done.is_ok() {
-                        failed_nodes::report(nodes.url(suspect), &first);
+                        nodes.report_failed(suspect, &first);
                     }
                     return done;
                 }

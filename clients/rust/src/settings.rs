@@ -6,6 +6,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
 use crate::age::MAX_AGE;
+use crate::failed_nodes::FailedNodes;
 
 /// The timeout of a call, unless the caller sets another one.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
@@ -28,6 +29,10 @@ pub struct Settings {
     /// How old the certificate of a response about the present may be, such as the latest value of a name. An older
     /// response fails with the cause key `OLD_ANSWER`. `None` accepts any age.
     pub max_age: Option<Duration>,
+    /// Where sessions report the nodes whose responses were false or had no proof. Clones of the settings share it.
+    pub failed_nodes: FailedNodes,
+    /// Gets a sentence for people if a call has been retried for some seconds, once for each session.
+    pub show_waiting: Option<fn(&str)>,
 }
 
 /// Certificates for TLS.
@@ -48,7 +53,16 @@ impl Settings {
             pin,
             timeout: TIMEOUT,
             max_age: Some(MAX_AGE),
+            failed_nodes: FailedNodes::default(),
+            show_waiting: None,
         }
+    }
+
+    /// Calls `show` with a warning if the response of a node was false or had no proof, at most once in ten minutes
+    /// for each node.
+    pub fn show_failed(mut self, show: impl Fn(&str) + Send + Sync + 'static) -> Settings {
+        self.failed_nodes = FailedNodes::new(show);
+        self
     }
 
     /// Adds the addresses of read replicas, which are asked before the other nodes. They get no bodies of entries

@@ -13,7 +13,6 @@ use tonic::{Status, Streaming};
 
 use crate::cause_key::NODE_BEHIND;
 use crate::choice::add_source;
-use crate::failed_nodes;
 use crate::failure::Failure;
 use crate::nodes::{Link, Patience, is_retryable, read_message};
 use crate::session::{Session, is_unproven, ledger_client};
@@ -61,7 +60,7 @@ impl Attempts {
         if self.failed >= nodes.count() {
             return Err(failure);
         }
-        failed_nodes::report(nodes.url(link), &failure);
+        nodes.report_failed(link, &failure);
         nodes.move_on(link);
         Ok(())
     }

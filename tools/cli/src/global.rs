@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::file::text_file;
 use cairn_client::session::{parse_hash, read_genesis};
 use cairn_client::settings::{Settings, Tls};
@@ -100,6 +101,12 @@ pub struct Global {
     /// Whether the command works with a certificate of any age.
     #[arg(skip)]
     pub accepts_any_age: bool,
+    /// Shared by all sessions of the command, so that it warns of each node once.
+    #[arg(skip)]
+    pub failed_nodes: FailedNodes,
+    /// Tells the user what a slow call waits for.
+    #[arg(skip)]
+    pub show_waiting: Option<fn(&str)>,
     /// Output format
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
@@ -184,6 +191,8 @@ impl Global {
             pin,
             timeout: self.timeout,
             max_age: self.max_age.0.filter(|_| !self.accepts_any_age),
+            failed_nodes: self.failed_nodes.clone(),
+            show_waiting: self.show_waiting,
         };
         Ok(settings.with_replicas(&self.replicas))
     }

@@ -48,10 +48,10 @@ mod review;
 mod versions;
 
 use std::process::ExitCode;
-use std::sync::{Mutex, PoisonError};
+use std::sync::mpsc;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::file::text_file::refuse_key_in_arguments;
-use cairn_client::nodes;
 use cairn_office::key_file;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches as _};
@@ -61,8 +61,6 @@ use exit::Failure;
 use global::{Format, Global};
 
 /// Warnings about nodes that wait for the success of a command with JSON output.
-static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
-
 fn main() -> ExitCode {
     let mut args = std::env::args_os().collect();
     let mut command = cli::command();
@@ -89,18 +87,15 @@ fn main() -> ExitCode {
     // A gate may be without a network for weeks, and says so once a day.
     let is_gate = matches!(subject, Subject::Pass(commands::pass::Command::Verify(_)));
     if !global.quiet && global.output == Format::Table && !is_gate {
-        nodes::show_waiting(|text| output::note(format_args!("note: {text}")));
+        global.show_waiting = Some(|text| output::note(format_args!("note: {text}")));
     }
-    if global.output == Format::Table {
-        nodes::show_failed(|text| output::note(format_args!("warning: {text}")));
+    let warn = |text: &str| output::note(format_args!("warning: {text}"));
+    let (defer, deferred_warnings) = mpsc::channel();
+    global.failed_nodes = if global.output == Format::Table {
+        FailedNodes::new(warn)
     } else {
-        nodes::show_failed(|text| {
-            WARNINGS
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .push(text.to_owned())
-        });
-    }
+        FailedNodes::new(move |text| drop(defer.send(text.to_owned())))
+    };
     let from = global.passphrase_file.clone();
     key_file::ask_with(move |key| passphrase::of(key, from.as_deref()));
     let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -111,13 +106,7 @@ fn main() -> ExitCode {
     match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
         Ok(()) => {
             global.defaults.take_notes().for_each(output::note);
-            for text in WARNINGS
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .iter()
-            {
-                output::note(format_args!("warning: {text}"));
-            }
+            deferred_warnings.try_iter().for_each(|text| warn(&text));
             ExitCode::SUCCESS
         }
         Err(failure) => {

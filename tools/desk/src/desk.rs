@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
 use cairn_client::entries::KindSearch;
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::file::read_pem;
 use cairn_client::language::Language;
@@ -79,6 +80,8 @@ pub struct Desk {
     last_use: Mutex<Instant>,
     timeout: Duration,
     max_age: Option<Duration>,
+    failed_nodes: FailedNodes,
+    show_waiting: Option<fn(&str)>,
 }
 
 /// Opens connections whose entries go through the outbox.
@@ -134,6 +137,8 @@ impl Desk {
             outbox: Arc::new(Outbox::open(&folder)),
             timeout: options.timeout,
             max_age: options.max_age,
+            failed_nodes: options.failed_nodes.clone(),
+            show_waiting: options.show_waiting,
             folder,
             jobs: JobRunner::default(),
             questions: Questions::default(),
@@ -267,6 +272,8 @@ impl Desk {
         let authority = authority.exists().then(|| read_pem(&authority));
         settings.timeout = timeout;
         settings.max_age = self.max_age;
+        settings.failed_nodes = self.failed_nodes.clone();
+        settings.show_waiting = self.show_waiting;
         settings.tls = Tls {
             authority: authority.transpose()?,
             identity: None,
@@ -364,7 +371,7 @@ impl Desk {
         let restart = session.as_ref().and_then(|session| session.last_restart());
         let old_since_ms = session.and_then(|session| session.old_since_ms());
         let has_late = tab != Tab::Inbox && !self.outbox.notes().is_empty();
-        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg)) (widgets::late_outcomes(msg, has_late)) (body) };
+        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg, &self.failed_nodes)) (widgets::late_outcomes(msg, has_late)) (body) };
         let office = self.name().await;
         (
             status,

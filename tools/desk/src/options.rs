@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use cairn_client::failed_nodes::FailedNodes;
+
 /// Without a request for this time, nobody uses the desk: an open page asks every few seconds, or every
 /// minute if it is in the background.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
@@ -26,6 +28,10 @@ pub struct Options {
     pub timeout: Duration,
     /// How old a certificate may be for steps and verdicts. None accepts any age.
     pub max_age: Option<Duration>,
+    /// Where the desk's sessions report nodes whose responses were false. Every page shows these nodes.
+    pub failed_nodes: FailedNodes,
+    /// Gets a sentence if a call has been retried for some seconds.
+    pub show_waiting: Option<fn(&str)>,
 }
 
 impl Options {
@@ -40,6 +46,8 @@ impl Options {
             idle_timeout: IDLE_TIMEOUT,
             timeout: cairn_client::settings::TIMEOUT,
             max_age: Some(cairn_client::age::MAX_AGE),
+            failed_nodes: FailedNodes::default(),
+            show_waiting: None,
         }
     }
 }

@@ -48,6 +48,8 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
         idle_timeout: Duration::from_secs(args.unused * 60),
         timeout: global.timeout,
         max_age: global.max_age.0,
+        failed_nodes: global.failed_nodes.clone(),
+        show_waiting: global.show_waiting,
         ..Options::new(folder)
     };
     let open = move |page: &Path| match args.no_browser {

@@ -5,6 +5,7 @@
 
 use std::fmt::Display;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::language::Language;
 use cairn_client::text;
 use cairn_ledger::visible;
@@ -214,9 +215,9 @@ pub fn restart(msg: Messages, restart: Option<cairn_proto::v1::MembershipRestart
 }
 
 /// Names the nodes whose answers were false or had no proof in the last minutes.
-pub fn failed_nodes(msg: Messages) -> Markup {
+pub fn failed_nodes(msg: Messages, nodes: &FailedNodes) -> Markup {
     html! {
-        @for (node, why) in cairn_client::nodes::failed_lately() {
+        @for (node, why) in nodes.recent() {
             div data-fact="failed_node" data-value=(node) {
                 (notice("unknown", &html! {
                     p { strong { (msg.node_failed()) } " " (untrusted(&node)) }
