@@ -56,7 +56,6 @@ impl Session {
     }
 
     /// Like [`Session::submit_all`], but waits for certificates, and goes on after a rejection.
-    #[doc(hidden)]
     pub async fn decide_all(
         &self,
         entries: Vec<v1::SignedEntry>,

@@ -25,7 +25,6 @@ pub(crate) const WRONG_ANSWER: &str = "WRONG_ANSWER";
 macro_rules! keys {
     ($($cause:pat => $key:expr,)*) => {
         /// The keys that this crate gives, for tests of their translations.
-        #[doc(hidden)]
         pub const ALL: &[&str] = &[NO_ANSWER, NODE_BEHIND, NOT_CERTIFIED, $($key),*];
 
         /// None for a cause that only says where to look.

@@ -19,7 +19,7 @@ use prost::Message;
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{check_format, draft, entry_id, sign_draft};
+use crate::submit::{check_format, entry_id, new_draft, sign_draft};
 use crate::system;
 use crate::text::spoken;
 use crate::{file, form};
@@ -41,7 +41,6 @@ pub fn compose(
 }
 
 /// What [`compose`] would sign.
-#[doc(hidden)]
 pub fn prepare(
     session: &Session,
     kind: v1::EntryKind,
@@ -49,7 +48,10 @@ pub fn prepare(
     body: Bytes,
 ) -> entry::Draft {
     let chain = &session.chain;
-    let mut draft = draft(chain, kind, visibility, body);
+    let mut draft = entry::Draft {
+        visibility,
+        ..new_draft(chain, kind, body)
+    };
     let lifetime = chain.limits().max_entry_lifetime_ms / 2;
     draft.not_after_ms = system::now_ms().saturating_add(lifetime);
     draft

@@ -6,7 +6,6 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Status;
 
-use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::inclusion;
 use crate::index::{IndexSearch, Needs};
@@ -101,14 +100,6 @@ async fn verified(
     start_leaf: u64,
     entries: &[v1::Entry],
 ) -> Result<Vec<VerifiedEntry>, Failure> {
-    if start_leaf > 0 && entries.first().is_some_and(|first| first.leaf_index == 0) {
-        return Err(Failure::failed(format!(
-            "{} has an older version, which lists only from leaf 0 on; ask another node",
-            session.node()
-        ))
-        .in_chinese("这个服务器的版本较旧。请改用其他服务器。")
-        .because(Cause::WrongAnswer));
-    }
     for (leaf, entry) in (start_leaf..).zip(entries) {
         if entry.leaf_index != leaf {
             return Err(inclusion::unproven(session, leaf, "it sent another entry"));
@@ -176,7 +167,6 @@ impl KindSearch {
     }
 
     /// A search for those with this subject.
-    #[doc(hidden)]
     pub fn about(kind: EntryKind, subject: &Hash) -> KindSearch {
         KindSearch {
             subject: subject.to_bytes(),
@@ -191,7 +181,6 @@ impl KindSearch {
 
     /// Like [`KindSearch::update`], so that one institution cannot hide an entry. Unless two indexes answer, it reads and
     /// verifies the log.
-    #[doc(hidden)]
     pub async fn update_fully(
         &mut self,
         session: &Session,

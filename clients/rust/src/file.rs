@@ -105,7 +105,6 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
 
 /// Whether the name is that of a device or a pipe, which must not be replaced. Names such as /dev/stdout may also lead
 /// to a file that another program has open.
-#[doc(hidden)]
 pub fn is_stream(path: &Path) -> bool {
     let is_system = ["/dev", "/proc"].iter().any(|it| path.starts_with(it));
     is_system && !path.starts_with("/dev/shm") || path.metadata().is_ok_and(|it| !it.is_file())

@@ -26,7 +26,6 @@ use crate::{duration, peer_id};
 pub use cairn_json::words::{kind_word, parse_kind};
 
 /// The value with which a form or a plan states that a limit does not apply.
-#[doc(hidden)]
 pub const NONE: &str = "none";
 /// The first key of a form: the kind of the entry.
 const KIND: &str = "entry";
@@ -74,13 +73,11 @@ fn limits(schema: &Schema) -> &'static [Limit] {
 }
 
 /// Whether a form has to fill in this field, if only with [`NONE`].
-#[doc(hidden)]
 pub fn is_required(schema: &Schema, field: &Field) -> bool {
     limits(schema).iter().any(|limit| limit.field == field.name)
 }
 
 /// Fails unless a form's `fields` state each limit. Removes those that say [`NONE`], because the body omits them.
-#[doc(hidden)]
 pub fn resolve_limits(
     schema: &Schema,
     fields: &mut Map<String, serde_json::Value>,

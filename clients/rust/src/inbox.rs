@@ -12,8 +12,8 @@ use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::{self, DraftAction, RejectReason};
 use ed25519_dalek::SigningKey;
 use tonic::transport::Channel;
-use tonic::{Code, Response, Status};
-use tonic_types::{ErrorDetails, StatusExt as _};
+use tonic::{Response, Status};
+use tonic_types::StatusExt as _;
 
 pub use cairn_ledger::inbox::{Content, Credential};
 
@@ -97,10 +97,10 @@ pub async fn send(
         let call = client.send_message(request.clone());
         let answer = call.await;
         let answer = answer.inspect_err(|status| nodes.note_error(link, status));
-        answer.map(Response::into_inner).map_err(has_no_inbox)
+        answer.map(Response::into_inner)
     };
     let sent = session.opinions(what, send, |_, _| true).await;
-    let sent = sent.map_err(|failure| explained(what, failure))?.all;
+    let sent = sent.map_err(not_an_absence)?.all;
     let sent = sent.into_iter().map(|(_, answer)| answer);
     Ok(sent.max_by_key(|it| it.copies).unwrap_or_default())
 }
@@ -123,7 +123,7 @@ pub async fn fetch(
         Ok::<BTreeSet<Hash>, Status>(ids.filter_map(|id| Hash::from_slice(&id)).collect())
     };
     let lists = session.opinions(WHAT, list, BTreeSet::eq).await;
-    let lists = lists.map_err(|failure| explained(WHAT, failure))?.all;
+    let lists = lists.map_err(not_an_absence)?.all;
     let listed: BTreeSet<Hash> = lists.into_iter().flat_map(|(_, ids)| ids).collect();
     let mut fetched = Fetched::default();
     for id in listed {
@@ -142,7 +142,7 @@ pub async fn fetch(
             Ok::<_, Status>(answer.await?.message)
         };
         let answers = session.opinions(WHAT, get, Option::eq).await;
-        let answers = answers.map_err(|failure| explained(WHAT, failure))?.all;
+        let answers = answers.map_err(not_an_absence)?.all;
         // It may have been replaced since it was listed.
         let copies: Vec<_> = answers.into_iter().filter_map(|(_, copy)| copy).collect();
         let mut valid = None;
@@ -265,7 +265,7 @@ where
                     node = nodes.member_channel(link).await?;
                 }
             }
-            answer => return answer.map(Response::into_inner).map_err(has_no_inbox),
+            answer => return answer.map(Response::into_inner),
         }
     }
 }
@@ -275,23 +275,10 @@ fn is_invalid(status: &Status) -> bool {
     info.is_some_and(|info| info.reason == "MESSAGE_INVALID")
 }
 
-/// Nodes of older versions have no inbox. After "not found", the session asks its other nodes.
-fn has_no_inbox(status: Status) -> Status {
-    match status.code() {
-        Code::Unimplemented => {
-            let details = ErrorDetails::with_error_info("METHOD_UNKNOWN", "cairn", []);
-            Status::with_error_details(Code::NotFound, "", details)
-        }
-        _ => status,
-    }
-}
-
-fn explained(what: &str, failure: Failure) -> Failure {
-    match (failure.kind(), failure.cause()) {
-        (FailureKind::NotFound, None) => Failure::refused("METHOD_UNKNOWN", format!(
-                "{what}: no node that was named has an inbox; name a member's node of a current version, or \
-                 send files by mail"
-            )).with_key("METHOD_UNKNOWN"),
+/// No honest node responds to a request of the inbox with "not found", and callers would take that for a "no".
+fn not_an_absence(failure: Failure) -> Failure {
+    match failure.kind() {
+        FailureKind::NotFound => failure.into_kind(FailureKind::Failed),
         _ => failure,
     }
 }

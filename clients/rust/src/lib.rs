@@ -164,24 +164,18 @@ pub mod form;
 pub mod history;
 mod hosts;
 pub mod ids;
-#[doc(alias = "batch")]
 pub mod in_order;
 pub mod inbox;
 mod inclusion;
-#[doc(hidden)]
 pub mod index;
-#[doc(hidden)]
 pub mod irreplaceable;
-#[doc(alias = "idempotency")]
 pub mod keyed;
-#[doc(alias = "register")]
 pub mod kv;
 pub mod language;
 mod members_only;
 pub mod nodes;
 mod not_grpc;
 mod opinions;
-#[doc(hidden)]
 pub mod outbox;
 mod outcome;
 mod path_prefix;
@@ -190,13 +184,11 @@ pub mod proofs;
 mod receipts;
 pub mod session;
 pub mod settings;
-#[doc(alias = "idempotent")]
 pub mod single;
 pub mod streams;
 pub mod submit;
 pub mod system;
 pub mod text;
-#[doc(hidden)]
 pub mod trust;
 
 pub use cairn_json as json;

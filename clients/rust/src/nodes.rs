@@ -25,7 +25,6 @@ use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
 use crate::{endpoints, faults, path_prefix, system};
 
-#[doc(hidden)]
 pub use cairn_net::address::implies_tls;
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
@@ -150,65 +149,9 @@ impl Nodes {
         }
     }
 
-    /// The node in use: its URL and its channel.
-    #[doc(alias = "current")]
-    #[deprecated(note = "its answers have no age; use `Session::retry`")]
-    pub fn asked(&self) -> &(String, Channel) {
-        &self.all[self.link().0]
-    }
-
     /// The overall timeout of a call.
     pub fn timeout(&self) -> Duration {
         self.timeout
-    }
-
-    /// The number of the node in use.
-    pub fn in_use(&self) -> usize {
-        self.number(self.link())
-    }
-
-    /// The numbers of all other nodes.
-    pub fn others(&self) -> impl Iterator<Item = usize> + use<> {
-        let (asked, nodes) = (self.in_use(), self.count());
-        (1..nodes).map(move |step| (asked + step) % nodes)
-    }
-
-    /// Switches to one of these nodes.
-    #[deprecated(note = "a `Session` chooses its node")]
-    pub fn switch_to(&self, node: usize) {
-        self.use_link(Link(node % self.count()));
-    }
-
-    /// Calls a node, and the next ones if it does not answer, until the timeout.
-    #[deprecated(note = "its answers have no age; use `Session::retry`")]
-    pub async fn retry<T, F>(
-        &self,
-        what: &str,
-        mut call: impl FnMut(Channel) -> F,
-    ) -> Result<T, Failure>
-    where
-        F: Future<Output = Result<T, Status>>,
-    {
-        let mut patience = Patience::new(self.timeout);
-        let ask = |link| call(self.channel(link));
-        Ok(self.until_answered(what, ask, &mut patience).await?.1)
-    }
-
-    /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
-    /// reached with these settings.
-    #[doc(alias = "failover")]
-    #[deprecated(note = "use `Session::retry`, or `streams`")]
-    pub async fn pass_over(
-        &self,
-        what: &str,
-        node: &str,
-        status: &Status,
-        backoff: &mut Patience,
-    ) -> Result<(), Failure> {
-        let named = self.all.iter().position(|(url, _)| url == node);
-        let link = named.filter(|_| node != self.url(self.link()));
-        self.leave(what, link.map_or(self.link(), Link), status, backoff)
-            .await
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -476,7 +419,6 @@ fn waiting_message(
 
 /// Limits how long and how often a call is retried.
 #[derive(Debug)]
-#[doc(alias("Backoff", "RetryPolicy"))]
 pub struct Patience {
     /// When retrying ends.
     pub deadline: Instant,
@@ -516,12 +458,6 @@ impl Patience {
     }
 }
 
-/// Reads the next message of a server stream, with the idle timeout.
-#[deprecated(note = "use `streams`, which continue at another node")]
-pub async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
-    read_message(stream, STREAM_IDLE_TIMEOUT).await
-}
-
 /// Reads the next message of a server stream, which may be silent for `limit`.
 pub(crate) async fn read_message<T>(
     stream: &mut Streaming<T>,
@@ -550,12 +486,6 @@ fn is_fault_of_node(status: &Status) -> bool {
     status.code() == Code::Internal
         && std::error::Error::source(status).is_none()
         && NotGrpc::behind(status).is_none()
-}
-
-/// Whether a retry, at this node or another one, may succeed.
-#[deprecated(note = "use `is_retryable`")]
-pub fn passes(status: &Status) -> bool {
-    is_retryable(status)
 }
 
 #[cfg(test)]

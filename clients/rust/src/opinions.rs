@@ -28,7 +28,6 @@ pub(crate) struct Opinions<T> {
 impl Session {
     /// Like [`Session::retry`], for an answer that has no proof. Returns the different answers of the nodes:
     /// first the one that two of them gave, or else that of the node in use.
-    #[doc(hidden)]
     pub async fn ask_several<T: PartialEq, F>(
         &self,
         what: &str,

@@ -65,7 +65,6 @@ impl Session {
     }
 
     /// Like [`Session::map_value`], but asks no replica: see [`Session::retry_at_member`].
-    #[doc(hidden)]
     pub async fn map_value_at_member(
         &self,
         namespace: &str,

@@ -43,8 +43,6 @@ use crate::outbox::Outbox;
 use crate::settings::Settings;
 
 pub use crate::ids::{EntryKey, parse_hash};
-#[allow(deprecated)]
-pub use crate::nodes::passes;
 pub use crate::nodes::{Patience, is_retryable};
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
@@ -172,7 +170,6 @@ impl Probe for Session {
 
 impl Session {
     /// The same session, which tells this outbox of its entries.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_outbox(mut self, outbox: Arc<dyn Outbox>) -> Session {
         self.outbox = Some(outbox);
@@ -182,12 +179,6 @@ impl Session {
     /// The URL of the node in use.
     pub fn node(&self) -> &str {
         self.choice.nodes.url(self.choice.nodes.link())
-    }
-
-    /// The channel to the node in use.
-    #[deprecated(note = "its answers have no age; use `Session::retry`")]
-    pub fn channel(&self) -> Channel {
-        self.choice.nodes.channel(self.choice.nodes.link())
     }
 
     /// The overall timeout of a call.
@@ -255,7 +246,6 @@ impl Session {
 
     /// Fails if a response that may change is stale, or is under a much older certificate than its node has shown
     /// before. In the second case, [`Session::with_each_node`] asks the next node.
-    #[doc(hidden)]
     pub fn check_not_outdated(&self, answer: &CertifiedCheckpoint) -> Result<(), Failure> {
         let shown_ms = self.choice.as_of(self.choice.nodes.link());
         if answer.header().tree_size >= self.known_tree_size()
@@ -300,7 +290,6 @@ impl Session {
 
     /// Like [`Session::retry`], but asks no replica. A request that names an office's list of health codes tells
     /// as much as the restricted body that has them.
-    #[doc(hidden)]
     pub async fn retry_at_member<T, F>(
         &self,
         what: &str,
@@ -315,7 +304,6 @@ impl Session {
     }
 
     /// Whether all nodes are replicas, which answer from the map alone.
-    #[doc(hidden)]
     pub async fn has_only_replicas(&self) -> bool {
         let nodes = &self.choice.nodes;
         for link in [nodes.link()]
@@ -360,7 +348,6 @@ impl Session {
 
     /// The answer of the first node that `is_enough` for a caller who holds something newer than some nodes do.
     /// That node stays in use. If there is none, it is the answer of the node in use.
-    #[doc(hidden)]
     pub async fn first_where<T, F>(
         &self,
         ask: impl Fn() -> F,
@@ -431,19 +418,6 @@ impl Session {
         self.pinned().epochs().set(epoch).cloned()
     }
 
-    /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
-    /// reached with these settings.
-    #[deprecated(note = "use `Session::retry`, or `streams`")]
-    pub async fn pass_over(
-        &self,
-        what: &str,
-        status: &Status,
-        backoff: &mut Patience,
-    ) -> Result<(), Failure> {
-        let link = self.choice.nodes.link();
-        self.choice.pass_over(what, link, status, backoff).await
-    }
-
     /// Fetches and verifies the newest certified checkpoint. If it is old, the newest one of all nodes counts.
     pub async fn checkpoint(&self) -> Result<CertifiedCheckpoint, Failure> {
         let ask = |link| self.checkpoint_of(link);
@@ -455,7 +429,6 @@ impl Session {
 
     /// Like [`Session::checkpoint`], but asks the other nodes if its log is shorter than one that this session has
     /// verified. That would hide a rollback from a caller who looks for one.
-    #[doc(hidden)]
     pub async fn checkpoint_without_going_back(&self) -> Result<CertifiedCheckpoint, Failure> {
         let known = self.known_tree_size();
         let ask = move || Box::pin(self.checkpoint());
@@ -551,7 +524,6 @@ impl Session {
     }
 
     /// The newest restart that this session has verified.
-    #[doc(hidden)]
     pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
         self.pinned().epochs().last_restart()
     }

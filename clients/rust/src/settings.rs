@@ -79,7 +79,6 @@ impl Settings {
     }
 
     /// The same settings without the replicas.
-    #[doc(hidden)]
     pub fn without_replicas(&self) -> Settings {
         let mut settings = self.clone();
         settings.nodes.retain(|node| !node.starts_with(REPLICA));

@@ -127,7 +127,10 @@ pub async fn draft_of(
     };
     let body = body.map_err(Failure::usage)?.into();
     let visibility = chosen_visibility(kind.kind, public);
-    Ok(submit::draft(&session.chain, kind.kind, visibility, body))
+    Ok(Draft {
+        visibility,
+        ..submit::new_draft(&session.chain, kind.kind, body)
+    })
 }
 
 /// Finds out whether a signed entry, such as a draft from a file, was submitted before.

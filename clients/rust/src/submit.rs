@@ -28,21 +28,7 @@ pub fn sign_new(
     author: &dyn Signer,
     approvers: &[&dyn Signer],
 ) -> Result<v1::SignedEntry, Failure> {
-    let visibility = kinds::default_visibility(kind);
-    sign_entry(chain, kind, visibility, body, author, approvers)
-}
-
-/// Like [`sign_new`], with a visibility that the user chose.
-pub fn sign_entry(
-    chain: &Chain,
-    kind: v1::EntryKind,
-    visibility: v1::Visibility,
-    body: Bytes,
-    author: &dyn Signer,
-    approvers: &[&dyn Signer],
-) -> Result<v1::SignedEntry, Failure> {
-    let draft = draft(chain, kind, visibility, body);
-    sign_draft(chain, draft, author, approvers)
+    sign_draft(chain, new_draft(chain, kind, body), author, approvers)
 }
 
 /// Signs a prepared entry, unless the rules would reject its format.
@@ -58,7 +44,6 @@ pub fn sign_draft(
 }
 
 /// Fails if the rules would reject the format of this body. Even a rejected entry is stored on every node.
-#[doc(hidden)]
 pub fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
     let checked = kinds::of(kind).map_or(Ok(()), |kind| kind.check_body(body));
     checked.map_err(|rejection| {
@@ -75,15 +60,10 @@ pub fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
 /// Prepares an entry for signing, with a random nonce, the default lifetime, and the visibility of
 /// its kind.
 pub fn new_draft(chain: &Chain, kind: v1::EntryKind, body: Bytes) -> Draft {
-    draft(chain, kind, kinds::default_visibility(kind), body)
-}
-
-/// Like [`new_draft`], with a visibility that the user chose.
-pub fn draft(chain: &Chain, kind: v1::EntryKind, visibility: v1::Visibility, body: Bytes) -> Draft {
     let row = kinds::of(kind);
     Draft {
         kind,
-        visibility,
+        visibility: kinds::default_visibility(kind),
         subject: row.map(|row| row.subject(&body)).unwrap_or_default(),
         nonce: system::random(),
         not_after_ms: system::now_ms().saturating_add(lifetime_ms(chain)),

@@ -7,18 +7,14 @@ use cairn_ledger::kv::name_hash;
 use cairn_ledger::verify::{self, Version};
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_client::KvServiceClient;
-use futures::FutureExt as _;
-use futures::future::try_join_all;
 
-use super::{Certified, METHOD_UNKNOWN, ReadOptions, newest, own, read_version, without_proof};
+use super::{Certified, newest, own, without_proof};
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link};
 use crate::session::{Session, false_proof};
 
 /// The most names that a node proves at once.
 pub(super) const BATCH: usize = 1_000;
-/// Names of each batch that are read at once from a node without `BatchGetValues`.
-const SINGLE_READS: usize = 16;
 
 /// The latest versions of the first names that were asked for.
 pub(super) struct Batch {
@@ -65,30 +61,7 @@ pub(super) async fn of_names(
         batch.checkpoint.latest_as_of_ms() >= since_ms
             && pairs.all(|((_, known), latest)| *known <= number(latest.as_ref()))
     };
-    match batch(session, &hashes, own_key, is_preferred).await {
-        Err(failure) if failure.cause_key() == METHOD_UNKNOWN => {
-            // A node of 0.1.3 proves values only one by one.
-            let options = ReadOptions {
-                own_key,
-                ..ReadOptions::default()
-            };
-            let mut reads = Vec::new();
-            for (name, known) in names.iter().take(SINGLE_READS) {
-                reads.push(read_version(session, author, name, options, *known).boxed());
-            }
-            let proofs = try_join_all(reads).await?.into_iter();
-            let (versions, checkpoints): (Vec<_>, Vec<_>) = proofs
-                .map(|mut proven| (proven.name.versions.pop(), proven.name.checkpoint))
-                .unzip();
-            let checkpoints = checkpoints.into_iter();
-            let oldest = checkpoints.min_by_key(|checkpoint| checkpoint.latest_as_of_ms());
-            Ok(Batch {
-                versions,
-                checkpoint: oldest.ok_or(failure)?,
-            })
-        }
-        batch => batch,
-    }
+    batch(session, &hashes, own_key, is_preferred).await
 }
 
 /// The number of a version, or 0 for none.

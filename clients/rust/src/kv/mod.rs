@@ -24,18 +24,13 @@ use tonic::{Code, Status};
 
 pub use cairn_ledger::facts::{Listing, RestsOn};
 pub use cairn_ledger::kv::Put;
-#[doc(hidden)]
 pub use cairn_ledger::kv::decide::{Basis, Decision, Outcome, Write};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
-#[doc(hidden)]
 pub use latest::latest;
-#[doc(hidden)]
 pub use link::link;
 pub use list::{ListOptions, list};
-#[doc(hidden)]
 pub use put::{Call, Row};
 pub use put::{PutOptions, Written, put, put_all};
-#[doc(hidden)]
 pub use refusals::check_rows;
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
@@ -43,9 +38,6 @@ use crate::choice::Dated;
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link};
 use crate::session::{Patience, Session, false_proof};
-
-/// The cause if a node is of a release that lacks a method.
-const METHOD_UNKNOWN: &str = "METHOD_UNKNOWN";
 
 /// The proof of the values under a name.
 #[derive(Debug)]
@@ -98,32 +90,18 @@ pub async fn read(
     name: &str,
     options: ReadOptions<'_>,
 ) -> Result<Proven, Failure> {
-    let proven = read_version(session, author, name, options, 0).await?;
-    refusals::check_author(proven.name.author_revoked, options.allow_revoked)?;
-    Ok(proven)
-}
-
-/// Like [`read`]. If a node lacks this version, the others are asked, too.
-async fn read_version(
-    session: &Session,
-    author: &Hash,
-    name: &str,
-    options: ReadOptions<'_>,
-    version: u64,
-) -> Result<Proven, Failure> {
     check_name(name).map_err(Failure::usage)?;
     let of_author = |id: Hash| {
         let ask = move |link| Box::pin(of_node(session, link, id, name, options));
-        let has_version =
-            move |proven: &Proven| proven.name.latest().map_or(0, |it| it.state.version) >= version;
-        newest(session, options.own_key, ask, has_version)
+        newest(session, options.own_key, ask, |_| true)
     };
-    let proven = of_author(*author).await?;
+    let mut proven = of_author(*author).await?;
     // Under an id that is nobody's, every name would be proven absent.
-    if proven.name.author_name.is_some() {
-        return Ok(proven);
+    if proven.name.author_name.is_none() {
+        proven = of_author(id_of(session, author).await?).await?;
     }
-    of_author(id_of(session, author).await?).await
+    refusals::check_author(proven.name.author_revoked, options.allow_revoked)?;
+    Ok(proven)
 }
 
 /// The id of the author that has or had this key. An id is its author's first key.
@@ -278,16 +256,9 @@ async fn verified(
 
 /// Of a name without a value, an honest node proves that.
 fn without_proof(node: &str, status: Status) -> CallError {
-    let failure = match status.code() {
-        Code::NotFound => Failure::unknown(format!(
-            "{node} says that the name has no value, but does not prove it"
-        ))
-        .with_key(WRONG_ANSWER),
-        Code::Unimplemented => Failure::failed(format!(
-            "{node} has an older version, which cannot answer this; ask another node"
-        ))
-        .with_key(METHOD_UNKNOWN),
-        _ => return status.into(),
-    };
-    failure.into()
+    if status.code() != Code::NotFound {
+        return status.into();
+    }
+    let message = format!("{node} says that the name has no value, but does not prove it");
+    Failure::unknown(message).with_key(WRONG_ANSWER).into()
 }

@@ -322,9 +322,14 @@ fn a_node_without_an_inbox_is_passed_over() {
         "--key",
         &key_file(&live, OFFICES[0]),
     ];
-    assert!(fails(&old.args(&send), 1).contains("send files by mail"));
+    assert!(fails(&old.args(&send), 1).contains("METHOD_UNKNOWN"));
     json(&old.args(&[&send[..], &["--node", &old.url, "--node", &live.node.url]].concat()));
     assert_eq!(states(&live, OFFICES[1]), ["awaits-you"]);
+
+    // Exit code 3 would say that something does not exist.
+    let wrong = Node::start(&live.ledger);
+    wrong.hook(|_, _: v1::SendMessageRequest| Err(tonic::Status::not_found("no")));
+    assert!(fails(&wrong.args(&send), 1).contains("WRONG_ANSWER"));
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn without_a_proof_of_the_latest_version_a_value_may_be_replaced_and_a_false_one
             .unwrap()
             .contains("may no longer hold")
     );
-    assert!(stderr_of(&done).contains("older version"));
+    assert!(stderr_of(&done).contains("no node proved the latest versions"));
     let facts = live.run(&words("entry get 1"));
     assert_eq!(facts["named_value"]["standing"], "may-be-replaced");
     assert_eq!(facts["not_shown"][0]["key"], "later-versions");

@@ -29,7 +29,6 @@ messages! {
     inbox_is_empty() "没有待处理的草稿，也没有待办事项。" "No drafts and no tasks are waiting.";
     inbox_is_unknown() "没能从服务器收取，可能还有草稿没有显示。" "The inbox at the nodes could not be read. There may be more drafts.";
     tasks_are_unknown() "没能查到全部待办事项。" "Some tasks could not be looked up.";
-    nodes_have_no_inbox() "服务器的版本较旧，不能转发草稿。请用文件交接。" "The nodes have an older version, and pass on no drafts. Exchange them as files.";
     inbox_is_locked(name) "{name}的收件箱还没有打开" "The inbox of {name} is not open";
     inbox_is_locked_hint() "打开以后，草稿会自动送到这里。只要每两周签一次名，就不用再打开。" "Once it is open, drafts arrive by themselves. It stays open as long as you sign something every two weeks.";
     unlock_inbox() "打开收件箱" "Open the inbox";

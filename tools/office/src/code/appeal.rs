@@ -10,13 +10,13 @@ use bytes::Bytes;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::session::{EntryKey, Session};
-use cairn_client::submit::{draft, new_draft};
+use cairn_client::submit::new_draft;
 use cairn_client::{authors, entries, single};
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::Filer;
 use cairn_ledger::code::{APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
 use cairn_ledger::edition::PROTECTED_APPEALS;
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::signers::KEY_NAMESPACE;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, SignaturePurpose, Visibility};
@@ -176,7 +176,10 @@ pub async fn appeal(
     appeal: &NewAppeal,
 ) -> Result<v1::EntryStatus, Failure> {
     let body = canonical::encode(&appeal.body);
-    let draft = draft(&session.chain, EntryKind::Appeal, appeal.visibility, body);
+    let draft = Draft {
+        visibility: appeal.visibility,
+        ..new_draft(&session.chain, EntryKind::Appeal, body)
+    };
     let entry = single::sign(session, draft, author, &[], 0).await?;
     // A repeated run would take its own appeal for an earlier one.
     if !entry.known

@@ -13,14 +13,14 @@ use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::single::{self, Single};
-use cairn_client::submit::draft;
+use cairn_client::submit::new_draft;
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::{is_locked_out, keeps_lapse};
 use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
 use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RELEASES_KEEP_LAPSES};
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
 
 use super::codes_file::List;
@@ -217,7 +217,10 @@ async fn find_or_sign(
             codes: Bytes::copy_from_slice(codes.as_flattened()),
             observed_at_ms,
         });
-        let draft = draft(&session.chain, EntryKind::CheckIn, what.visibility, body);
+        let draft = Draft {
+            visibility: what.visibility,
+            ..new_draft(&session.chain, EntryKind::CheckIn, body)
+        };
         single::sign(session, draft, station, &[], 0).await
     };
     let mut parts = codes.chunks(MAX_CHUNK_CODES);

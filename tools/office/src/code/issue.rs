@@ -22,11 +22,11 @@ use cairn_client::file;
 use cairn_client::in_order::{self, Sequence};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::{new_draft, sign_draft};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment};
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, map};
 use cairn_proto::v1::{self, ActKind, EntryKind, Role, Visibility};
@@ -377,14 +377,11 @@ impl Sequence for Entries<'_> {
             holders: holders.into(),
             ..Default::default()
         });
-        let entry = sign_entry(
-            &self.session.chain,
-            EntryKind::CodeIssue,
-            self.what.visibility,
-            body,
-            self.authority,
-            &[],
-        )?;
+        let draft = Draft {
+            visibility: self.what.visibility,
+            ..new_draft(&self.session.chain, EntryKind::CodeIssue, body)
+        };
+        let entry = sign_draft(&self.session.chain, draft, self.authority, &[])?;
         Ok(Some((entry, codes.len() as u64)))
     }
 }

@@ -12,13 +12,13 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::{new_draft, sign_draft};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::code::rules::Renewal;
 use cairn_ledger::code::{MAX_CHUNK_CODES, NAMESPACE};
 use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RENEWALS};
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::facts::EffectiveStatus;
 use cairn_ledger::{canonical, map};
 use cairn_platform::own_file;
@@ -144,7 +144,11 @@ pub async fn renew(
             ..Default::default()
         });
         let (chain, kind) = (&session.chain, EntryKind::CodeIssue);
-        sign_entry(chain, kind, what.visibility, body, authority, &[])
+        let draft = Draft {
+            visibility: what.visibility,
+            ..new_draft(chain, kind, body)
+        };
+        sign_draft(chain, draft, authority, &[])
     };
     for part in due.chunks(AT_ONCE) {
         let entries = part.chunks(MAX_CHUNK_CODES).map(&sign);

@@ -221,27 +221,12 @@ fn a_previous_list_that_was_never_put_does_not_hide_a_revocation() {
 }
 
 #[test]
-fn a_node_of_the_last_release_takes_values() {
-    let live = live();
-    (live.node).hook(|_, _: v1::BatchGetValuesRequest| Err(tonic::Status::unimplemented("")));
-    for is_new in [true, false] {
-        assert_eq!(
-            put(&live, &format!("{NAME} valid --restricted")),
-            json!([1, is_new])
-        );
-    }
-}
-
-#[test]
-fn a_node_of_the_last_release_that_is_behind_causes_no_conflict() {
+fn a_node_that_is_behind_causes_no_conflict() {
     let mut ledger = Ledger::current();
     record(&mut ledger, "valid", 1);
     let behind = Node::start(&ledger);
     record(&mut ledger, "suspended", 2);
     let live = Live::of(ledger);
-    for node in [&behind, &live.node] {
-        node.hook(|_, _: v1::BatchGetValuesRequest| Err(tonic::Status::unimplemented("")));
-    }
     let line = put_line(&live, &format!("{NAME} revoked --public --if-version 2"));
     let nodes = format!("{},{}", behind.url, live.node.url);
     let line = format!("{line} --dry-run --node {nodes} --chain-id {}", live.id());

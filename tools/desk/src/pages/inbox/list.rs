@@ -48,18 +48,14 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
             && sent.is_none()
             && groups.for_us.is_empty()
             && tasks.as_ref().is_ok_and(Vec::is_empty);
-        let is_known = locked.is_empty() && refreshed.as_ref().err().is_none_or(has_no_inbox);
+        let is_known = locked.is_empty() && refreshed.is_ok();
         let confirmations =
             uploads::confirmations(&desk, &session, &query.unwrap_or_default()).await?;
         let body = html! {
             div.page {
                 h1 { (msg.inbox()) }
                 (confirmations)
-                @match &refreshed {
-                    Ok(()) => {}
-                    Err(error) if has_no_inbox(error) => { p.hint { (msg.nodes_have_no_inbox()) } }
-                    Err(error) => { (unknown(msg, &msg.inbox_is_unknown(), error)) }
-                }
+                @if let Err(error) = &refreshed { (unknown(msg, &msg.inbox_is_unknown(), error)) }
                 @for author in locked { (unlock_form(msg, author)) }
                 @if is_empty && is_known { p.hint { (msg.inbox_is_empty()) } }
                 @if let Some(sent) = sent { (sent) }
@@ -206,8 +202,4 @@ fn unknown(msg: Messages, what: &str, error: &DeskError) -> Markup {
         "unknown",
         &html! { p { strong { (what) } " " (untrusted(why.in_language(msg.0))) } },
     )
-}
-
-fn has_no_inbox(error: &DeskError) -> bool {
-    matches!(error, DeskError::Failed(failure) if failure.refused_for() == Some("METHOD_UNKNOWN"))
 }

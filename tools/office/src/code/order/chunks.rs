@@ -4,11 +4,11 @@ use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::in_order::Sequence;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::{new_draft, sign_draft};
 use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::code::MAX_CHUNK_CODES;
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
@@ -84,14 +84,11 @@ impl Sequence for Chunks<'_> {
             blind: Bytes::copy_from_slice(&system::random::<32>()),
         });
         self.next += changes.len();
-        let entry = sign_entry(
-            &self.session.chain,
-            EntryKind::StatusChunk,
-            self.visibility,
-            body,
-            self.authority,
-            &[],
-        )?;
+        let draft = Draft {
+            visibility: self.visibility,
+            ..new_draft(&self.session.chain, EntryKind::StatusChunk, body)
+        };
+        let entry = sign_draft(&self.session.chain, draft, self.authority, &[])?;
         Ok(Some((entry, changes.len() as u64)))
     }
 }

@@ -35,12 +35,12 @@ use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::single;
-use cairn_client::submit::{accepted, draft, sign_entry};
+use cairn_client::submit::{accepted, new_draft, sign_draft};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::{DAY_MS, changes_root};
-use cairn_ledger::entry::{self, Signer};
+use cairn_ledger::entry::{self, Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
@@ -388,7 +388,10 @@ impl Job<'_> {
     ) -> Result<(SignedOrder, bool), Failure> {
         let chain = &self.session.chain;
         let body = canonical::encode(&self.what.compose(changes, signed_at_ms));
-        let draft = draft(chain, EntryKind::StatusOrder, self.what.visibility, body);
+        let draft = Draft {
+            visibility: self.what.visibility,
+            ..new_draft(chain, EntryKind::StatusOrder, body)
+        };
         let approvers: Vec<&dyn Signer> = self.signers.approval.key().into_iter().collect();
         let authority = &self.signers.authority;
         let single = single::sign(self.session, draft, authority, &approvers, 0).await?;
@@ -508,14 +511,11 @@ impl Order {
             return drafts::compose(session, kind, visibility, body, authority);
         }
         let approvers: Vec<&dyn Signer> = signers.approval.key().into_iter().collect();
-        sign_entry(
-            &session.chain,
-            kind,
+        let draft = Draft {
             visibility,
-            body,
-            authority,
-            &approvers,
-        )
+            ..new_draft(&session.chain, kind, body)
+        };
+        sign_draft(&session.chain, draft, authority, &approvers)
     }
 
     /// The order for these changes. `signed_at_ms` determines its dates.

@@ -8,9 +8,10 @@ use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{EntryKey, Patience, Session, rejected};
-use cairn_client::submit::{entry_id, sign_entry};
+use cairn_client::submit::{entry_id, new_draft, sign_draft};
 use cairn_client::system;
 use cairn_client::{clock, drafts};
+use cairn_ledger::entry::Draft;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Checked;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
@@ -191,14 +192,15 @@ impl Till {
     /// A prize is redeemed only once, so a repeated redemption needs no check for an earlier one.
     async fn submit(&self, redemption: v1::Redemption) -> Result<v1::EntryStatus, Failure> {
         let session = &self.session;
-        let entry = sign_entry(
-            &session.chain,
-            EntryKind::Redemption,
-            self.visibility,
-            canonical::encode(&redemption),
-            &self.shop,
-            &[],
-        )?;
+        let draft = Draft {
+            visibility: self.visibility,
+            ..new_draft(
+                &session.chain,
+                EntryKind::Redemption,
+                canonical::encode(&redemption),
+            )
+        };
+        let entry = sign_draft(&session.chain, draft, &self.shop, &[])?;
         session.check(&entry).await?;
         session.submit(&entry, WaitFor::Certified).await
     }
