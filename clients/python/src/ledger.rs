@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_client::failed_nodes::FailedNodes;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::kv::PutOptions;

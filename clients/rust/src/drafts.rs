@@ -16,10 +16,11 @@ use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use prost::Message;
 
+use crate::sign::{check_format, new_draft, sign_draft};
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{check_format, entry_id, new_draft, sign_draft};
+use crate::submit::entry_id;
 use crate::system;
 use crate::text::spoken;
 use crate::{file, form};

@@ -6,10 +6,11 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Status;
 
+use crate::nodes::Patience;
 use crate::failure::Failure;
 use crate::inclusion;
 use crate::index::{IndexSearch, Needs};
-use crate::session::{Patience, Session, ledger_client};
+use crate::session::{Session, ledger_client};
 
 /// Maximum number of envelopes that a node returns at once.
 const PAGE: u32 = 1_000;

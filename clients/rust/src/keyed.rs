@@ -8,11 +8,13 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::idempotency::{self, NAMESPACE};
 use cairn_proto::v1::{self, EntryState, RejectReason};
 
+use crate::sign::sign_draft;
+use crate::nodes::Patience;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
-use crate::session::{Patience, Session};
+use crate::session::Session;
 use crate::single::{self, Single};
-use crate::submit::{reject_reason, sign_draft};
+use crate::submit::reject_reason;
 use crate::{clock, system};
 
 /// A certified entry.

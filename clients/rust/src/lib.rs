@@ -94,7 +94,7 @@
 //! | to | use |
 //! |---|---|
 //! | record a document, or another single entry | [`single`], or [`keyed`] with an idempotency key |
-//! | record many entries in a fixed order | [`in_order`] |
+//! | record many entries in a fixed order | [`submit::in_order`] |
 //! | collect the signatures of several parties | [`drafts`] and [`inbox`] |
 //! | get the proof of an entry, or of an applicant's result | [`proofs`] |
 //! | follow the ledger's blocks | [`streams`] |
@@ -107,14 +107,11 @@
 // |---|---|---|
 // | writing | `single` | one entry, which is not recorded twice if the program is run again |
 // | | `keyed` | one entry with an idempotency key, which is never recorded twice |
-// | | `kv` | values under names: putting, proving and listing them |
-// | | `in_order` | many entries that the ledger accepts only in one order |
+// | | `kv/` | values under names: putting, proving and listing them |
 // | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 // | | `inbox` | drafts and other messages that travel through the nodes |
-// | | `submit` | signing, dry runs, and submitting |
-// | | `decide`, `bulk` | submitting one entry, or many, until the outcome is proven |
-// | | `outbox` | lets a program store entries before they are sent |
-// | | `outcome` | proofs of what nodes say about an entry |
+// | | `sign` | preparing and signing an entry |
+// | | `submit/` | dry runs; sending one entry or many; proving the outcome |
 // | | `clock` | this machine's clock against the ledger's |
 // | reading | `proofs` | proofs as files |
 // | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
@@ -122,17 +119,10 @@
 // | | `history` | whether checkpoints are of one history |
 // | | `trust` | the proofs for a gate's next trust file |
 // | | `streams` | blocks and checkpoints in order, across nodes |
-// | session | `session` | the pinned ledger, and the verification of answers |
-// | | `receipts` | proofs of values and entries |
-// | | `epochs` | changes of members, and restarts |
-// | | `opinions` | asks a second node where an answer has no proof |
-// | | `failed_nodes` | names the nodes whose answers were false |
-// | | `choice`, `age` | which node answers; whether a response is recent enough |
-// | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
-// | | `hosts` | the nodes behind a name with several addresses |
-// | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |
-// | | `members_only` | keeps bodies and requests of the inbox from replicas |
-// | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
+// | session | `session/` | the pinned ledger, and the verification of responses |
+// | | `nodes/` | connections, the choice of a node, retries and failover |
+// | | `settings` | what a session needs to know |
+// | | `age` | whether a response is recent enough |
 // | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
 // | | `cause_key` | the stable names of causes |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
@@ -143,28 +133,18 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod age;
-mod attempts;
 pub mod author_search;
 pub mod authors;
-mod bulk;
 pub mod cause;
 pub mod cause_key;
-mod choice;
 pub mod clock;
-mod decide;
 pub mod drafts;
-mod endpoints;
 pub mod entries;
-mod epochs;
-pub mod failed_nodes;
 pub mod failure;
-mod faults;
 pub mod file;
 pub mod form;
 pub mod history;
-mod hosts;
 pub mod ids;
-pub mod in_order;
 pub mod inbox;
 mod inclusion;
 pub mod index;
@@ -172,18 +152,12 @@ pub mod irreplaceable;
 pub mod keyed;
 pub mod kv;
 pub mod language;
-mod members_only;
 pub mod nodes;
-mod not_grpc;
-mod opinions;
-pub mod outbox;
-mod outcome;
-mod path_prefix;
 pub mod progress;
 pub mod proofs;
-mod receipts;
 pub mod session;
 pub mod settings;
+pub mod sign;
 pub mod single;
 pub mod streams;
 pub mod submit;
@@ -192,5 +166,4 @@ pub mod text;
 pub mod trust;
 
 pub use cairn_json as json;
-pub use cairn_json::{duration, peer_id};
 pub use cairn_ledger as ledger;

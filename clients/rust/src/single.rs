@@ -11,10 +11,11 @@ use cairn_ledger::kinds::chosen_visibility;
 use cairn_proto::v1::{self, EntryKind, EntryState, WaitFor};
 use serde_json::{Map, Value};
 
+use crate::sign;
 use crate::clock;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{self, entry_id};
+use crate::submit::entry_id;
 
 /// The most equal entries that are looked for. A node could call each of them rejected.
 const MAX_ATTEMPTS: u32 = 1_000;
@@ -50,7 +51,7 @@ pub async fn sign(
             not_after_ms,
             ..draft.clone()
         };
-        submit::sign_draft(&session.chain, draft, author, approvers)
+        sign::sign_draft(&session.chain, draft, author, approvers)
     };
     let found = first_live_attempt(session, since, |attempt| compose(earlier, attempt)).await?;
     match found.known {
@@ -129,7 +130,7 @@ pub async fn draft_of(
     let visibility = chosen_visibility(kind.kind, public);
     Ok(Draft {
         visibility,
-        ..submit::new_draft(&session.chain, kind.kind, body)
+        ..sign::new_draft(&session.chain, kind.kind, body)
     })
 }
 

@@ -11,8 +11,8 @@ use prost::Message as _;
 use tokio::time::{Instant, timeout_at};
 use tonic::{Status, Streaming};
 
+use crate::nodes::selector::add_source;
 use crate::cause_key::NODE_BEHIND;
-use crate::choice::add_source;
 use crate::failure::Failure;
 use crate::nodes::{Link, Patience, is_retryable, read_message};
 use crate::session::{Session, is_unproven, ledger_client};

@@ -7,9 +7,10 @@ use cairn_ledger::trust::{
 use cairn_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
+use crate::nodes::Patience;
 use crate::failure::Failure;
 use crate::index::{IndexSearch, Needs};
-use crate::session::{Patience, Session, ledger_client};
+use crate::session::{Session, ledger_client};
 
 /// How many proofs are asked for at once.
 const AT_ONCE: usize = 4;

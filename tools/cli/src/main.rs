@@ -50,7 +50,7 @@ mod versions;
 use std::process::ExitCode;
 use std::sync::mpsc;
 
-use cairn_client::failed_nodes::FailedNodes;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::file::text_file::refuse_key_in_arguments;
 use cairn_office::key_file;
 use clap::parser::ValueSource;

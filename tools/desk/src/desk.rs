@@ -7,12 +7,13 @@ use std::time::{Duration, Instant};
 
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
+use cairn_client::ids;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::entries::KindSearch;
-use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::file::read_pem;
 use cairn_client::language::Language;
-use cairn_client::session::{self, Session, connect, read_genesis};
+use cairn_client::session::{Session, connect, read_genesis};
 use cairn_client::settings::Tls;
 use cairn_platform::own_file;
 use cairn_proto::v1::EntryKind;
@@ -405,7 +406,7 @@ impl Desk {
 
 /// The id in an address.
 pub fn parse_id(text: &str) -> Result<cairn_ledger::hash::Hash, DeskError> {
-    session::parse_hash(text)
+    ids::parse_hash(text)
         .map_err(|error| DeskError::message("这个地址不对。请从收件箱或摇号列表重新打开。", error))
 }
 

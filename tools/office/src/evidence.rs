@@ -7,12 +7,14 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::sign::new_draft;
+use cairn_client::ids::EntryKey;
 use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::session::Session;
 use cairn_client::single;
-use cairn_client::submit::{entry_id, new_draft, reject_reason};
+use cairn_client::submit::{entry_id, reject_reason};
 use cairn_client::text::ledger_time;
 use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use cairn_client::nodes::Patience;
 use cairn_client::cause_key::NOT_CERTIFIED;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
-use cairn_client::session::{Patience, Session};
+use cairn_client::session::Session;
 use cairn_client::system;
 
 /// Added to times that the ledger decides about, so that the leader's clock has also passed them.

@@ -33,11 +33,11 @@ pub use put::{Call, Row};
 pub use put::{PutOptions, Written, put, put_all};
 pub use refusals::check_rows;
 
+use crate::nodes::selector::Dated;
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
-use crate::choice::Dated;
 use crate::failure::Failure;
-use crate::nodes::{CallError, Link};
-use crate::session::{Patience, Session, false_proof};
+use crate::nodes::{CallError, Link, Patience};
+use crate::session::{Session, false_proof};
 
 /// The proof of the values under a name.
 #[derive(Debug)]

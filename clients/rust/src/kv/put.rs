@@ -22,12 +22,14 @@ use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 
 use super::latest::{self, BATCH, Batch, number};
 use super::refusals::{check_erasable, check_rows, refused};
+use crate::sign::sign_draft;
+use crate::nodes::Patience;
 use crate::age::is_old;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::progress::Progress;
-use crate::session::{Patience, Session};
-use crate::submit::{accepted, entry_id, reject_reason, sign_draft};
+use crate::session::Session;
+use crate::submit::{accepted, entry_id, reject_reason};
 use crate::{authors, clock, system};
 
 /// Batches under way: while one waits for its certificate, the others fill the blocks.

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::session::parse_hash;
+use cairn_client::ids::parse_hash;
 use cairn_ledger::hash::Hash;
 use cairn_office::card::{self, KeyFiles};
 use cairn_office::key_file::{self, KeyFile, Purpose, Secret, TokenKey};

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use cairn_client::session::{self, EntryKey, Session};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::{self, Session};
 use cairn_office::tlog;
 use serde::Serialize;
 

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::Path;
 
+use cairn_client::sign;
 use cairn_client::drafts;
 use cairn_client::inbox::{Credential, about_draft};
-use cairn_client::submit::{self, entry_id};
+use cairn_client::submit::entry_id;
 use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};
 use cairn_ledger::inbox::{self, Content};
@@ -42,7 +43,7 @@ pub fn draft(
     until_ms: u64,
 ) -> v1::SignedEntry {
     let chain = &scene.ledger.chain;
-    let mut draft = submit::new_draft(chain, kind, canonical::encode(body));
+    let mut draft = sign::new_draft(chain, kind, canonical::encode(body));
     draft.not_after_ms = until_ms;
     entry::compose(&chain.id, draft, &key(OFFICES[0]), &[])
 }

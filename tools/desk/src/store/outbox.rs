@@ -12,8 +12,9 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use cairn_client::ids::parse_hash;
 use cairn_client::failure::{Failure, FailureKind};
-use cairn_client::session::{Session, parse_hash};
+use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked};
 use cairn_client::{drafts, system};
 use cairn_ledger::canonical;
@@ -263,7 +264,7 @@ impl Sender {
     }
 }
 
-impl cairn_client::outbox::Outbox for Sender {
+impl cairn_client::submit::outbox::Outbox for Sender {
     fn keep(&self, entry: &v1::SignedEntry) -> Result<(), Failure> {
         let (id, kind) = (entry_id(entry), drafts::envelope(entry)?.kind());
         let sent_us = {

@@ -5,7 +5,7 @@
 
 use std::fmt::Display;
 
-use cairn_client::failed_nodes::FailedNodes;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::language::Language;
 use cairn_client::text;
 use cairn_ledger::visible;

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use cairn_client::ids::EntryKey;
 use cairn_client::authors::{self, Names};
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::session::Session;
 use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, SignaturePurpose};

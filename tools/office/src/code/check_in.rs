@@ -8,12 +8,12 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use cairn_client::duration::Moment;
+use cairn_client::sign::new_draft;
+use cairn_client::json::duration::Moment;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::single::{self, Single};
-use cairn_client::submit::new_draft;
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::canonical;

@@ -1,9 +1,10 @@
 //! Fetches and verifies the states of many health codes, and of orders.
 
 use bytes::Bytes;
+use cairn_client::nodes::Patience;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
-use cairn_client::session::{Patience, Session, code_client};
+use cairn_client::session::{Session, code_client};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{NAMESPACE, ORDER_NAMESPACE};
 use cairn_ledger::hash::Hash;

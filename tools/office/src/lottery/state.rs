@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use cairn_client::nodes::Patience;
 use cairn_client::age::is_old;
 use cairn_client::authors::Names;
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::progress::Progress;
-use cairn_client::session::{Patience, Session};
+use cairn_client::session::Session;
 use cairn_client::text::ledger_time;
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Instant;
 
-use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session;
 use cairn_client::text::many;
 use cairn_ledger::hash::Hash;

@@ -3,9 +3,10 @@
 
 use std::path::PathBuf;
 
-use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::ids::parse_hash;
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::json::words;
-use cairn_client::session::{self, Session, parse_hash};
+use cairn_client::session::{self, Session};
 use cairn_client::system;
 use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_ledger::entry::Signer;

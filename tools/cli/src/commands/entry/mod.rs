@@ -12,7 +12,8 @@ mod show;
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, EntryKey, Session, parse_hash};
+use cairn_client::ids::{EntryKey, parse_hash};
+use cairn_client::session::{self, Session};
 use cairn_client::submit::{reject_reason, state_label};
 use cairn_ledger::epochs;
 use cairn_ledger::hash::Hash;

@@ -3,9 +3,10 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::ids::EntryKey;
 use cairn_client::authors::{self, Names};
 use cairn_client::failure::FailureKind;
-use cairn_client::session::{EntryKey, Session, rejected};
+use cairn_client::session::{Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
 use cairn_ledger::facts::NotShown;

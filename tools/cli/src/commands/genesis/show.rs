@@ -1,6 +1,6 @@
 //! Shows the content of a genesis, and marks what no institution's card vouches for.
 
-use cairn_client::peer_id;
+use cairn_client::json::peer_id;
 use cairn_client::text::many;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::code::{DAY_MS, granters};

@@ -8,8 +8,9 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::ids::parse_hash;
 use cairn_client::json;
-use cairn_client::session::{self, Session, parse_hash, read_genesis};
+use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::facts::ApplicantFacts;

@@ -1,7 +1,8 @@
 //! `cairn lottery choices`: the order in which winners choose, and what they chose.
 
+use cairn_client::ids::parse_hash;
 use cairn_client::json;
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_office::lottery::choices::{Chooser, Turn, order_of_choice};

@@ -4,7 +4,8 @@
 
 use std::borrow::Cow;
 
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_office::lottery::state::stage_label;

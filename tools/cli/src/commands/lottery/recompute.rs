@@ -7,8 +7,9 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::ids::parse_hash;
 use cairn_client::json;
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::facts::not_shown;
 use cairn_ledger::hash::Hash;

@@ -3,7 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::chosen_visibility;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;

@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::key_file;
 use cairn_office::lottery::applicants;

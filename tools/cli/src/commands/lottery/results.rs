@@ -1,7 +1,8 @@
 //! `cairn lottery results`: lists the ranks of any attempt.
 
+use cairn_client::ids::parse_hash;
 use cairn_client::json;
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::rounds::choice_tier;

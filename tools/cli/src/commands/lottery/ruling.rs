@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::key_file;
 use cairn_office::lottery::objections::Objection;

@@ -1,7 +1,8 @@
 //! `cairn lottery show` and `list`: show the state of lotteries, proven by the certified map.
 
+use cairn_client::ids::parse_hash;
 use cairn_client::json;
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::duration;

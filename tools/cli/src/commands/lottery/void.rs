@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_client::submit::reject_reason;
 use cairn_client::system;
 use cairn_ledger::canonical;

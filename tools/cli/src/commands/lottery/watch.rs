@@ -6,7 +6,8 @@
 
 use std::sync::Arc;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;

@@ -2,8 +2,9 @@
 
 use std::path::PathBuf;
 
+use cairn_client::ids::parse_hash;
 use cairn_client::language;
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::announce::lists::{Kind, Lists, write_workbook};
 use cairn_office::lottery::state::Proven;

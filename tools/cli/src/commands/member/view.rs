@@ -3,8 +3,8 @@
 //! Everything is computed from the certified members and the draft itself, so an institution signs
 //! what it was shown.
 
+use cairn_client::json::peer_id;
 use cairn_client::language::Bilingual;
-use cairn_client::peer_id;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;

@@ -11,7 +11,8 @@ mod explain;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use cairn_client::session::{self, EntryKey, Session, parse_hash, rejected};
+use cairn_client::ids::{EntryKey, parse_hash};
+use cairn_client::session::{self, Session, rejected};
 use cairn_client::{entries, file, json, system};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::facts::ReadingTime;

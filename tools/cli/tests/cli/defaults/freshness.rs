@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::process::Output;
 
+use cairn_client::ids;
 use cairn_client::session;
 use cairn_client::settings::Settings;
 use cairn_client::system::now_ms;
@@ -167,7 +168,7 @@ fn the_rust_library_has_the_same_default() {
             .await
             .unwrap_err();
         assert_eq!(failure.cause_key(), "OLD_ANSWER");
-        proofs::entry(&session, session::EntryKey::Leaf(0))
+        proofs::entry(&session, ids::EntryKey::Leaf(0))
             .await
             .unwrap();
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use cairn_client::session::parse_hash;
+use cairn_client::ids::parse_hash;
 use cairn_ledger::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::map;

@@ -1,6 +1,7 @@
 //! How a task ends other than by its job: the clerk gives it up, or an entry whose outcome was unknown completes it.
 
-use cairn_client::session::{Session, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session::Session;
 use cairn_client::submit::is_checked;
 use cairn_client::system;
 use cairn_client::text::count;

@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_client::ids::parse_hash;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
-use cairn_client::session::{Session, parse_hash};
+use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::count;
 use cairn_keys::Purpose;

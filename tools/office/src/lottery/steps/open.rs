@@ -6,11 +6,12 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::sign::new_draft;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
-use cairn_client::submit::{entry_id, new_draft};
+use cairn_client::submit::entry_id;
 use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;

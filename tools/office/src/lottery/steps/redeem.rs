@@ -4,11 +4,14 @@
 //! an invalid code is explained in words, and needs no entry. The goods can be handed over only when
 //! the certified map contains the redemption by this shop. Who shows the code cannot be verified.
 
+use cairn_client::sign::{new_draft, sign_draft};
+use cairn_client::nodes::Patience;
+use cairn_client::ids::EntryKey;
 use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
-use cairn_client::session::{EntryKey, Patience, Session, rejected};
-use cairn_client::submit::{entry_id, new_draft, sign_draft};
+use cairn_client::session::{Session, rejected};
+use cairn_client::submit::entry_id;
 use cairn_client::system;
 use cairn_client::{clock, drafts};
 use cairn_ledger::entry::Draft;

@@ -7,9 +7,9 @@
 use std::path::Path;
 use std::time::Duration;
 
+use cairn_client::nodes::Patience;
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_client::session::Patience;
 use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::lottery::beacon;
 use cairn_net::http;

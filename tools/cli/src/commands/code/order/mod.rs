@@ -6,7 +6,8 @@ mod view;
 use std::path::PathBuf;
 use std::time::Instant;
 
-use cairn_client::session::{self, Session, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session::{self, Session};
 use cairn_client::text::many;
 use cairn_ledger::code::rules::MAX_ORDER_CODES;
 use cairn_ledger::hash::{self, Hash};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cairn_client::session::parse_hash;
+use cairn_client::ids::parse_hash;
 use cairn_client::system;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::kinds::default_visibility;

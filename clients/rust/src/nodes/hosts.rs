@@ -16,7 +16,8 @@ use hyper_util::client::legacy::connect::dns::Name;
 use tokio::net::lookup_host;
 use tonic::codegen::http::Uri;
 
-use crate::endpoints::CONNECT_TIMEOUT;
+use crate::nodes::endpoints::CONNECT_TIMEOUT;
+
 
 /// The most nodes of one name. Each takes a share of a call's time.
 pub(crate) const MAX_HOSTS: usize = 8;

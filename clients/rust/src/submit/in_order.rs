@@ -10,11 +10,12 @@ use std::time::Duration;
 
 use cairn_proto::v1;
 
+use crate::nodes::Patience;
 use crate::cause_key::NOT_CERTIFIED;
 use crate::clock;
 use crate::failure::Failure;
 use crate::progress::Progress;
-use crate::session::{Patience, Session};
+use crate::session::Session;
 
 /// How long a rejection may be caused by entries that are committed but not certified yet.
 const CATCH_UP: Duration = Duration::from_secs(3);

@@ -2,7 +2,26 @@
 //!
 //! If a node does not answer, the next one is asked, with growing pauses, until the timeout. After
 //! an error that no later try can avoid, or a false answer, each other node is asked once. Whether an answer
-//! is recent is checked in `choice`, and whether it is true in `session`.
+//! is recent is checked in `selector`, and whether it is true in `session`.
+//!
+//! | file | content |
+//! |---|---|
+//! | `selector` | which node gets a call |
+//! | [`failed`] | the nodes whose responses were false |
+//! | `endpoints`, `hosts` | addresses and certificates; the nodes behind a name with several addresses |
+//! | `path_prefix`, `not_grpc` | nodes below a path of a proxy; responses that no node gave |
+//! | `members_only` | keeps bodies and requests of the inbox from replicas |
+//! | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
+
+mod attempts;
+mod endpoints;
+pub mod failed;
+mod faults;
+mod hosts;
+pub(crate) mod members_only;
+pub(crate) mod not_grpc;
+mod path_prefix;
+pub(crate) mod selector;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
@@ -16,14 +35,14 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use crate::attempts::AttemptLog;
-use crate::failed_nodes::FailedNodes;
+use crate::nodes::not_grpc::NotGrpc;
+use crate::nodes::members_only::{MemberChannel, Role, is_from_replica};
+use crate::nodes::hosts::Host;
+use crate::nodes::failed::FailedNodes;
+use crate::nodes::attempts::AttemptLog;
 use crate::failure::Failure;
-use crate::hosts::{self, Host};
-use crate::members_only::{MemberChannel, Role, is_from_replica};
-use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
-use crate::{endpoints, faults, path_prefix, system};
+use crate::system;
 
 pub use cairn_net::address::implies_tls;
 

@@ -9,8 +9,8 @@ use cairn_proto::v1;
 use prost::Message;
 use tonic::Code;
 
+use crate::nodes::selector::Dated;
 use crate::cause_key::WRONG_ANSWER;
-use crate::choice::Dated;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
 use crate::nodes::{CallError, Link};

@@ -14,12 +14,12 @@ use futures::FutureExt as _;
 use tonic::{Request, Status};
 use tonic_types::StatusExt as _;
 
+use crate::submit::prove_outcome::Verdict;
+use crate::nodes::members_only::is_from_replica;
 use crate::cause::Cause;
 use crate::cause_key::NOT_CERTIFIED;
 use crate::failure::{Failure, FailureKind};
-use crate::members_only::is_from_replica;
 use crate::nodes::{Link, Nodes, Patience, is_retryable};
-use crate::outcome::Verdict;
 use crate::session::{Session, ledger_client};
 use crate::submit::{entry_id, reject_reason, state_label};
 

@@ -1,7 +1,7 @@
 //! Submits many entries on one stream, and proves them in batches.
 //!
 //! The stream does not wait for certificates, so proofs do not slow it down. An entry is kept until it is
-//! proven. Whatever else happens to the oldest one, `decide` takes it over, and a new stream follows.
+//! proven. Whatever else happens to the oldest one, `one_entry` takes it over, and a new stream follows.
 
 use std::collections::VecDeque;
 use std::iter::Fuse;
@@ -16,10 +16,10 @@ use tokio::time::{Instant, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-use crate::decide::{Answer, committed};
+use crate::submit::outbox::Outbox;
+use crate::submit::one_entry::{Answer, committed};
 use crate::failure::Failure;
 use crate::nodes::{Link, Patience, read_message};
-use crate::outbox::Outbox;
 use crate::session::{Session, ledger_client};
 use crate::submit::{accepted, entry_id};
 

@@ -4,6 +4,10 @@
 //! before they are returned. Which node answers is decided in `choice`, changes of members are fetched in
 //! `epochs` and proofs in `receipts`, and entries are submitted in `submit`.
 
+mod epochs;
+mod opinions;
+mod receipts;
+
 use std::future::poll_fn;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -31,19 +35,16 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
+use crate::submit::outbox::Outbox;
+use crate::nodes::not_grpc::NotGrpc;
+use crate::nodes::selector::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::age::{Age, is_old};
 use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
-use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::failure::{Failure, FailureKind};
 use crate::file;
-use crate::nodes::{CallError, Link, Nodes};
-use crate::not_grpc::NotGrpc;
-use crate::outbox::Outbox;
+use crate::nodes::{CallError, Link, Nodes, Patience, is_retryable};
 use crate::settings::Settings;
-
-pub use crate::ids::{EntryKey, parse_hash};
-pub use crate::nodes::{Patience, is_retryable};
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
@@ -311,7 +312,7 @@ impl Session {
             .chain(nodes.other_links(nodes.link()))
         {
             let answer = nodes.member_channel(link).await;
-            if !answer.is_err_and(|status| crate::members_only::is_from_replica(&status)) {
+            if !answer.is_err_and(|status| crate::nodes::members_only::is_from_replica(&status)) {
                 return false;
             }
         }
@@ -590,6 +591,7 @@ pub fn rejected(error: VerifyError) -> Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ids::EntryKey;
 
     #[test]
     fn a_block_that_a_restart_dropped_has_the_cause_of_a_fork() {

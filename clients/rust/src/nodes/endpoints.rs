@@ -14,7 +14,7 @@ use tokio_rustls::rustls::sign::CertifiedKey;
 use tonic::Status;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use crate::attempts::error_message;
+use crate::nodes::attempts::error_message;
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::settings::{REPLICA, Settings, Tls};
