@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::kv::PutOptions;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, entries, keyed, proofs, session, single, trust};
@@ -171,7 +171,7 @@ impl Session {
     fn submit(&self, py: Python<'_>, entry: &[u8]) -> PyResult<String> {
         let entry = decoded(py, entry)?;
         self.wait(py, async {
-            let single = single::of(&self.session, entry).await?;
+            let single = single::look_up(&self.session, entry).await?;
             let status = self.session.submit(&single.entry, v1::WaitFor::Certified);
             Ok(status_json(&status.await?, !single.known))
         })

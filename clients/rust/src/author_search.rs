@@ -9,10 +9,10 @@ use cairn_ledger::signers::NAMESPACE;
 use cairn_ledger::spelling::name as spelling;
 use cairn_proto::v1::{self, EntryKind, Role};
 
-use crate::ids::parse_hash;
 use crate::authors::Signer;
 use crate::entries;
 use crate::failure::Failure;
+use crate::ids::parse_hash;
 use crate::session::Session;
 use crate::text::NEAR;
 

@@ -56,17 +56,17 @@ pub async fn of_id(session: &Session, id: &[u8]) -> Result<Option<v1::Author>, F
 
 /// Proven authors, by id and by each key that they signed with.
 #[derive(Debug, Default)]
-pub struct Names {
+pub struct AuthorNames {
     authors: BTreeMap<Bytes, v1::Author>,
     /// The author's id by key, unless the two are the same.
     ids: BTreeMap<Bytes, Bytes>,
 }
 
-impl Names {
+impl AuthorNames {
     /// Authors from the genesis, and those that `receipts` prove.
-    pub fn of(chain: &Chain, receipts: &[v1::MapReceipt]) -> Result<Names, Failure> {
+    pub fn of(chain: &Chain, receipts: &[v1::MapReceipt]) -> Result<AuthorNames, Failure> {
         let genesis = chain.genesis.authors.iter();
-        let mut names = Names {
+        let mut names = AuthorNames {
             authors: genesis
                 .map(|author| (author.public_key.clone(), author.clone()))
                 .collect(),

@@ -16,13 +16,13 @@ use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use prost::Message;
 
-use crate::sign::{check_format, new_draft, sign_draft};
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::session::Session;
+use crate::sign::{check_format, new_draft, sign_draft};
 use crate::submit::entry_id;
 use crate::system;
-use crate::text::spoken;
+use crate::text::fingerprint;
 use crate::{file, form};
 
 /// What to do about a draft that cannot be read, in Chinese.
@@ -163,7 +163,7 @@ fn decode(path: &Path, bytes: &[u8]) -> Result<v1::SignedEntry, Failure> {
 /// Digits that two people compare by telephone, to know that they have the same draft: the first three
 /// groups of its id. Its author's signature keeps others from making one with the same digits.
 pub fn digits(entry: &v1::SignedEntry) -> String {
-    let id = spoken(&entry_id(entry));
+    let id = fingerprint(&entry_id(entry));
     id.split(' ').take(3).collect::<Vec<_>>().join(" ")
 }
 

@@ -6,10 +6,10 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Status;
 
-use crate::nodes::Patience;
 use crate::failure::Failure;
 use crate::inclusion;
-use crate::index::{IndexSearch, Needs};
+use crate::index::{IndexSearch, RequiredAnswers};
+use crate::nodes::Backoff;
 use crate::session::{Session, ledger_client};
 
 /// Maximum number of envelopes that a node returns at once.
@@ -47,7 +47,7 @@ pub async fn page(
             next_leaf: start_leaf,
         });
     }
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     let ask =
         move || session.with_each_node(move || page_once(session, start_leaf, size, with_bodies));
     loop {
@@ -112,7 +112,7 @@ async fn verified(
 /// Fetches the entry at a leaf. Its height and time have no proof, and a node may withhold its body. So a second
 /// node is asked, and if they differ, a verified entry with a body comes first.
 pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let ask = move |link| async move {
         let key = Some(v1::get_entry_request::Key::LeafIndex(leaf));
         let mut client = ledger_client(nodes.channel(link));
@@ -177,7 +177,7 @@ impl KindSearch {
 
     /// Reads the entries that are new, and returns all of the kind, in the order of the log.
     pub async fn update(&mut self, session: &Session) -> Result<&[(Hash, v1::Envelope)], Failure> {
-        self.update_as(session, Needs::One).await
+        self.update_as(session, RequiredAnswers::One).await
     }
 
     /// Like [`KindSearch::update`], so that one institution cannot hide an entry. Unless two indexes answer, it reads and
@@ -186,13 +186,13 @@ impl KindSearch {
         &mut self,
         session: &Session,
     ) -> Result<&[(Hash, v1::Envelope)], Failure> {
-        self.update_as(session, Needs::Two).await
+        self.update_as(session, RequiredAnswers::Two).await
     }
 
     async fn update_as(
         &mut self,
         session: &Session,
-        needs: Needs,
+        needs: RequiredAnswers,
     ) -> Result<&[(Hash, v1::Envelope)], Failure> {
         let checkpoint = session.checkpoint().await?;
         loop {
@@ -205,8 +205,8 @@ impl KindSearch {
             let mut search = IndexSearch::new(session, &checkpoint, request, needs);
             let Some(entries) = search.entries(false, &()).await else {
                 return match needs {
-                    Needs::One => self.scan(session).await,
-                    Needs::Two => self.scan_verified(session).await,
+                    RequiredAnswers::One => self.scan(session).await,
+                    RequiredAnswers::Two => self.scan_verified(session).await,
                 };
             };
             if self.take(self.last, entries) {

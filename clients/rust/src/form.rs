@@ -19,9 +19,9 @@ use prost::encoding::decode_varint;
 use serde_json::Map;
 use toml::{Table, Value};
 
-use crate::json::peer_id;
-use crate::json::duration;
 use crate::failure::Failure;
+use crate::json::duration;
+use crate::json::peer_id;
 use crate::text::timestamp;
 
 pub use cairn_json::words::{kind_word, parse_kind};

@@ -90,7 +90,7 @@ pub async fn send(
     let request = &v1::SendMessageRequest {
         message: Some(message),
     };
-    let (what, nodes) = ("sending to the inbox", &session.choice().nodes);
+    let (what, nodes) = ("sending to the inbox", &session.selector().nodes);
     let send = move |link| async move {
         let mut client = InboxServiceClient::new(nodes.member_channel(link).await?.channel);
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
@@ -243,7 +243,7 @@ async fn query<T, F>(
 where
     F: Future<Output = Result<Response<T>, Status>>,
 {
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let mut node = nodes.member_channel(link).await?;
     let mut attempt = 0;
     loop {

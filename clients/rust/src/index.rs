@@ -31,7 +31,7 @@ const PAUSES_MS: [u64; 4] = [20, 80, 300, 1_000];
 
 /// How many institutions have to answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Needs {
+pub enum RequiredAnswers {
     /// The caller checks the result against the map, or does not call it complete.
     One = 1,
     /// Nothing else shows that the result is complete.
@@ -44,7 +44,7 @@ pub struct IndexSearch<'a> {
     checkpoint: CertifiedCheckpoint,
     /// The request for the next page.
     request: v1::ListLeavesRequest,
-    needs: Needs,
+    needs: RequiredAnswers,
     /// The answers for the present page, by institution.
     answers: BTreeMap<String, Vec<u64>>,
     /// The institutions whose answers were used, sorted.
@@ -57,7 +57,7 @@ impl<'a> IndexSearch<'a> {
         session: &'a Session,
         checkpoint: &CertifiedCheckpoint,
         request: v1::ListLeavesRequest,
-        needs: Needs,
+        needs: RequiredAnswers,
     ) -> Self {
         let tree_size = checkpoint.header().tree_size;
         IndexSearch {
@@ -152,7 +152,7 @@ impl<'a> IndexSearch<'a> {
     }
 
     async fn ask_all(&self) -> Option<BTreeMap<String, Vec<u64>>> {
-        let (nodes, chain_id) = (&self.session.choice().nodes, &self.session.chain.id);
+        let (nodes, chain_id) = (&self.session.selector().nodes, &self.session.chain.id);
         let members = self.session.members_of(self.checkpoint.header().epoch)?;
         let links = [vec![nodes.link()], nodes.other_links(nodes.link())].concat();
         let mut calls: FuturesUnordered<_> = links.into_iter().map(|link| self.ask(link)).collect();
@@ -160,7 +160,7 @@ impl<'a> IndexSearch<'a> {
             BTreeMap::new(),
             Instant::now() + TIMEOUT.min(nodes.timeout() / 2),
         );
-        while answers.len() < Needs::Two as usize
+        while answers.len() < RequiredAnswers::Two as usize
             && let Ok(Some(answer)) = timeout_at(until, calls.next()).await
         {
             if let Some(answer) = answer
@@ -173,7 +173,7 @@ impl<'a> IndexSearch<'a> {
                 )
             {
                 answers.insert(member.institution.clone(), answer.leaf_indexes);
-                if self.needs == Needs::One {
+                if self.needs == RequiredAnswers::One {
                     until = Instant::now() + GRACE;
                 }
             }
@@ -185,7 +185,7 @@ impl<'a> IndexSearch<'a> {
         // A replica has no index, and need not learn what is searched for.
         let node = self
             .session
-            .choice()
+            .selector()
             .nodes
             .member_channel(link)
             .await

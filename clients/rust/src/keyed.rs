@@ -8,12 +8,12 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::idempotency::{self, NAMESPACE};
 use cairn_proto::v1::{self, EntryState, RejectReason};
 
-use crate::sign::sign_draft;
-use crate::nodes::Patience;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
+use crate::nodes::Backoff;
 use crate::session::Session;
-use crate::single::{self, Single};
+use crate::sign::sign_draft;
+use crate::single::{self, PreparedEntry};
 use crate::submit::reject_reason;
 use crate::{clock, system};
 
@@ -50,7 +50,7 @@ pub async fn record(
     let used = Some(reject_reason(RejectReason::IdempotencyKeyUsed));
     match single::record(
         session,
-        &Single {
+        &PreparedEntry {
             entry,
             known: false,
         },
@@ -66,12 +66,12 @@ pub async fn record(
         }
     }
     // Another call was faster, and its entry may not be certified yet.
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         if let Some(found) = earlier(session, &raw, &draft).await? {
             return Ok(found);
         }
-        if !patience.pause().await {
+        if !backoff.pause().await {
             let message = "the entry with this idempotency key is not certified yet; call again";
             return Err(Failure::unknown(message.to_owned()));
         }

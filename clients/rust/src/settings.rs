@@ -5,8 +5,8 @@ use std::time::Duration;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
-use crate::nodes::failed::FailedNodes;
 use crate::age::MAX_AGE;
+use crate::nodes::failed::FailedNodes;
 
 /// The timeout of a call, unless the caller sets another one.
 pub const TIMEOUT: Duration = Duration::from_secs(60);

@@ -61,4 +61,3 @@ pub fn new_draft(chain: &Chain, kind: v1::EntryKind, body: Bytes) -> Draft {
         body,
     }
 }
-

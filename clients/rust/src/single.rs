@@ -11,10 +11,10 @@ use cairn_ledger::kinds::chosen_visibility;
 use cairn_proto::v1::{self, EntryKind, EntryState, WaitFor};
 use serde_json::{Map, Value};
 
-use crate::sign;
 use crate::clock;
 use crate::failure::Failure;
 use crate::session::Session;
+use crate::sign;
 use crate::submit::entry_id;
 
 /// The most equal entries that are looked for. A node could call each of them rejected.
@@ -22,7 +22,7 @@ const MAX_ATTEMPTS: u32 = 1_000;
 
 /// A signed entry, and what a node knows about it.
 #[derive(Debug)]
-pub struct Single {
+pub struct PreparedEntry {
     /// The entry.
     pub entry: v1::SignedEntry,
     /// Whether it was submitted before and not rejected. It then needs no check, which would
@@ -41,7 +41,7 @@ pub async fn sign(
     author: &dyn Signer,
     approvers: &[&dyn Signer],
     since: u64,
-) -> Result<Single, Failure> {
+) -> Result<PreparedEntry, Failure> {
     // The first run may have been before the expiry was rounded to the next step.
     let [earlier, newest_end] = again::ends(draft.not_after_ms, again::lifetime_ms(&session.chain));
     clock::check(session, newest_end).await?;
@@ -66,7 +66,7 @@ async fn first_live_attempt(
     session: &Session,
     since: u64,
     entry: impl Fn(u32) -> Result<v1::SignedEntry, Failure>,
-) -> Result<Single, Failure> {
+) -> Result<PreparedEntry, Failure> {
     for attempt in 0..MAX_ATTEMPTS {
         let entry = entry(attempt)?;
         let status = session.entry_status(&entry_id(&entry)).await?;
@@ -77,7 +77,7 @@ async fn first_live_attempt(
         };
         if !is_dead {
             let known = is_known(status.state());
-            return Ok(Single { entry, known });
+            return Ok(PreparedEntry { entry, known });
         }
     }
     let node = session.node();
@@ -135,15 +135,15 @@ pub async fn draft_of(
 }
 
 /// Finds out whether a signed entry, such as a draft from a file, was submitted before.
-pub async fn of(session: &Session, entry: v1::SignedEntry) -> Result<Single, Failure> {
+pub async fn look_up(session: &Session, entry: v1::SignedEntry) -> Result<PreparedEntry, Failure> {
     let status = session.entry_status(&entry_id(&entry)).await?;
     let known = is_known(status.state());
-    Ok(Single { entry, known })
+    Ok(PreparedEntry { entry, known })
 }
 
 /// Submits the entry, and waits until it is certified. One that the rules would reject is not
 /// submitted.
-pub async fn record(session: &Session, single: &Single) -> Result<v1::EntryStatus, Failure> {
+pub async fn record(session: &Session, single: &PreparedEntry) -> Result<v1::EntryStatus, Failure> {
     if !single.known {
         session.check(&single.entry).await?;
     }

@@ -11,10 +11,10 @@ use prost::Message as _;
 use tokio::time::{Instant, timeout_at};
 use tonic::{Status, Streaming};
 
-use crate::nodes::selector::add_source;
 use crate::cause_key::NODE_BEHIND;
 use crate::failure::Failure;
-use crate::nodes::{Link, Patience, is_retryable, read_message};
+use crate::nodes::selector::add_source;
+use crate::nodes::{Backoff, Link, is_retryable, read_message};
 use crate::session::{Session, is_unproven, ledger_client};
 use crate::text::timestamp;
 
@@ -28,7 +28,7 @@ type Open<T> = (Link, Streaming<T>);
 #[derive(Default)]
 struct Attempts {
     /// Its timeout begins when the first stream ends.
-    patience: Option<Patience>,
+    backoff: Option<Backoff>,
     /// How many nodes have sent something invalid, or an error that does not pass.
     failed: usize,
 }
@@ -46,16 +46,16 @@ impl Attempts {
         if !is_retryable(&status) {
             return self.failed(session, link, Failure::from(status).during(what));
         }
-        let patience = self
-            .patience
-            .get_or_insert_with(|| Patience::new(session.timeout()));
-        let choice = session.choice();
-        choice.pass_over(what, link, &status, patience).await
+        let backoff = self
+            .backoff
+            .get_or_insert_with(|| Backoff::new(session.timeout()));
+        let selector = session.selector();
+        selector.fail_over(what, link, &status, backoff).await
     }
 
     /// Leaves a node that has failed, and names it. Fails if it is the last one.
     fn failed(&mut self, session: &Session, link: Link, failure: Failure) -> Result<(), Failure> {
-        let nodes = &session.choice().nodes;
+        let nodes = &session.selector().nodes;
         self.failed += 1;
         if self.failed >= nodes.count() {
             return Err(failure);
@@ -105,7 +105,7 @@ impl<'a> Blocks<'a> {
         };
         let mut attempts = Attempts::default();
         let mut begun = None;
-        let limit = self.session.choice().nodes.stream_timeout();
+        let limit = self.session.selector().nodes.stream_timeout();
         loop {
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
@@ -228,9 +228,9 @@ impl<'a> Checkpoints<'a> {
     /// The next event. While nodes answer, there is one every few seconds.
     pub async fn next(&mut self) -> Result<Event, Failure> {
         let mut attempts = Attempts::default();
-        while Instant::now() < self.check_at || attempts.patience.is_some() {
+        while Instant::now() < self.check_at || attempts.backoff.is_some() {
             // Later checkpoints may have waited for a slow reader, and a single node has no substitute.
-            let must_be_new = self.open.is_none() && self.session.choice().nodes.count() > 1;
+            let must_be_new = self.open.is_none() && self.session.selector().nodes.count() > 1;
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
                 None => {
@@ -311,7 +311,7 @@ impl<'a> Checkpoints<'a> {
     async fn check(&mut self) -> Result<Event, Failure> {
         let newest = self.session.at_any_age().checkpoint().await?;
         self.check_at = next_check(self.session);
-        let in_use = self.session.choice().nodes.link();
+        let in_use = self.session.selector().nodes.link();
         let is_higher = self.is_higher(&newest);
         self.open.take_if(|(link, _)| is_higher || *link != in_use);
         if is_higher {

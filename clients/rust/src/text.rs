@@ -8,7 +8,7 @@ pub(crate) const NEAR: f64 = 0.6;
 
 /// Formats a hash as six groups of five digits (99 bits), so that people can compare it by
 /// telephone in any language.
-pub fn spoken(hash: &Hash) -> String {
+pub fn fingerprint(hash: &Hash) -> String {
     let groups = hash.0.chunks_exact(4).take(6).map(|four| {
         let number = four
             .iter()

@@ -7,9 +7,9 @@ use cairn_ledger::trust::{
 use cairn_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
-use crate::nodes::Patience;
 use crate::failure::Failure;
-use crate::index::{IndexSearch, Needs};
+use crate::index::{IndexSearch, RequiredAnswers};
+use crate::nodes::Backoff;
 use crate::session::{Session, ledger_client};
 
 /// How many proofs are asked for at once.
@@ -22,7 +22,7 @@ pub async fn fetch(
     source: Source,
     named: &[MapKey],
 ) -> Result<NextTrust, Failure> {
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         match with_statements(session, present, source, named).await? {
             Ok(next) => return compared(session, &next).await,
@@ -75,7 +75,7 @@ async fn with_statements(
 
 /// Without an index there is no search: reading a city's log takes hours, and every gate would do it.
 async fn search(session: &Session, newest: &CertifiedCheckpoint) -> Option<Vec<v1::Entry>> {
-    for needs in [Needs::Two, Needs::One] {
+    for needs in [RequiredAnswers::Two, RequiredAnswers::One] {
         let request = v1::ListLeavesRequest {
             kinds: STATEMENT_KINDS.map(i32::from).into(),
             ..Default::default()

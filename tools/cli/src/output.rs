@@ -20,7 +20,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::exit::{self, Failure};
 use crate::global::{Format, Global};
 
-pub use cairn_client::text::{count, entries, ledger_time, many, spoken, timestamp};
+pub use cairn_client::text::{count, entries, fingerprint, ledger_time, many, timestamp};
 
 /// Exit code if the reader closed the pipe: 128 + SIGPIPE, as in shells. Not 0, because a check may
 /// not have finished.

@@ -1,7 +1,7 @@
 //! The flags that limit a list to a period. Dates are days of this machine's time zone.
 
-use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::failure::FailureKind;
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::text::date;
 use cairn_ledger::code::DAY_MS;
 use cairn_office::code::days::Days;

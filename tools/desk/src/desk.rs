@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
-use cairn_client::ids;
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::entries::KindSearch;
 use cairn_client::failure::Failure;
 use cairn_client::file::read_pem;
+use cairn_client::ids;
 use cairn_client::language::Language;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::session::{Session, connect, read_genesis};
 use cairn_client::settings::Tls;
 use cairn_platform::own_file;

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use cairn_client::nodes::failed::FailedNodes;
 
-
 /// Without a request for this time, nobody uses the desk: an open page asks every few seconds, or every
 /// minute if it is in the background.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(300);

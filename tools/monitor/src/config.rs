@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::ids::parse_hash;
 use cairn_client::{file, text};
 use cairn_json::duration;
 use cairn_ledger::code::DAY_MS;

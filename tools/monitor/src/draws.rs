@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
@@ -184,7 +184,7 @@ async fn proven_parts(
     session: &Session,
     lottery: &Proven,
     entries: &[(u64, v1::SignedEntry)],
-) -> Result<(Vec<v1::LotteryState>, Names), Failure> {
+) -> Result<(Vec<v1::LotteryState>, AuthorNames), Failure> {
     let mut voided = Vec::new();
     for void in &lottery.state.voids {
         let key = attempt_key(&lottery.id, void.attempt);
@@ -198,7 +198,7 @@ async fn proven_parts(
     let keys = signatures.map(|it| &it.public_key).chain(offices);
     let keys: BTreeSet<Bytes> = keys.chain([&lottery.state.organiser]).cloned().collect();
     let receipts = authors::receipts(session, keys.iter().cloned()).await?;
-    let names = Names::of(&session.chain, &receipts)?;
+    let names = AuthorNames::of(&session.chain, &receipts)?;
     // With a proof from before a key was registered, the draw would seem to break the rules.
     if let Some(key) = keys.iter().find(|key| names.get(key).is_empty()) {
         let message = format!("the node lacks the author of the key {}", hex::encode(key));
@@ -211,7 +211,7 @@ fn draw(
     chain: &Chain,
     (lottery, voided): (Proven, Vec<v1::LotteryState>),
     entries: Vec<(u64, v1::SignedEntry)>,
-    names: Names,
+    names: AuthorNames,
     epochs: Epochs,
 ) -> Result<(), Failure> {
     let mut recorded = Vec::with_capacity(entries.len());

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
@@ -63,11 +63,11 @@ pub fn mentioned(entry: &v1::SignedEntry) -> Result<Vec<(&'static str, Bytes)>, 
 
 /// The proven names of those who signed a draft and of the authors that it names, also if they were
 /// registered after the genesis.
-pub async fn names(session: &Session, entry: &v1::SignedEntry) -> Result<Names, Failure> {
+pub async fn names(session: &Session, entry: &v1::SignedEntry) -> Result<AuthorNames, Failure> {
     let signers = entry.signatures.iter().map(|one| one.public_key.clone());
     let mentioned = mentioned(entry)?.into_iter().map(|(_, id)| id);
     let keys: Vec<Bytes> = signers.chain(mentioned).collect();
-    Names::of(&session.chain, &authors::receipts(session, keys).await?)
+    AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)
 }
 
 /// Whose approval an entry still lacks.

@@ -7,12 +7,12 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::sign::new_draft;
-use cairn_client::ids::EntryKey;
 use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
+use cairn_client::sign::new_draft;
 use cairn_client::single;
 use cairn_client::submit::{entry_id, reject_reason};
 use cairn_client::text::ledger_time;

@@ -116,7 +116,7 @@ pub async fn sign(
     mut entry: v1::SignedEntry,
     key: &dyn Signer,
 ) -> Result<Signed, Failure> {
-    let found = single::of(session, entry.clone()).await?;
+    let found = single::look_up(session, entry.clone()).await?;
     if found.known {
         match single::record(session, &found).await {
             // A node has called it submitted, although it lacks an approval.
@@ -142,7 +142,7 @@ pub async fn sign(
     if !awaited.is_empty() {
         return Ok(Signed::Awaits(awaited));
     }
-    let single = single::of(session, entry).await?;
+    let single = single::look_up(session, entry).await?;
     Ok(Signed::Recorded(single::record(session, &single).await?))
 }
 

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use cairn_client::nodes::Patience;
 use cairn_client::cause_key::NOT_CERTIFIED;
 use cairn_client::failure::Failure;
+use cairn_client::nodes::Backoff;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -35,7 +35,7 @@ pub(crate) async fn certified<T, F>(
 where
     F: Future<Output = Result<Option<T>, Failure>>,
 {
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         if let Some(found) = read().await? {
             return Ok(found);

@@ -87,7 +87,7 @@ async fn of_node(
     names: &[Hash],
     own_key: Option<&dyn Signer>,
 ) -> Result<Batch, CallError> {
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let node = nodes.url(link);
     let mut client = KvServiceClient::new(nodes.member_channel(link).await?.channel);
     let name_hashes = names.iter().map(|name| name.to_bytes()).collect();

@@ -16,7 +16,7 @@ use cairn_proto::v1::{self, EntryKind};
 use super::{id_of, latest, refusals};
 use crate::entries;
 use crate::failure::Failure;
-use crate::index::{self, IndexSearch, Needs};
+use crate::index::{self, IndexSearch, RequiredAnswers};
 use crate::progress::Progress;
 use crate::session::Session;
 
@@ -55,8 +55,8 @@ pub async fn list(
         found: BTreeSet::new(),
     };
     let indexes = [
-        (Needs::Two, RestsOn::TwoIndexes),
-        (Needs::One, RestsOn::OneIndex),
+        (RequiredAnswers::Two, RestsOn::TwoIndexes),
+        (RequiredAnswers::One, RestsOn::OneIndex),
     ];
     progress.begin("entries, searched for names");
     for (needs, rests_on) in indexes.into_iter().filter(|_| !options.without_index) {
@@ -98,7 +98,10 @@ struct Names<'a> {
 
 impl Names<'_> {
     /// Returns the institutions that have answered, or `None` if they are too few.
-    async fn search_indexes(&mut self, needs: Needs) -> Result<Option<Vec<String>>, Failure> {
+    async fn search_indexes(
+        &mut self,
+        needs: RequiredAnswers,
+    ) -> Result<Option<Vec<String>>, Failure> {
         let request = v1::ListLeavesRequest {
             kinds: vec![EntryKind::NamedValue.into()],
             signers: vec![self.author.clone()],

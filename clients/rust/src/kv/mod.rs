@@ -33,10 +33,10 @@ pub use put::{Call, Row};
 pub use put::{PutOptions, Written, put, put_all};
 pub use refusals::check_rows;
 
-use crate::nodes::selector::Dated;
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
 use crate::failure::Failure;
-use crate::nodes::{CallError, Link, Patience};
+use crate::nodes::selector::Dated;
+use crate::nodes::{Backoff, CallError, Link};
 use crate::session::{Session, false_proof};
 
 /// The proof of the values under a name.
@@ -152,18 +152,18 @@ where
         let as_of_ms = value.checkpoint().latest_as_of_ms();
         Ok(Dated { value, as_of_ms })
     };
-    let ask = move || Box::pin(session.choice().ask_newest("asking for the value", dated));
+    let ask = move || Box::pin(session.selector().ask_newest("asking for the value", dated));
     let reads_own = own_key.is_some();
     let covers = move |answer: &T| {
         answer.checkpoint().header().tree_size >= known
             && !(reads_own && answer.versions().any(|it| it.content == Content::Withheld))
     };
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     let mut answer = session
         .first_where(ask, |answer| covers(answer) && is_preferred(answer))
         .await?;
     while !covers(&answer) {
-        if !patience.pause().await {
+        if !backoff.pause().await {
             let message = "the latest version is unknown, because the nodes that answer are behind one that has \
                            answered before, or do not prove an erasure; ask again later";
             return Err(Failure::unknown(message.to_owned()).with_key(OLD_ANSWER));
@@ -182,7 +182,7 @@ async fn of_node(
     options: ReadOptions<'_>,
 ) -> Result<Proven, CallError> {
     let is_history = options.with_history;
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let node = nodes.url(link);
     // A replica has no values, and need not learn the name.
     let mut client = KvServiceClient::new(nodes.member_channel(link).await?.channel);
@@ -251,7 +251,7 @@ async fn verified(
         session.pinned().complete(changes, checkpoint);
     }
     let verified = verify::kv(&session.chain, proof);
-    Ok(verified.map_err(|error| false_proof(session.choice().nodes.url(link), error))?)
+    Ok(verified.map_err(|error| false_proof(session.selector().nodes.url(link), error))?)
 }
 
 /// Of a name without a value, an honest node proves that.

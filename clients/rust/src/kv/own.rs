@@ -25,7 +25,7 @@ pub(super) async fn add_bodies(
     key: &dyn Signer,
     page: &mut v1::KvPage,
 ) -> Result<(), CallError> {
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let node = nodes.url(link);
     // The node checks this, too. But it cannot see the way to its proxy, and a request can be repeated by whoever reads it.
     if !is_private(node) {

@@ -22,13 +22,13 @@ use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 
 use super::latest::{self, BATCH, Batch, number};
 use super::refusals::{check_erasable, check_rows, refused};
-use crate::sign::sign_draft;
-use crate::nodes::Patience;
 use crate::age::is_old;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
+use crate::nodes::Backoff;
 use crate::progress::Progress;
 use crate::session::Session;
+use crate::sign::sign_draft;
 use crate::submit::{accepted, entry_id, reject_reason};
 use crate::{authors, clock, system};
 
@@ -239,7 +239,7 @@ impl<'a> Call<'a> {
 
     /// Submits the planned rows, until each has its final outcome.
     async fn record(&self, mut rows: Vec<Row>) -> Result<Vec<Row>, Failure> {
-        let mut patience = None;
+        let mut backoff = None;
         loop {
             let is_due = |(_, row): &(usize, &Row)| {
                 row.decision.outcome.is_written() && row.written.is_none() && row.lost_version == 0
@@ -257,8 +257,8 @@ impl<'a> Call<'a> {
             if open.is_empty() {
                 return Ok(rows);
             }
-            let patience = patience.get_or_insert_with(|| Patience::new(self.session.timeout()));
-            self.wait_for_certificate(patience).await?;
+            let backoff = backoff.get_or_insert_with(|| Backoff::new(self.session.timeout()));
+            self.wait_for_certificate(backoff).await?;
             for (at, mut row) in self.decide(open, self.began_ms).await? {
                 if row.decision.outcome == Outcome::Restricted {
                     // Its error would say that nothing was put.
@@ -270,10 +270,10 @@ impl<'a> Call<'a> {
     }
 
     /// Waits until a node has a certificate from after the call began.
-    async fn wait_for_certificate(&self, patience: &mut Patience) -> Result<(), Failure> {
+    async fn wait_for_certificate(&self, backoff: &mut Backoff) -> Result<(), Failure> {
         let (session, began_ms) = (&self.session, self.began_ms);
         let is_new = move |newest: &CertifiedCheckpoint| newest.latest_as_of_ms() >= began_ms;
-        while patience.pause().await {
+        while backoff.pause().await {
             let ask = move || session.checkpoint().boxed();
             if is_new(&session.first_where(ask, is_new).await?) {
                 return Ok(());
@@ -313,7 +313,7 @@ impl<'a> Call<'a> {
         since_ms: u64,
     ) -> Result<Vec<Placed>, Failure> {
         let mut rows = Vec::new();
-        let mut patience = Patience::new(self.session.timeout());
+        let mut backoff = Backoff::new(self.session.timeout());
         while rows.len() < open.len() {
             let open = &open[rows.len()..];
             let batch = self.latest(open, since_ms).await?;
@@ -335,7 +335,7 @@ impl<'a> Call<'a> {
                     continue;
                 }
             }
-            if !patience.pause().await {
+            if !backoff.pause().await {
                 return Err(behind(&self.session));
             }
         }

@@ -6,8 +6,8 @@
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use crate::nodes::not_grpc::NotGrpc;
 use crate::nodes::faults::Fault;
+use crate::nodes::not_grpc::NotGrpc;
 
 /// The failed attempts of one call.
 #[derive(Debug, Default)]

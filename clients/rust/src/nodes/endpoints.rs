@@ -14,9 +14,9 @@ use tokio_rustls::rustls::sign::CertifiedKey;
 use tonic::Status;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use crate::nodes::attempts::error_message;
 use crate::cause::Cause;
 use crate::failure::Failure;
+use crate::nodes::attempts::error_message;
 use crate::settings::{REPLICA, Settings, Tls};
 
 /// Timeout for a connection; after it, the next node is tried.

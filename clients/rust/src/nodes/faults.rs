@@ -12,8 +12,8 @@ use tokio_rustls::rustls::CertificateError;
 use tonic::Status;
 use tonic::codegen::http::{StatusCode, Uri};
 
-use crate::nodes::not_grpc::NotGrpc;
 use crate::cause::Cause;
+use crate::nodes::not_grpc::NotGrpc;
 
 /// How long a server may take to show what it speaks.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);

@@ -18,7 +18,6 @@ use tonic::codegen::http::Uri;
 
 use crate::nodes::endpoints::CONNECT_TIMEOUT;
 
-
 /// The most nodes of one name. Each takes a share of a call's time.
 pub(crate) const MAX_HOSTS: usize = 8;
 

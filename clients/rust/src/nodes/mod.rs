@@ -35,12 +35,12 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use crate::nodes::not_grpc::NotGrpc;
-use crate::nodes::members_only::{MemberChannel, Role, is_from_replica};
-use crate::nodes::hosts::Host;
-use crate::nodes::failed::FailedNodes;
-use crate::nodes::attempts::AttemptLog;
 use crate::failure::Failure;
+use crate::nodes::attempts::AttemptLog;
+use crate::nodes::failed::FailedNodes;
+use crate::nodes::hosts::Host;
+use crate::nodes::members_only::{MemberChannel, Role, is_from_replica};
+use crate::nodes::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
 use crate::system;
 
@@ -226,7 +226,7 @@ impl Nodes {
 
     /// The channel for a body or a request of the inbox. Fails for a replica.
     pub(crate) async fn member_channel(&self, link: Link) -> Result<MemberChannel, Status> {
-        let timeout = self.answer_timeout(&Patience::new(self.timeout));
+        let timeout = self.answer_timeout(&Backoff::new(self.timeout));
         let confirmed = self.role(link).confirm(self.channel(link), timeout);
         let confirmed = confirmed.await;
         confirmed.inspect_err(|status| self.note_error(link, status))
@@ -276,7 +276,7 @@ impl Nodes {
         &self,
         what: &str,
         mut ask: impl FnMut(Link) -> F,
-        patience: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<(Link, T), Failure>
     where
         F: Future<Output = Result<T, E>>,
@@ -284,16 +284,16 @@ impl Nodes {
     {
         let (link, failure) = loop {
             let link = self.link();
-            let status = match self.attempt(patience, ask(link)).await.map_err(E::into) {
+            let status = match self.attempt(backoff, ask(link)).await.map_err(E::into) {
                 Ok(answer) => return Ok((link, answer)),
                 Err(CallError::Unproven(failure)) => break (link, failure),
                 Err(CallError::Status(status)) if is_retryable(&status) => status,
                 Err(CallError::Status(status)) => break (link, Failure::from(status).during(what)),
             };
-            self.leave(what, link, &status, patience).await?;
+            self.leave(what, link, &status, backoff).await?;
         };
         for other in self.other_links(link) {
-            if let Ok(answer) = self.attempt(patience, ask(other)).await {
+            if let Ok(answer) = self.attempt(backoff, ask(other)).await {
                 self.report_failed(link, &failure);
                 self.use_link(other);
                 return Ok((other, answer));
@@ -305,10 +305,10 @@ impl Nodes {
     /// Waits for one node's answer, for that node's share of the time.
     pub(crate) async fn attempt<T, E: From<Status>>(
         &self,
-        patience: &Patience,
+        backoff: &Backoff,
         answer: impl Future<Output = Result<T, E>>,
     ) -> Result<T, E> {
-        let answer = timeout(self.answer_timeout(patience), answer).await;
+        let answer = timeout(self.answer_timeout(backoff), answer).await;
         answer.unwrap_or_else(|_| Err(no_answer().into()))
     }
 
@@ -364,7 +364,7 @@ impl Nodes {
     }
 
     /// How long one node may take for an answer.
-    pub(crate) fn answer_timeout(&self, backoff: &Patience) -> Duration {
+    pub(crate) fn answer_timeout(&self, backoff: &Backoff) -> Duration {
         match self.count() {
             1 => backoff.left(),
             // Each of them gets a turn.
@@ -382,7 +382,7 @@ impl Nodes {
         what: &str,
         link: Link,
         status: &Status,
-        backoff: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<(), Failure> {
         self.role(link).forget();
         self.note_error(link, status);
@@ -438,7 +438,7 @@ fn waiting_message(
 
 /// Limits how long and how often a call is retried.
 #[derive(Debug)]
-pub struct Patience {
+pub struct Backoff {
     /// When retrying ends.
     pub deadline: Instant,
     /// When the first attempt had failed.
@@ -447,10 +447,10 @@ pub struct Patience {
     attempts: AttemptLog,
 }
 
-impl Patience {
+impl Backoff {
     /// Starts the timeout now.
-    pub fn new(timeout: Duration) -> Patience {
-        Patience {
+    pub fn new(timeout: Duration) -> Backoff {
+        Backoff {
             deadline: Instant::now() + timeout,
             failed: None,
             pause: FIRST_PAUSE,

@@ -14,8 +14,8 @@ use tonic::codegen::http::{Request, Response};
 use tonic::transport::{Channel, Endpoint};
 use tower::ServiceExt as _;
 
-use crate::nodes::hosts::Host;
 use crate::nodes::attempts::error_message;
+use crate::nodes::hosts::Host;
 
 /// Bytes on their way between the channel and the relay.
 const BUFFER: usize = 256 << 10;

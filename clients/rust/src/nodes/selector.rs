@@ -1,4 +1,4 @@
-//! Chooses the node that answers. Every call of a session goes through [`Choice`].
+//! Chooses the node that answers. Every call of a session goes through [`NodeSelector`].
 //!
 //! - A node answers only after its newest certificate is known, so every answer has an age.
 //! - If that certificate is old, all other nodes are asked. The first recent one is used, or else the newest.
@@ -19,7 +19,7 @@ use tonic_types::StatusExt as _;
 use crate::age::{Age, LastAnswer, RENEWED_WITHIN_MS, is_old};
 use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
-use crate::nodes::{CallError, Link, Nodes, Patience, is_retryable};
+use crate::nodes::{Backoff, CallError, Link, Nodes, is_retryable};
 use crate::system;
 
 /// Pause after the nodes were asked for a recent certificate in vain.
@@ -34,7 +34,7 @@ tokio::task_local! {
     static SOURCES: RefCell<Vec<Link>>;
 }
 
-/// Does `work`, and also returns the links whose answers it got from [`Choice::ask`]. The link in use does not
+/// Does `work`, and also returns the links whose answers it got from [`NodeSelector::ask`]. The link in use does not
 /// show that, because other tasks change it.
 pub(crate) async fn with_sources<T>(work: impl Future<Output = T>) -> (T, Vec<Link>) {
     let traced = async { (work.await, SOURCES.with(RefCell::take)) };
@@ -65,7 +65,7 @@ pub(crate) trait Probe: Sync {
 
 /// The nodes, and how recent each is.
 #[derive(Debug)]
-pub(crate) struct Choice {
+pub(crate) struct NodeSelector {
     pub nodes: Nodes,
     /// By link: until when its newest certificate was the latest one.
     as_of_ms: Vec<AtomicU64>,
@@ -80,12 +80,12 @@ pub(crate) struct Choice {
     last_answer: LastAnswer,
 }
 
-impl Choice {
-    pub fn new(nodes: Nodes, created_ms: u64, max_age: Option<Duration>) -> Choice {
+impl NodeSelector {
+    pub fn new(nodes: Nodes, created_ms: u64, max_age: Option<Duration>) -> NodeSelector {
         let renewed_within = Duration::from_millis(RENEWED_WITHIN_MS);
         let recent = max_age.map_or(renewed_within, |max_age| max_age.min(renewed_within));
         let unknown = (0..nodes.links()).map(|_| AtomicU64::new(NOT_ASKED));
-        Choice {
+        NodeSelector {
             as_of_ms: unknown.clone().collect(),
             highest_ms: unknown.collect(),
             nodes,
@@ -107,11 +107,11 @@ impl Choice {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let mut patience = Patience::new(self.nodes.timeout());
+        let mut backoff = Backoff::new(self.nodes.timeout());
         let (link, status) = loop {
-            let link = self.choose(what, probe, &mut patience).await?;
+            let link = self.choose(what, probe, &mut backoff).await?;
             let answer = call(link);
-            let status = match self.nodes.attempt(&patience, answer).await {
+            let status = match self.nodes.attempt(&backoff, answer).await {
                 Ok(answer) => {
                     self.answered(link);
                     add_source(link);
@@ -122,7 +122,7 @@ impl Choice {
             if !is_retryable(&status) {
                 break (link, status);
             }
-            self.pass_over(what, link, &status, &mut patience).await?;
+            self.fail_over(what, link, &status, &mut backoff).await?;
         };
         let (code, has_reason) = (status.code(), status.get_details_error_info().is_some());
         let mut failure = Failure::from(status).during(what);
@@ -174,8 +174,8 @@ impl Choice {
     where
         F: Future<Output = Result<Dated<T>, CallError>>,
     {
-        let mut patience = Patience::new(self.nodes.timeout());
-        let (link, value) = self.newest(what, ask, &mut patience).await?;
+        let mut backoff = Backoff::new(self.nodes.timeout());
+        let (link, value) = self.newest(what, ask, &mut backoff).await?;
         self.answered(link);
         Ok(value)
     }
@@ -185,16 +185,14 @@ impl Choice {
         &self,
         what: &str,
         probe: &dyn Probe,
-        patience: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<Link, Failure> {
         let link = self.nodes.link();
         let (as_of_ms, now_ms) = (self.as_of(link), system::now_ms());
         if self.is_recent(as_of_ms, now_ms) || (as_of_ms != NOT_ASKED && self.all_are_old(now_ms)) {
             return Ok(link);
         }
-        let (link, ()) = self
-            .newest(what, |link| probe.probe(link), patience)
-            .await?;
+        let (link, ()) = self.newest(what, |link| probe.probe(link), backoff).await?;
         Ok(link)
     }
 
@@ -202,12 +200,12 @@ impl Choice {
         &self,
         what: &str,
         ask: impl Fn(Link) -> F,
-        patience: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<(Link, T), Failure>
     where
         F: Future<Output = Result<Dated<T>, CallError>>,
     {
-        let (mut link, mut newest) = self.nodes.until_answered(what, &ask, patience).await?;
+        let (mut link, mut newest) = self.nodes.until_answered(what, &ask, backoff).await?;
         let before_ms = self.note_time(link, newest.as_of_ms);
         let (now_ms, went_back) = (system::now_ms(), is_old(newest.as_of_ms, before_ms));
         if !self.is_recent(newest.as_of_ms, now_ms) && (went_back || !self.all_are_old(now_ms)) {
@@ -235,18 +233,18 @@ impl Choice {
 
     /// Leaves a link that failed, after a pause. Fails after the timeout, or at once if no node can be
     /// reached with these settings.
-    pub async fn pass_over(
+    pub async fn fail_over(
         &self,
         what: &str,
         link: Link,
         status: &Status,
-        patience: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<(), Failure> {
         // The node may have caught up when it answers again.
         if is_old(self.as_of(link), system::now_ms()) {
             self.time(link).store(NOT_ASKED, Ordering::Relaxed);
         }
-        self.nodes.leave(what, link, status, patience).await
+        self.nodes.leave(what, link, status, backoff).await
     }
 
     /// An entry was recorded, so the ledger goes on: what was known about old nodes is out of date.
@@ -304,10 +302,10 @@ mod tests {
     async fn in_an_outage_none_of_several_calls_takes_the_answer_of_a_node_that_went_back() {
         const OUTAGE_MS: u64 = 1_000_000;
         let settings = Settings::new(Hash::ZERO, ["a.invalid:1", "b.invalid:1"]);
-        let choice = Choice::new(Nodes::new(&settings).unwrap(), 0, None);
-        let first = choice.nodes.link().index();
+        let selector = NodeSelector::new(Nodes::new(&settings).unwrap(), 0, None);
+        let first = selector.nodes.link().index();
         let ask = |first_ms: u64| {
-            choice.ask_newest("asking", move |link| async move {
+            selector.ask_newest("asking", move |link| async move {
                 tokio::task::yield_now().await;
                 let as_of_ms = if link.index() == first {
                     first_ms

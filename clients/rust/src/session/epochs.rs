@@ -8,7 +8,7 @@ use cairn_proto::v1;
 use tonic::Status;
 
 use crate::failure::Failure;
-use crate::nodes::{CallError, Link, Patience};
+use crate::nodes::{Backoff, CallError, Link};
 use crate::session::{Session, invalid_epoch_change, ledger_client};
 
 impl Session {
@@ -23,10 +23,10 @@ impl Session {
         header: &[u8],
         with: &[v1::EpochChange],
     ) -> Result<(), Failure> {
-        let (nodes, what) = (&self.choice().nodes, "asking for membership changes");
+        let (nodes, what) = (&self.selector().nodes, "asking for membership changes");
         let ask = |link| self.fetch_epochs_of(link, header, with);
-        let mut patience = Patience::new(self.timeout());
-        nodes.until_answered(what, ask, &mut patience).await?;
+        let mut backoff = Backoff::new(self.timeout());
+        nodes.until_answered(what, ask, &mut backoff).await?;
         Ok(())
     }
 
@@ -78,7 +78,7 @@ impl Session {
         link: Link,
         ask: impl Fn(&Pinned) -> Option<v1::GetEpochChangesRequest>,
     ) -> Result<Result<(), Failure>, Status> {
-        let nodes = &self.choice().nodes;
+        let nodes = &self.selector().nodes;
         loop {
             let Some(question) = ask(&lock(pinned)) else {
                 return Ok(Ok(()));

@@ -1,7 +1,7 @@
 //! A session: the nodes to ask, and the one chain that is trusted.
 //!
 //! The caller pins the chain id; it is never taken from a node. Certificates and proofs are verified
-//! before they are returned. Which node answers is decided in `choice`, changes of members are fetched in
+//! before they are returned. Which node answers is decided in `nodes::selector`, changes of members are fetched in
 //! `epochs` and proofs in `receipts`, and entries are submitted in `submit`.
 
 mod epochs;
@@ -35,16 +35,16 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::submit::outbox::Outbox;
-use crate::nodes::not_grpc::NotGrpc;
-use crate::nodes::selector::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
 use crate::age::{Age, is_old};
 use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
 use crate::failure::{Failure, FailureKind};
 use crate::file;
-use crate::nodes::{CallError, Link, Nodes, Patience, is_retryable};
+use crate::nodes::not_grpc::NotGrpc;
+use crate::nodes::selector::{Dated, NodeSelector, Probe, UNCERTIFIED, with_sources};
+use crate::nodes::{Backoff, CallError, Link, Nodes, is_retryable};
 use crate::settings::Settings;
+use crate::submit::outbox::Outbox;
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
@@ -63,7 +63,7 @@ pub struct Session {
     pub chain: Arc<Chain>,
     /// The pinned chain, with the members that this session has verified so far.
     pub(crate) pinned: Arc<Mutex<Pinned>>,
-    choice: Arc<Choice>,
+    selector: Arc<NodeSelector>,
     /// The latest time in a verified certificate, in milliseconds since 1970.
     ledger_ms: Arc<AtomicU64>,
     /// The largest log in a verified certificate.
@@ -88,10 +88,10 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
     let (link, chain) = first_genesis(&nodes, settings.pin).await?;
     nodes.use_link(link);
     let chain = Arc::new(chain);
-    let choice = Choice::new(nodes, chain.genesis.created_at_ms, settings.max_age);
+    let selector = NodeSelector::new(nodes, chain.genesis.created_at_ms, settings.max_age);
     Ok(Session {
         pinned: Arc::new(Mutex::new(Pinned::new(chain.clone()))),
-        choice: Arc::new(choice),
+        selector: Arc::new(selector),
         chain,
         ledger_ms: Arc::default(),
         tree_size: Arc::default(),
@@ -137,9 +137,9 @@ async fn first_genesis(nodes: &Nodes, pinned: Hash) -> Result<(Link, Chain), Fai
             false => nodes.first_of(nodes.alternatives(first), ask).await,
         }
     };
-    let mut patience = Patience::new(nodes.timeout());
+    let mut backoff = Backoff::new(nodes.timeout());
     tokio::select! {
-        answer = nodes.until_answered("asking for the genesis", ask, &mut patience) => answer,
+        answer = nodes.until_answered("asking for the genesis", ask, &mut backoff) => answer,
         Some(answer) = of_others => Ok(answer),
     }
 }
@@ -179,18 +179,18 @@ impl Session {
 
     /// The URL of the node in use.
     pub fn node(&self) -> &str {
-        self.choice.nodes.url(self.choice.nodes.link())
+        self.selector.nodes.url(self.selector.nodes.link())
     }
 
     /// The overall timeout of a call.
     pub fn timeout(&self) -> Duration {
-        self.choice.nodes.timeout()
+        self.selector.nodes.timeout()
     }
 
     /// The time as of which the last answer holds, if it was old: no node had a recent certificate, so what
     /// happened since is unknown. In milliseconds since 1970.
     pub fn old_since_ms(&self) -> Option<u64> {
-        self.choice.last_age()?.old_since_ms()
+        self.selector.last_age()?.old_since_ms()
     }
 
     /// The same session, for work that states nothing about the present: it accepts certificates of any age.
@@ -220,14 +220,14 @@ impl Session {
 
     /// Turns a "not found" into "unknown" if the last response was stale.
     pub(crate) fn with_age(&self, failure: Failure) -> Failure {
-        match self.choice.last_age() {
+        match self.selector.last_age() {
             Some(age) => age.check_absence(failure, self.max_age),
             None => failure,
         }
     }
 
-    pub(crate) fn choice(&self) -> &Choice {
-        &self.choice
+    pub(crate) fn selector(&self) -> &NodeSelector {
+        &self.selector
     }
 
     /// The size of the largest log that this session has verified.
@@ -248,7 +248,7 @@ impl Session {
     /// Fails if a response that may change is stale, or is under a much older certificate than its node has shown
     /// before. In the second case, [`Session::with_each_node`] asks the next node.
     pub fn check_not_outdated(&self, answer: &CertifiedCheckpoint) -> Result<(), Failure> {
-        let shown_ms = self.choice.as_of(self.choice.nodes.link());
+        let shown_ms = self.selector.as_of(self.selector.nodes.link());
         if answer.header().tree_size >= self.known_tree_size()
             || !is_old(answer.latest_as_of_ms(), shown_ms)
         {
@@ -285,8 +285,8 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let call = |link| call(self.choice.nodes.channel(link));
-        self.choice.ask(what, self, call).await
+        let call = |link| call(self.selector.nodes.channel(link));
+        self.selector.ask(what, self, call).await
     }
 
     /// Like [`Session::retry`], but asks no replica. A request that names an office's list of health codes tells
@@ -299,14 +299,14 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let (nodes, call) = (&self.choice.nodes, &call);
+        let (nodes, call) = (&self.selector.nodes, &call);
         let call = |link| async move { call(nodes.member_channel(link).await?.channel).await };
-        Ok(self.choice.ask(what, self, call).await?.1)
+        Ok(self.selector.ask(what, self, call).await?.1)
     }
 
     /// Whether all nodes are replicas, which answer from the map alone.
     pub async fn has_only_replicas(&self) -> bool {
-        let nodes = &self.choice.nodes;
+        let nodes = &self.selector.nodes;
         for link in [nodes.link()]
             .into_iter()
             .chain(nodes.other_links(nodes.link()))
@@ -329,7 +329,7 @@ impl Session {
             (Err(failure), sources) if is_unproven(&failure) => (failure, sources),
             (done, _) => return done,
         };
-        let nodes = &self.choice.nodes;
+        let nodes = &self.selector.nodes;
         let suspect = sources.last().copied().unwrap_or(nodes.link());
         for link in nodes.other_links(suspect) {
             nodes.use_link(link);
@@ -361,7 +361,7 @@ impl Session {
         if is_enough(&first) {
             return Ok(first);
         }
-        let nodes = &self.choice.nodes;
+        let nodes = &self.selector.nodes;
         let asked = nodes.link();
         for link in nodes.alternatives(asked) {
             nodes.use_link(link);
@@ -423,7 +423,7 @@ impl Session {
     pub async fn checkpoint(&self) -> Result<CertifiedCheckpoint, Failure> {
         let ask = |link| self.checkpoint_of(link);
         let what = "asking for the newest checkpoint";
-        let checkpoint = self.choice.ask_newest(what, ask).await?;
+        let checkpoint = self.selector.ask_newest(what, ask).await?;
         self.check_age(&checkpoint)?;
         Ok(checkpoint)
     }
@@ -441,7 +441,7 @@ impl Session {
         &self,
         link: Link,
     ) -> Result<Dated<CertifiedCheckpoint>, CallError> {
-        let mut client = ledger_client(self.choice.nodes.channel(link));
+        let mut client = ledger_client(self.selector.nodes.channel(link));
         let answer = client.get_checkpoint(v1::GetCheckpointRequest { old_size: 0 });
         let checkpoint = answer.await?.into_inner().checkpoint.unwrap_or_default();
         let value = self.certify_at(link, &checkpoint).await?;
@@ -456,7 +456,7 @@ impl Session {
         checkpoint: &v1::Checkpoint,
     ) -> Result<CertifiedCheckpoint, CallError> {
         self.fetch_epochs_of(link, &checkpoint.header, &[]).await?;
-        Ok(self.certify_from(self.choice.nodes.url(link), checkpoint)?)
+        Ok(self.certify_from(self.selector.nodes.url(link), checkpoint)?)
     }
 
     /// Verifies a checkpoint from a node. If it belongs to an epoch that this session does not

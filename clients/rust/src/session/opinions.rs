@@ -36,7 +36,7 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let call = |link| call(self.choice().nodes.channel(link));
+        let call = |link| call(self.selector().nodes.channel(link));
         let mut different = Vec::new();
         for (_, answer) in self.opinions(what, call, T::eq).await?.all {
             if !different.contains(&answer) {
@@ -56,8 +56,8 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let (nodes, call, agree) = (&self.choice().nodes, &call, &agree);
-        let (link, first) = self.choice().ask(what, self, call).await?;
+        let (nodes, call, agree) = (&self.selector().nodes, &call, &agree);
+        let (link, first) = self.selector().ask(what, self, call).await?;
         let mut all: Vec<(Link, T)> = Vec::new();
         // The place in the result of an answer that a second node has given.
         let mut confirmed = None;

@@ -9,10 +9,10 @@ use cairn_proto::v1;
 use prost::Message;
 use tonic::Code;
 
-use crate::nodes::selector::Dated;
 use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
+use crate::nodes::selector::Dated;
 use crate::nodes::{CallError, Link};
 use crate::session::{Session, false_proof, invalid_epoch_change, ledger_client};
 
@@ -59,7 +59,7 @@ impl Session {
             key: Bytes::copy_from_slice(key),
         };
         let ask = |link| self.map_receipt_of(link, &request);
-        let (receipt, value) = self.choice().ask_newest("asking the map", ask).await?;
+        let (receipt, value) = self.selector().ask_newest("asking the map", ask).await?;
         self.check_age(&value.checkpoint)?;
         Ok((receipt, value))
     }
@@ -75,10 +75,10 @@ impl Session {
             key: Bytes::copy_from_slice(key),
         };
         let ask = |link| async move {
-            self.choice().nodes.member_channel(link).await?;
+            self.selector().nodes.member_channel(link).await?;
             self.map_receipt_of(link, request).await
         };
-        let (_, value) = self.choice().ask_newest("asking the map", ask).await?;
+        let (_, value) = self.selector().ask_newest("asking the map", ask).await?;
         self.check_age(&value.checkpoint)?;
         Ok(value)
     }
@@ -88,8 +88,8 @@ impl Session {
         link: Link,
         request: &v1::GetMapProofRequest,
     ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
-        let mut client = ledger_client(self.choice().nodes.channel(link));
-        let node = self.choice().nodes.url(link);
+        let mut client = ledger_client(self.selector().nodes.channel(link));
+        let node = self.selector().nodes.url(link);
         let answer = match client.get_map_proof(request.clone()).await {
             Err(status) if status.code() == Code::NotFound => {
                 let failure = Failure::unknown(format!(

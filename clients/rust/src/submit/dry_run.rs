@@ -34,7 +34,10 @@ impl Session {
         let request = &v1::CheckEntryRequest {
             entry: canonical::encode(entry),
         };
-        let (what, nodes) = ("checking the entry against the rules", &self.choice().nodes);
+        let (what, nodes) = (
+            "checking the entry against the rules",
+            &self.selector().nodes,
+        );
         let ask = move |link| async move {
             let mut client = ledger_client(nodes.member_channel(link).await?.channel);
             #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]

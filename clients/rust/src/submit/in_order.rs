@@ -10,10 +10,10 @@ use std::time::Duration;
 
 use cairn_proto::v1;
 
-use crate::nodes::Patience;
 use crate::cause_key::NOT_CERTIFIED;
 use crate::clock;
 use crate::failure::Failure;
+use crate::nodes::Backoff;
 use crate::progress::Progress;
 use crate::session::Session;
 
@@ -105,7 +105,7 @@ async fn certified(
     expected: u64,
     timeout: Duration,
 ) -> Result<u64, Failure> {
-    let mut backoff = Patience::new(timeout);
+    let mut backoff = Backoff::new(timeout);
     loop {
         let read = tokio::time::timeout_at(backoff.deadline, sequence.resume(session)).await;
         match read {

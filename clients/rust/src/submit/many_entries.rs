@@ -16,11 +16,11 @@ use tokio::time::{Instant, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-use crate::submit::outbox::Outbox;
-use crate::submit::one_entry::{Answer, committed};
 use crate::failure::Failure;
-use crate::nodes::{Link, Patience, read_message};
+use crate::nodes::{Backoff, Link, read_message};
 use crate::session::{Session, ledger_client};
+use crate::submit::one_entry::{SubmitResult, committed};
+use crate::submit::outbox::Outbox;
 use crate::submit::{accepted, entry_id};
 
 /// Maximum number of submitted entries without an answer: enough to fill blocks, with limited
@@ -83,7 +83,7 @@ impl Session {
     ) -> Result<Vec<v1::EntryStatus>, Failure> {
         queue.outbox.clone_from(&self.outbox);
         loop {
-            let link = self.choice().nodes.link();
+            let link = self.selector().nodes.link();
             let mut answer = self.stream(link, &mut queue, progress).await;
             self.settle(link, &mut queue, progress).await;
             if let Some((_, claim)) = queue.claimed.first() {
@@ -113,7 +113,7 @@ impl Session {
         link: Link,
         queue: &mut Queue<I>,
         progress: &mut Progress<'_>,
-    ) -> Option<Answer> {
+    ) -> Option<SubmitResult> {
         let (out, requests) = mpsc::channel(BATCH_ENTRIES + queue.window);
         queue.waiting.iter().for_each(|entry| send(&out, entry));
         let mut out = Some(out);
@@ -127,7 +127,7 @@ impl Session {
         };
         let (mut bytes, mut due) = (0, Instant::now() + BATCH_INTERVAL);
         while let Some(id) = queue.waiting.front().map(entry_id) {
-            let limit = self.choice().nodes.stream_timeout();
+            let limit = self.selector().nodes.stream_timeout();
             let claim = match read_message(&mut answers, limit).await {
                 Ok(Some(answer)) => answer.status.unwrap_or_default(),
                 Ok(None) => return Some(Err(Status::unavailable("the node ended the stream"))),
@@ -138,7 +138,7 @@ impl Session {
             };
             let entry = queue.waiting.pop_front()?;
             queue.fill(&mut out);
-            self.choice().recorded();
+            self.selector().recorded();
             if queue.wait != WaitFor::Certified {
                 queue.finish(status, progress);
                 continue;
@@ -164,12 +164,12 @@ impl Session {
         link: Link,
         requests: mpsc::Receiver<v1::SubmitEntriesRequest>,
     ) -> Result<Streaming<v1::SubmitEntriesResponse>, Status> {
-        let nodes = &self.choice().nodes;
+        let nodes = &self.selector().nodes;
         let mut client = ledger_client(nodes.member_channel(link).await?.channel);
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
         let call = client.submit_entries(ReceiverStream::new(requests));
-        let patience = Patience::new(self.timeout());
-        Ok(nodes.attempt(&patience, call).await?.into_inner())
+        let backoff = Backoff::new(self.timeout());
+        Ok(nodes.attempt(&backoff, call).await?.into_inner())
     }
 
     /// Finishes the claimed entries, up to the first one without a proof.
@@ -177,10 +177,10 @@ impl Session {
         let Some((last, claim)) = queue.claimed.last() else {
             return;
         };
-        let patience = Patience::new(self.timeout());
+        let backoff = Backoff::new(self.timeout());
         let is_certified = |status: &v1::EntryStatus| status.state() == EntryState::Certified;
         // This only waits for the certificate, which covers all earlier entries, too.
-        let wait = || self.send_entry(link, last, WaitFor::Certified, &patience);
+        let wait = || self.send_entry(link, last, WaitFor::Certified, &backoff);
         let are_covered = is_certified(claim) || wait().await.is_ok_and(|it| is_certified(&it));
         let prove = async {
             // Proofs are refused if one entry lacks its certificate. Each earlier entry would then wait again.
@@ -194,8 +194,8 @@ impl Session {
                 covered => self.prove_batch(covered).await,
             }
         };
-        // The wait may have used up the first patience.
-        let limit = (self.choice().nodes).answer_timeout(&Patience::new(self.timeout()));
+        // The wait may have used up the first backoff.
+        let limit = (self.selector().nodes).answer_timeout(&Backoff::new(self.timeout()));
         if let Ok(Ok(proven)) = timeout(limit, prove).await {
             queue.claimed.drain(..proven.len());
             for status in proven {

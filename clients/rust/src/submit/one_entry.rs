@@ -14,13 +14,13 @@ use futures::FutureExt as _;
 use tonic::{Request, Status};
 use tonic_types::StatusExt as _;
 
-use crate::submit::prove_outcome::Verdict;
-use crate::nodes::members_only::is_from_replica;
 use crate::cause::Cause;
 use crate::cause_key::NOT_CERTIFIED;
 use crate::failure::{Failure, FailureKind};
-use crate::nodes::{Link, Nodes, Patience, is_retryable};
+use crate::nodes::members_only::is_from_replica;
+use crate::nodes::{Backoff, Link, Nodes, is_retryable};
 use crate::session::{Session, ledger_client};
+use crate::submit::prove_outcome::Verdict;
 use crate::submit::{entry_id, reject_reason, state_label};
 
 /// Maximum time for which one call waits at the node.
@@ -29,11 +29,11 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 const AWAITED_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A node's answer to a submission.
-pub(crate) type Answer = Result<v1::EntryStatus, Status>;
+pub(crate) type SubmitResult = Result<v1::EntryStatus, Status>;
 
 /// What a node has said last about the entry.
 #[derive(Debug)]
-enum Said {
+enum SubmitResponse {
     /// It has taken the entry, which has this state.
     Open(v1::EntryStatus),
     /// It has claimed an outcome that no node proves.
@@ -46,7 +46,7 @@ enum Said {
 }
 
 /// What the nodes have said, by their numbers.
-type Answers = BTreeMap<usize, (Link, Said)>;
+type Responses = BTreeMap<usize, (Link, SubmitResponse)>;
 
 impl Session {
     /// Like [`Session::submit`], but returns a rejection as a result instead of a failure.
@@ -63,7 +63,7 @@ impl Session {
         &self,
         entry: &v1::SignedEntry,
         wait: WaitFor,
-        answered: Option<(Link, Answer)>,
+        answered: Option<(Link, SubmitResult)>,
     ) -> Result<v1::EntryStatus, Failure> {
         if let Some(outbox) = &self.outbox {
             outbox.keep(entry)?;
@@ -85,11 +85,11 @@ impl Session {
         &self,
         entry: &v1::SignedEntry,
         wait: WaitFor,
-        mut answered: Option<(Link, Answer)>,
+        mut answered: Option<(Link, SubmitResult)>,
     ) -> Result<v1::EntryStatus, Failure> {
-        let (id, nodes) = (entry_id(entry), &self.choice().nodes);
+        let (id, nodes) = (entry_id(entry), &self.selector().nodes);
         let what = format!("submitting entry {id}");
-        let (mut backoff, mut answers) = (Patience::new(self.timeout()), Answers::new());
+        let (mut backoff, mut answers) = (Backoff::new(self.timeout()), Responses::new());
         let silence = loop {
             let (link, answer) = match answered.take() {
                 Some(answered) => answered,
@@ -99,29 +99,34 @@ impl Session {
                 }
             };
             let node = nodes.number(link);
-            let (said, error) = match answer {
+            let (response, error) = match answer {
                 Ok(claim) => match self.judge(link, &id, &claim, wait, &backoff).await? {
                     Verdict::Proven(status) => {
                         answers.remove(&node);
                         self.name_failed(&id, answers, &status);
-                        self.choice().recorded();
+                        self.selector().recorded();
                         return Ok(status);
                     }
-                    Verdict::Open => (Said::Open(claim), None),
-                    Verdict::Unproven(failure) => (Said::Unproven(failure), None),
+                    Verdict::Open => (SubmitResponse::Open(claim), None),
+                    Verdict::Unproven(failure) => (SubmitResponse::Unproven(failure), None),
                 },
                 Err(status) if is_retryable(&status) => {
-                    let before = answers.remove(&node).map(|(_, said)| said);
+                    let before = answers.remove(&node).map(|(_, response)| response);
                     (after_error(before, &status), Some(status))
                 }
-                Err(status) => (Said::Refused(Failure::from(status).during(&what)), None),
+                Err(status) => (
+                    SubmitResponse::Refused(Failure::from(status).during(&what)),
+                    None,
+                ),
             };
-            answers.insert(node, (link, said));
+            answers.insert(node, (link, response));
             if let Some(refusal) = take_refusal(&mut answers, nodes) {
                 return Err(refusal);
             }
             if let Some(status) = error {
-                let left = self.choice().pass_over(&what, link, &status, &mut backoff);
+                let left = self
+                    .selector()
+                    .fail_over(&what, link, &status, &mut backoff);
                 if let Err(failure) = left.await {
                     break Some(failure);
                 }
@@ -141,9 +146,9 @@ impl Session {
         link: Link,
         entry: &v1::SignedEntry,
         wait: WaitFor,
-        backoff: &Patience,
-    ) -> Answer {
-        let nodes = &self.choice().nodes;
+        backoff: &Backoff,
+    ) -> SubmitResult {
+        let nodes = &self.selector().nodes;
         let mut client = ledger_client(nodes.member_channel(link).await?.channel);
         let mut request = Request::new(v1::SubmitEntryRequest {
             entry: canonical::encode(entry),
@@ -163,12 +168,12 @@ impl Session {
         id: &Hash,
         claim: &v1::EntryStatus,
         wait: WaitFor,
-        backoff: &Patience,
+        backoff: &Backoff,
     ) -> Result<Verdict, Failure> {
         if let Some(status) = committed(id, claim).filter(|_| wait != WaitFor::Certified) {
             return Ok(Verdict::Proven(status));
         }
-        let mut turn = Patience::new(self.choice().nodes.answer_timeout(backoff));
+        let mut turn = Backoff::new(self.selector().nodes.answer_timeout(backoff));
         loop {
             let verdict = self.verdict(link, id, claim).boxed().await?;
             let waits = matches!(verdict, Verdict::Open) && claim.state() == EntryState::Rejected;
@@ -179,41 +184,45 @@ impl Session {
     }
 
     /// Names the nodes whose answers contradict the outcome. A refusal does not: its cause may have passed.
-    fn name_failed(&self, id: &Hash, answers: Answers, outcome: &v1::EntryStatus) {
-        for (link, said) in answers.into_values() {
-            let failure = match said {
-                Said::Unproven(failure) => failure,
-                Said::Open(claim) if is_in_block(&claim) && claim.height != outcome.height => {
+    fn name_failed(&self, id: &Hash, answers: Responses, outcome: &v1::EntryStatus) {
+        for (link, response) in answers.into_values() {
+            let failure = match response {
+                SubmitResponse::Unproven(failure) => failure,
+                SubmitResponse::Open(claim)
+                    if is_in_block(&claim) && claim.height != outcome.height =>
+                {
                     self.unproven_claim(link, id, &claim)
                 }
                 _ => continue,
             };
-            self.choice().nodes.report_failed(link, &failure);
+            self.selector().nodes.report_failed(link, &failure);
         }
     }
 
     /// The failure at the timeout. `silence` says what the nodes without an answer did.
-    async fn undecided(&self, id: &Hash, answers: Answers, silence: Option<Failure>) -> Failure {
-        let weight = |(_, said): &(Link, Said)| match said {
-            Said::Open(claim) if is_in_block(claim) => 0,
-            Said::Unproven(_) => 1,
-            Said::Open(_) => 2,
-            Said::Refused(_) => 3,
-            Said::Busy | Said::Absent => 4,
+    async fn undecided(&self, id: &Hash, answers: Responses, silence: Option<Failure>) -> Failure {
+        let weight = |(_, response): &(Link, SubmitResponse)| match response {
+            SubmitResponse::Open(claim) if is_in_block(claim) => 0,
+            SubmitResponse::Unproven(_) => 1,
+            SubmitResponse::Open(_) => 2,
+            SubmitResponse::Refused(_) => 3,
+            SubmitResponse::Busy | SubmitResponse::Absent => 4,
         };
         let (link, claim) = match answers.into_values().min_by_key(weight) {
-            Some((link, Said::Open(claim))) => (link, claim),
-            Some((_, Said::Unproven(failure))) => return failure.because(Cause::Undecided(*id)),
-            Some((_, Said::Refused(failure))) => return failure,
+            Some((link, SubmitResponse::Open(claim))) => (link, claim),
+            Some((_, SubmitResponse::Unproven(failure))) => {
+                return failure.because(Cause::Undecided(*id));
+            }
+            Some((_, SubmitResponse::Refused(failure))) => return failure,
             _ => return silence.unwrap_or_else(|| Failure::unknown("no node answers")),
         };
         let mut awaited = Vec::new();
         if claim.state() == EntryState::Committed {
-            let (nodes, limit) = (&self.choice().nodes, Patience::new(AWAITED_TIMEOUT));
+            let (nodes, limit) = (&self.selector().nodes, Backoff::new(AWAITED_TIMEOUT));
             let answer = nodes.attempt(&limit, self.status_at(link, id)).await;
             awaited = answer.unwrap_or_default().awaited_cosigners;
         }
-        let node = self.choice().nodes.url(link);
+        let node = self.selector().nodes.url(link);
         still_pending(node, id, &claim, &awaited)
     }
 }
@@ -232,34 +241,40 @@ fn is_in_block(claim: &v1::EntryStatus) -> bool {
 }
 
 /// What is known of a node after an error that may pass. Silence does not take back what it said before.
-fn after_error(before: Option<Said>, status: &Status) -> Said {
+fn after_error(before: Option<SubmitResponse>, status: &Status) -> SubmitResponse {
     let has_reason = status.get_details_error_info().is_some() && !is_from_replica(status);
     match before {
-        Some(Said::Open(claim)) if is_in_block(&claim) || !has_reason => Said::Open(claim),
-        Some(Said::Unproven(failure)) => Said::Unproven(failure),
-        _ if has_reason => Said::Busy,
-        _ => Said::Absent,
+        Some(SubmitResponse::Open(claim)) if is_in_block(&claim) || !has_reason => {
+            SubmitResponse::Open(claim)
+        }
+        Some(SubmitResponse::Unproven(failure)) => SubmitResponse::Unproven(failure),
+        _ if has_reason => SubmitResponse::Busy,
+        _ => SubmitResponse::Absent,
     }
 }
 
 /// The refusal that ends the submission, if there is one.
-fn take_refusal(answers: &mut Answers, nodes: &Nodes) -> Option<Failure> {
-    let refusals = answers.values().filter_map(|(link, said)| match said {
-        Said::Refused(failure) => Some((*link, failure.cause_key())),
-        _ => None,
-    });
+fn take_refusal(answers: &mut Responses, nodes: &Nodes) -> Option<Failure> {
+    let refusals = answers
+        .values()
+        .filter_map(|(link, response)| match response {
+            SubmitResponse::Refused(failure) => Some((*link, failure.cause_key())),
+            _ => None,
+        });
     let refusals: Vec<(Link, &str)> = refusals.collect();
     let is_repeated = |(link, key): (Link, &str)| {
         refusals
             .iter()
             .any(|it| it.1 == key && nodes.confirms(link, it.0))
     };
-    let may_take_it = |(_, said): &(Link, Said)| matches!(said, Said::Open(_) | Said::Busy);
+    let may_take_it = |(_, response): &(Link, SubmitResponse)| {
+        matches!(response, SubmitResponse::Open(_) | SubmitResponse::Busy)
+    };
     let is_hopeless = answers.len() == nodes.count() && !answers.values().any(may_take_it);
     let confirmed = refusals.iter().find(|it| is_repeated(**it));
     let link = confirmed.or(refusals.first().filter(|_| is_hopeless))?.0;
     match answers.remove(&nodes.number(link)) {
-        Some((_, Said::Refused(failure))) => Some(failure),
+        Some((_, SubmitResponse::Refused(failure))) => Some(failure),
         _ => None,
     }
 }

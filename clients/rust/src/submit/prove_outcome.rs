@@ -59,7 +59,7 @@ impl Session {
             return Err(unproven.swap_remove(0).1);
         };
         for (link, failure) in unproven {
-            self.choice().nodes.report_failed(link, &failure);
+            self.selector().nodes.report_failed(link, &failure);
         }
         Ok(status)
     }
@@ -69,7 +69,7 @@ impl Session {
         link: Link,
         id: &Hash,
     ) -> Result<v1::GetEntryStatusResponse, Status> {
-        let mut client = ledger_client(self.choice().nodes.channel(link));
+        let mut client = ledger_client(self.selector().nodes.channel(link));
         let entry_id = id.to_bytes();
         let answer = client.get_entry_status(v1::GetEntryStatusRequest { entry_id });
         Ok(answer.await?.into_inner())
@@ -107,7 +107,7 @@ impl Session {
     }
 
     pub(crate) fn unproven_claim(&self, link: Link, id: &Hash, claim: &v1::EntryStatus) -> Failure {
-        let (node, state) = (self.choice().nodes.url(link), state_label(claim.state()));
+        let (node, state) = (self.selector().nodes.url(link), state_label(claim.state()));
         Failure::unknown(format!(
             "{node} says that entry {id} is {state}, but no node proves it"
         ))

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::cause::Cause;
+use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::session;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::{canonical, verify};

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use cairn_client::sign;
 use cairn_client::drafts;
 use cairn_client::inbox::{Credential, about_draft};
+use cairn_client::sign;
 use cairn_client::submit::entry_id;
 use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};

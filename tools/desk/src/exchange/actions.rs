@@ -84,7 +84,7 @@ pub async fn submit(desk: &Desk, item: &StoredDraft) -> Result<(), DeskError> {
     let title = Bilingual::new("正在记入账本", "Recording the entry");
     let job = desk.jobs.start(&job_key(&item.id), title, async move |_| {
         let session = connector.connect().await?.at_any_age();
-        let entry = single::of(&session, entry).await?;
+        let entry = single::look_up(&session, entry).await?;
         single::record(&session, &entry).await?;
         // The page says it.
         Ok(Bilingual::new("", ""))

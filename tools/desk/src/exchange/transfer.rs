@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::inbox::{self, Credential};
 use cairn_client::session::Session;
 use cairn_client::system;

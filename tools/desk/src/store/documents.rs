@@ -5,9 +5,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::Failure;
 use cairn_client::file::folder_of;
+use cairn_client::ids::parse_hash;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::evidence::document_hash;
 

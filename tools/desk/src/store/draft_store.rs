@@ -8,8 +8,8 @@ use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, file, system};
 use cairn_ledger::hash::Hash;

@@ -12,8 +12,8 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::ids::parse_hash;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked};
 use cairn_client::{drafts, system};

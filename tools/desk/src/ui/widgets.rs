@@ -5,8 +5,8 @@
 
 use std::fmt::Display;
 
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::language::Language;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::text;
 use cairn_ledger::visible;
 use maud::{DOCTYPE, Markup, html};

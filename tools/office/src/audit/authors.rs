@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
-use cairn_client::index::{IndexSearch, Needs};
+use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -76,7 +76,8 @@ pub async fn list_with(
     };
     let mut scan = Scan::new(session, filter, progress).await?;
     if uses_indexes
-        && let Some(all) = in_indexes(session, scan.newest(), Needs::Two, progress).await?
+        && let Some(all) =
+            in_indexes(session, scan.newest(), RequiredAnswers::Two, progress).await?
     {
         return Ok(all);
     }
@@ -92,7 +93,7 @@ pub async fn list_with(
 pub(super) async fn in_indexes(
     session: &Session,
     checkpoint: &CertifiedCheckpoint,
-    needs: Needs,
+    needs: RequiredAnswers,
     progress: &dyn Progress,
 ) -> Result<Option<Authors>, Failure> {
     let request = v1::ListLeavesRequest {

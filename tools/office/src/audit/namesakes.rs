@@ -2,7 +2,7 @@
 
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
-use cairn_client::index::Needs;
+use cairn_client::index::RequiredAnswers;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -29,12 +29,15 @@ pub async fn with_register(
         (all.authors).retain(|one| is_same_name(&one.author.name, name));
         all.authors
     };
-    let all = match in_indexes(Needs::Two).await? {
+    let all = match in_indexes(RequiredAnswers::Two).await? {
         Some(all) => all,
         None => {
             if !has_several_nodes {
-                let found = in_indexes(Needs::One).await?.map(named).unwrap_or_default();
-                if let Some(id) = writer(session, &found, Needs::One, progress).await? {
+                let found = in_indexes(RequiredAnswers::One)
+                    .await?
+                    .map(named)
+                    .unwrap_or_default();
+                if let Some(id) = writer(session, &found, RequiredAnswers::One, progress).await? {
                     return Ok(id);
                 }
             }
@@ -49,7 +52,7 @@ pub async fn with_register(
         }
         [only] => Ok(id(only)),
         several @ [first, ..] => {
-            let writer = writer(session, several, Needs::Two, progress).await?;
+            let writer = writer(session, several, RequiredAnswers::Two, progress).await?;
             Ok(writer.unwrap_or(id(first)))
         }
     }
@@ -63,7 +66,7 @@ fn id(one: &Registered) -> Hash {
 async fn writer(
     session: &Session,
     namesakes: &[Registered],
-    needs: Needs,
+    needs: RequiredAnswers,
     progress: &dyn Progress,
 ) -> Result<Option<Hash>, Failure> {
     let mut writers = Vec::new();
@@ -72,7 +75,7 @@ async fn writer(
             authors: vec![AuthorKey::Id(id(one))],
             kinds: vec![EntryKind::NamedValue],
             uses_indexes: true,
-            takes_one_index: needs == Needs::One,
+            takes_one_index: needs == RequiredAnswers::One,
             ..Filter::default()
         };
         let mut search = Search::new(session, &filter, progress).await?;
@@ -115,7 +118,7 @@ async fn first_match(session: &Session, author: &AuthorKey, role: Role) -> Resul
 /// because its acts are still audited. A revoked shop cannot, because it redeems no prize.
 async fn candidates(session: &Session, name: &str, role: Role) -> Result<Vec<Registered>, Failure> {
     let newest = session.checkpoint().await?;
-    let all = match authors::in_indexes(session, &newest, Needs::One, &()).await? {
+    let all = match authors::in_indexes(session, &newest, RequiredAnswers::One, &()).await? {
         Some(all) => all,
         None => authors::list(session, &()).await?,
     };

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_client::ids::EntryKey;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::hash::Hash;
@@ -45,7 +45,7 @@ pub async fn of_acts(
         }
     }
     let keys: Vec<Bytes> = found.values().flat_map(|(_, keys)| keys.clone()).collect();
-    let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
+    let names = AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)?;
     let approver = |public_key: Bytes| Approver {
         name: names.get(&public_key).to_owned(),
         public_key,

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
 use cairn_client::failure::Failure;
-use cairn_client::index::{IndexSearch, Needs};
+use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
@@ -115,8 +115,8 @@ impl<'a> Scan<'a> {
     /// Skips what the indexes do not find with `request`, which must find all that passes the filter.
     pub async fn use_indexes(&mut self, request: v1::ListLeavesRequest) {
         let needs = match self.plan.filter.takes_one_index {
-            true => Needs::One,
-            false => Needs::Two,
+            true => RequiredAnswers::One,
+            false => RequiredAnswers::Two,
         };
         let mut indexes = IndexSearch::new(self.plan.session, &self.plan.newest, request, needs);
         let are_ready = indexes

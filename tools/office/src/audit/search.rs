@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
-use cairn_client::index::Needs;
+use cairn_client::index::RequiredAnswers;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::{nearest, timestamp};
@@ -102,9 +102,13 @@ impl<'a> Search<'a> {
             }
         }
         if !names.is_empty() {
-            let Some(all) =
-                authors::in_indexes(self.session, self.checkpoint(), Needs::Two, self.progress)
-                    .await?
+            let Some(all) = authors::in_indexes(
+                self.session,
+                self.checkpoint(),
+                RequiredAnswers::Two,
+                self.progress,
+            )
+            .await?
             else {
                 return Ok(Vec::new());
             };

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_client::sign::new_draft;
-use cairn_client::ids::EntryKey;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
+use cairn_client::sign::new_draft;
 use cairn_client::{authors, entries, single};
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::Filer;

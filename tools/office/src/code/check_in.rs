@@ -8,12 +8,12 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use cairn_client::sign::new_draft;
-use cairn_client::json::duration::Moment;
 use cairn_client::failure::Failure;
+use cairn_client::json::duration::Moment;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::single::{self, Single};
+use cairn_client::sign::new_draft;
+use cairn_client::single::{self, PreparedEntry};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::canonical;
@@ -210,7 +210,7 @@ async fn find_or_sign(
     what: &CheckIn,
     codes: &[[u8; 32]],
     times: &[u64],
-) -> Result<(u64, Vec<Single>), Failure> {
+) -> Result<(u64, Vec<PreparedEntry>), Failure> {
     let sign = async |codes: &[[u8; 32]], observed_at_ms: u64| {
         let body = canonical::encode(&v1::CheckIn {
             region: what.region.clone(),

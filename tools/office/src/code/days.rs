@@ -3,8 +3,8 @@
 //! A region's rule sets when its day begins. Where no region is meant, or its rule does not say it,
 //! days are those of this machine, as its user expects. The caller tells which ([`Days::label`]).
 
-use cairn_client::json::duration::Moment;
 use cairn_client::failure::Failure;
+use cairn_client::json::duration::Moment;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::code::DAY_MS;

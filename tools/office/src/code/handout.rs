@@ -227,7 +227,10 @@ impl Handout {
             title: TITLE,
             qr: &Qr::of(&holder.link.url(&self.page))?,
             shape: "",
-            beside: Bilingual { zh: &holder.link.label(), en: "" },
+            beside: Bilingual {
+                zh: &holder.link.label(),
+                en: "",
+            },
             facts: facts.collect(),
             steps: &STEPS,
         };

@@ -14,8 +14,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use cairn_client::sign::{new_draft, sign_draft};
-use cairn_client::submit::in_order::{self, Sequence};
 use cairn_client::authors;
 use cairn_client::cause::Intent;
 use cairn_client::clock;
@@ -23,6 +21,8 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::{new_draft, sign_draft};
+use cairn_client::submit::in_order::{self, Sequence};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment};

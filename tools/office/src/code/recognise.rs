@@ -5,10 +5,10 @@
 //! approval that the mandate requires for orders.
 
 use bytes::Bytes;
-use cairn_client::sign::new_draft;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::sign::new_draft;
 use cairn_client::{single, system};
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::{Ended, end_problem};

@@ -7,12 +7,12 @@
 use std::io::Read as _;
 use std::path::Path;
 
-use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::code::rules::Renewal;

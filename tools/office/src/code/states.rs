@@ -1,9 +1,9 @@
 //! Fetches and verifies the states of many health codes, and of orders.
 
 use bytes::Bytes;
-use cairn_client::nodes::Patience;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
+use cairn_client::nodes::Backoff;
 use cairn_client::session::{Session, code_client};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{NAMESPACE, ORDER_NAMESPACE};
@@ -60,7 +60,7 @@ async fn since(
     codes: &[[u8; 32]],
     height: u64,
 ) -> Result<Vec<Option<v1::CodeState>>, Failure> {
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         let (found, states) = session
             .with_each_node(|| proven_page(session, codes))

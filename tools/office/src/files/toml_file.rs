@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::json::peer_id;
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_client::json::peer_id;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 

@@ -8,11 +8,11 @@
 
 use std::collections::BTreeSet;
 
-use cairn_client::sign::sign_new;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::sign_new;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_ledger::canonical;

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_client::text::spoken;
+use cairn_client::text::fingerprint;
 use cairn_ledger::address::Address;
 use cairn_ledger::{canonical, hash};
 use cairn_proto::v1;
@@ -174,7 +174,7 @@ pub fn digits(member: &v1::Member) -> String {
         raft_id: 0,
         ..member.clone()
     };
-    spoken(&hash::plain(&canonical::encode(&unnumbered)))
+    fingerprint(&hash::plain(&canonical::encode(&unnumbered)))
 }
 
 /// The file, whose tables have the names of those in a plan.

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use cairn_client::nodes::Patience;
 use cairn_client::age::is_old;
-use cairn_client::authors::Names;
+use cairn_client::authors::AuthorNames;
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::nodes::Backoff;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::ledger_time;
@@ -111,7 +111,7 @@ impl Proven {
         id: &Hash,
         stage: LotteryStage,
     ) -> Result<Proven, Failure> {
-        let mut backoff = Patience::new(CATCH_UP);
+        let mut backoff = Backoff::new(CATCH_UP);
         loop {
             let found = Proven::read(session, id).await;
             let behind = match &found {
@@ -310,7 +310,7 @@ impl Proven {
 }
 
 /// The name of the author with this id or key, if it is proven.
-pub(super) fn name_in(names: &Names, key: &[u8]) -> Option<String> {
+pub(super) fn name_in(names: &AuthorNames, key: &[u8]) -> Option<String> {
     let name = names.get(key);
     (!name.is_empty()).then(|| name.to_owned())
 }

@@ -1,7 +1,7 @@
 //! The flags that name an authority and a period.
 
-use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::author_search::AuthorKey;
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session::{self, Session};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_office::code::acts::{self, Acts, Asked};

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use cairn_client::author_search::AuthorKey;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::duration::{Moment, parse_moment};
-use cairn_client::author_search::AuthorKey;
 use cairn_client::language::Language;
 use cairn_client::session;
 use cairn_client::system;

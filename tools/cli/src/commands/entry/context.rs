@@ -7,7 +7,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use cairn_client::authors::Names;
+use cairn_client::authors::AuthorNames;
 use cairn_client::language::Bilingual;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
@@ -34,7 +34,7 @@ const PATIENCE: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub struct Context {
     /// The authors.
-    pub names: Names,
+    pub names: AuthorNames,
     /// What stands in place of a name that is not known.
     pub unnamed: &'static str,
     /// What to consider before signing.
@@ -108,7 +108,9 @@ impl Context {
                 drafts::envelope(entry)?.kind(),
                 EntryKind::AuthorRevoke | EntryKind::RulesChange
             ) && granter_review::may_concern(chain.as_ref().map(|it| &it.genesis), entry);
-        let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
+        let names = chain
+            .map(|chain| AuthorNames::of(&chain, &[]))
+            .transpose()?;
         let erasure = erasure::of_draft(entry);
         let mut offline = Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),

@@ -1,7 +1,7 @@
 //! `cairn entry erase`: drafts the erasure of the bodies of one kind up to a date.
 
-use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::form::{kind_word, parse_kind};
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session;
 use cairn_ledger::{canonical, kinds};
 use cairn_office::{entries, erasure, key_file};

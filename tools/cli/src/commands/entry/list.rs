@@ -1,8 +1,8 @@
 //! `cairn entry list`: searches the ledger, and says whether the list is complete.
 
+use cairn_client::author_search::AuthorKey;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::duration::{Moment, parse_moment};
-use cairn_client::author_search::AuthorKey;
 use cairn_client::json::words;
 use cairn_client::session;
 use cairn_client::submit::reject_reason;

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::ids::EntryKey;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::FailureKind;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::{Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
@@ -63,7 +63,7 @@ pub struct Signer {
 
 impl EntryView {
     /// Converts a verified entry. `body` is its verified body, or empty.
-    pub fn of(names: &Names, entry: &VerifiedEntry, body: &[u8]) -> EntryView {
+    pub fn of(names: &AuthorNames, entry: &VerifiedEntry, body: &[u8]) -> EntryView {
         let envelope = &entry.envelope;
         let signer = |(key, purpose): &(Bytes, v1::SignaturePurpose)| Signer {
             purpose: match purpose {
@@ -198,7 +198,7 @@ pub async fn get(
         result_file::write(path, &signed.body, !is_public)?;
     }
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
-    let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
+    let names = AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)?;
     let mut values = Values::new(session);
     let value = values
         .of_one(&verified.envelope, verified.leaf_index)

@@ -165,7 +165,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             let chain = session::read_genesis(&file)?;
             let cards = own_cards::compare(&chain, &card, &accept)?;
             // A founder who reads out the digits vouches for the keys under its name.
-            let digits = (not_founder || !cards.is_empty()).then(|| output::spoken(&chain.id));
+            let digits = (not_founder || !cards.is_empty()).then(|| output::fingerprint(&chain.id));
             let view = GenesisView::of(&chain, digits, cards, &accept);
             output::print(global, &view, GenesisView::table);
             Ok(())

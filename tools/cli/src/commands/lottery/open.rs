@@ -9,9 +9,9 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::cause::Intent;
 use cairn_client::session::{self, Session};
+use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::{drafts, system};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, line, spoken};
+use crate::output::{self, fingerprint, line};
 
 pub const INIT_EXAMPLE: &str = "\
 Examples:
@@ -205,7 +205,7 @@ pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
             (Some(genesis), None) => session::read_genesis(genesis)?.into(),
             _ => session::connect(&global.settings()?).await?.chain.clone(),
         };
-        more.ledger_spoken = Some(spoken(&chain.id));
+        more.ledger_spoken = Some(fingerprint(&chain.id));
         let next = "a member prepares the change: cairn member propose --prepare --card CARD\n\
                     each office that signs it calls you, and compares both digits";
         (Some(Joining::without_number(&chain)), next)

@@ -3,8 +3,8 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use cairn_client::ids::parse_hash;
 use cairn_client::clock;
+use cairn_client::ids::parse_hash;
 use cairn_client::json::pass::Shown;
 use cairn_client::session::{self, Session};
 use cairn_ledger::code::NAMESPACE;

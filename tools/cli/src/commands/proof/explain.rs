@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::authors::Names;
+use cairn_client::authors::AuthorNames;
 use cairn_client::json::proof;
 use cairn_client::session::rejected;
 use cairn_ledger::chain::Chain;
@@ -171,7 +171,11 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
     let facts = proof::entry(&verified, body);
     Ok(Explanation {
         warning: versions::receipt_warning(&verified),
-        entry: Some(EntryView::of(&Names::of(chain, &[])?, &verified, body)),
+        entry: Some(EntryView::of(
+            &AuthorNames::of(chain, &[])?,
+            &verified,
+            body,
+        )),
         ..Explanation::new(
             "entry",
             chain,

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::entries;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
@@ -148,7 +148,7 @@ pub async fn described(
     let order = appeal.order.order.clone().unwrap_or_default();
     let filer = &appeal.envelope.author;
     let receipts = authors::receipts(session, [filer.clone()]).await?;
-    let names = Names::of(&session.chain, &receipts)?;
+    let names = AuthorNames::of(&session.chain, &receipts)?;
     let filed_ms = entries::fetch(session, number).await?.timestamp_ms;
     let authority = authors::name(session, &appeal.order.authority).await?;
     let status = terms::code_status(order.status()).in_language(msg.0);

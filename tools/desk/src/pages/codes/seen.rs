@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;

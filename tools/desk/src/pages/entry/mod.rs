@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
-use cairn_client::sign::check_format;
 use cairn_client::failure::Failure;
 use cairn_client::form as forms;
+use cairn_client::sign::check_format;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::system;

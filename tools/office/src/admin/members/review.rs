@@ -4,7 +4,7 @@
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
-use cairn_client::text::spoken;
+use cairn_client::text::fingerprint;
 use cairn_client::{authors, drafts};
 use cairn_ledger::members::{self as rules, Shortfall};
 use cairn_ledger::policy;
@@ -94,7 +94,7 @@ async fn calls(
     session: &Session,
     newcomers: impl Iterator<Item = &v1::Member>,
 ) -> Result<Vec<Bilingual>, Failure> {
-    let (ledger, mut calls) = (spoken(&session.chain.id), Vec::new());
+    let (ledger, mut calls) = (fingerprint(&session.chain.id), Vec::new());
     for mut member in Vec::from_iter(newcomers.cloned()) {
         // The draft names a known office by its id, and the card by its present key.
         if !member.office_key.is_empty()

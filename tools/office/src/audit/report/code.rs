@@ -1,7 +1,7 @@
 //! The report on a health code: each of its states, with the order that set it, and its renewals and appeals.
 
-use cairn_client::ids::EntryKey;
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many};
 use cairn_ledger::canonical;

@@ -2,8 +2,8 @@
 //!
 //! Only its body names the code of an appeal. The map has the newest one against each order, also after an erasure.
 
-use cairn_client::ids::EntryKey;
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_ledger::canonical;

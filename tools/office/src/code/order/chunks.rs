@@ -1,10 +1,10 @@
 //! Submits the changes of an order in chunks, which the ledger accepts only in order.
 
 use bytes::Bytes;
-use cairn_client::sign::{new_draft, sign_draft};
-use cairn_client::submit::in_order::Sequence;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::sign::{new_draft, sign_draft};
+use cairn_client::submit::in_order::Sequence;
 use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::code::MAX_CHUNK_CODES;

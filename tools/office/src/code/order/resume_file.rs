@@ -8,10 +8,10 @@ use std::fs;
 use std::io::{ErrorKind, Write as _};
 use std::path::Path;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::file::Locked;
+use cairn_client::ids::parse_hash;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_ledger::canonical;

@@ -11,8 +11,8 @@ use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::irreplaceable::Irreplaceable;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;

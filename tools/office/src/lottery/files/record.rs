@@ -10,7 +10,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::authors::Names;
+use cairn_client::authors::AuthorNames;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::session::{rejected, uncertified};
@@ -44,7 +44,7 @@ pub struct Record {
     /// The entries, in the order of the log.
     pub entries: Vec<Recorded>,
     /// The institutions and all signers.
-    pub names: Names,
+    pub names: AuthorNames,
     /// The member sets up to the state.
     pub epochs: Epochs,
 }
@@ -54,7 +54,7 @@ impl Record {
     pub fn of(chain: &Chain, file: v1::LotteryFile) -> Result<Record, Failure> {
         let mut lottery = lottery_of(chain, file.lottery.unwrap_or_default())?;
         let voided = voided_of(chain, &lottery, &file.attempts)?;
-        let names = Names::of(chain, &file.authors)?;
+        let names = AuthorNames::of(chain, &file.authors)?;
         let listed = listed_beside(chain, &lottery, file.uncertified.as_ref())?;
         let found = found_beside(chain, &lottery, &names, &file.authors)?;
         lottery.others = found_draws(&lottery.id, listed, &found);
@@ -202,7 +202,7 @@ fn listed_beside(
 fn found_beside(
     chain: &Chain,
     lottery: &Proven,
-    names: &Names,
+    names: &AuthorNames,
     receipts: &[v1::MapReceipt],
 ) -> Result<Vec<Proven>, Failure> {
     let states = receipts
@@ -270,7 +270,7 @@ struct Reader<'a> {
     chain: &'a Chain,
     lottery_id: &'a Hash,
     checkpoint: &'a CertifiedCheckpoint,
-    names: &'a Names,
+    names: &'a AuthorNames,
 }
 
 impl Reader<'_> {

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::index::{IndexSearch, Needs};
+use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
@@ -78,7 +78,7 @@ async fn entries_of(
         subject: lottery.id.to_bytes(),
         ..Default::default()
     };
-    let mut search = IndexSearch::new(session, &lottery.checkpoint, request, Needs::One);
+    let mut search = IndexSearch::new(session, &lottery.checkpoint, request, RequiredAnswers::One);
     let mut found = match search.entries(true, progress).await {
         Some(entries) => entries
             .into_iter()

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use bytes::Bytes;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::entries;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{Session, lottery_client};
@@ -67,8 +67,8 @@ pub(crate) fn offices(lottery: &Proven) -> Result<[Bytes; 4], Failure> {
 pub(crate) async fn names(
     session: &Session,
     keys: impl IntoIterator<Item = Bytes>,
-) -> Result<Names, Failure> {
-    Names::of(&session.chain, &authors::receipts(session, keys).await?)
+) -> Result<AuthorNames, Failure> {
+    AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)
 }
 
 /// The organiser's other lotteries that the proofs of an earlier edition leave out, as far as a node lists them.

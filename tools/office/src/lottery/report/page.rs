@@ -1,7 +1,7 @@
 //! The report's main part: the order of its sections, rules, tiers and cosigners.
 
-use cairn_client::language::Bilingual;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::beacon::round_time_ms;
 use cairn_ledger::lottery::recorded::Act;

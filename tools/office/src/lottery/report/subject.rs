@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use cairn_client::language::Bilingual;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::edition::CONCURRENT_DRAWS;

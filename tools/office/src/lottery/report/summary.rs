@@ -1,8 +1,8 @@
 //! What only the third form has: objections, changes of prizes and the waiting list in words and numbers, so that
 //! the pages that the notary signs need no appendix to be understood.
 
-use cairn_client::language::Bilingual;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::places::list_end;

@@ -9,11 +9,11 @@
 
 use std::time::Duration;
 
-use cairn_client::sign::sign_new;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::sign_new;
 use cairn_client::system;
 use cairn_client::text::timestamp;
 use cairn_ledger::canonical;

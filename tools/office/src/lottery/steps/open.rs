@@ -6,11 +6,11 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::sign::new_draft;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
+use cairn_client::sign::new_draft;
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
@@ -207,7 +207,7 @@ pub async fn submit(
     let rules = without_list(&rules);
     drafts::sign(&session.chain.id, &mut entry, notary)?;
     let id = entry_id(&entry);
-    let entry = single::of(session, entry).await?;
+    let entry = single::look_up(session, entry).await?;
     let status = single::record(session, &entry).await?;
     let as_opened = |state: &v1::LotteryState| state.rules.as_ref() == Some(&rules);
     let lottery = Proven::wait_until(session, &id, "the opening", as_opened).await?;

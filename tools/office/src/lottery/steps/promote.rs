@@ -6,10 +6,10 @@
 
 use std::collections::BTreeSet;
 
-use cairn_client::ids::EntryKey;
 use cairn_client::cause::Cause;
 use cairn_client::entries;
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, rejected};
 use cairn_client::system;

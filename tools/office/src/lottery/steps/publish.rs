@@ -4,11 +4,11 @@
 //! The ranking from a node needs no proof here: every node rejects a batch that differs from its
 //! own draw. An interrupted run continues with the first batch that is not certified.
 
-use cairn_client::sign::sign_new;
-use cairn_client::submit::in_order::{self, Sequence};
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::sign_new;
+use cairn_client::submit::in_order::{self, Sequence};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;

@@ -271,7 +271,10 @@ fn content_for(
         title: if is_test { TEST_TITLE } else { TITLE },
         qr: &Qr::of_long(&link)?,
         shape: "",
-        beside: Bilingual { zh: &format!("{number} 号"), en: &format!("Number {number}") },
+        beside: Bilingual {
+            zh: &format!("{number} 号"),
+            en: &format!("Number {number}"),
+        },
         facts,
         steps: &steps,
     };

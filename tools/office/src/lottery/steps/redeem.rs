@@ -4,13 +4,13 @@
 //! an invalid code is explained in words, and needs no entry. The goods can be handed over only when
 //! the certified map contains the redemption by this shop. Who shows the code cannot be verified.
 
-use cairn_client::sign::{new_draft, sign_draft};
-use cairn_client::nodes::Patience;
-use cairn_client::ids::EntryKey;
 use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::ids::EntryKey;
+use cairn_client::nodes::Backoff;
 use cairn_client::session::{Session, rejected};
+use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::submit::entry_id;
 use cairn_client::system;
 use cairn_client::{clock, drafts};
@@ -217,7 +217,7 @@ impl Till {
     ) -> Result<(), Failure> {
         let (id, attempt) = (&self.counter.lottery_id, checked.lottery.attempt);
         let key = place_key(id, attempt, code.serial);
-        let mut backoff = Patience::new(self.session.timeout());
+        let mut backoff = Backoff::new(self.session.timeout());
         loop {
             let place = self.session.map_message(PLACE_NAMESPACE, &key).await;
             let place = place.map_err(|failure| failure.during(UNRECORDED))?;

@@ -7,13 +7,13 @@
 
 use std::path::PathBuf;
 
-use cairn_client::sign::sign_new;
-use cairn_client::submit::in_order::{self, Sequence};
 use cairn_client::authors;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::sign_new;
+use cairn_client::submit::in_order::{self, Sequence};
 use cairn_client::system;
 use cairn_client::text::{count, date, many};
 use cairn_keys::Secret;

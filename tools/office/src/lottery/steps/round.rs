@@ -7,9 +7,9 @@
 use std::path::Path;
 use std::time::Duration;
 
-use cairn_client::nodes::Patience;
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_client::nodes::Backoff;
 use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::lottery::beacon;
 use cairn_net::http;
@@ -79,7 +79,7 @@ impl Source {
             Source::Own(secret) => Ok(beacon::sign_round(secret, lottery.state.beacon_round)),
             Source::File(round) => Ok(round.signature),
             Source::Relay(url) => {
-                let mut backoff = Patience::new(timeout);
+                let mut backoff = Backoff::new(timeout);
                 loop {
                     let round = fetch(url, lottery.state.beacon_round).await;
                     let checked = round.and_then(|round| {

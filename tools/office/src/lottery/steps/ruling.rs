@@ -128,7 +128,7 @@ pub async fn countersign(
     let id = Hash::from_slice(&ruling.objection).unwrap_or_default();
     let lottery_id = Hash::from_slice(&ruling.lottery_id).unwrap_or_default();
     drafts::sign(&session.chain.id, &mut entry, second)?;
-    let entry = single::of(session, entry).await?;
+    let entry = single::look_up(session, entry).await?;
     let status = single::record(session, &entry).await?;
     let ruled = |state: &v1::ObjectionState| state.decision() != RulingDecision::Unspecified;
     let state = wait_for(session, &id, "the ruling", ruled).await?;

@@ -4,10 +4,10 @@
 //! In the wrong stage, nothing is submitted, and the failure names the missing step.
 
 use bytes::Bytes;
-use cairn_client::sign::new_draft;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_client::single::{self, Single};
+use cairn_client::sign::new_draft;
+use cairn_client::single::{self, PreparedEntry};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, WaitFor};
@@ -76,7 +76,7 @@ impl Step<'_> {
         session: &Session,
         author: &dyn Signer,
         approvers: &[&dyn Signer],
-    ) -> Result<Single, Failure> {
+    ) -> Result<PreparedEntry, Failure> {
         let draft = new_draft(&session.chain, self.kind, self.body);
         // An equal freeze from before a correction was undone by it.
         let corrected = self.lottery.state.corrections.last();

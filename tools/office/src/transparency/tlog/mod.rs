@@ -5,8 +5,8 @@
 mod checkpoint;
 mod mirror;
 
-use cairn_client::ids::EntryKey;
 use cairn_client::failure::Failure;
+use cairn_client::ids::EntryKey;
 use cairn_client::session::{Session, ledger_client};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::{self, TreeId};

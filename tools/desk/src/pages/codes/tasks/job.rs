@@ -5,10 +5,10 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::cause::Cause;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::hash::Hash;

@@ -9,8 +9,8 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
-use cairn_client::ids::parse_hash;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::count;
