@@ -6,11 +6,11 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Status;
 
-use crate::cause::Cause;
 use crate::failure::Failure;
-use crate::index::{IndexSearch, Needs};
-use crate::session::{Patience, Session, ledger_client};
-use crate::{failed_nodes, inclusion};
+use crate::inclusion;
+use crate::index::{IndexSearch, RequiredAnswers};
+use crate::nodes::Backoff;
+use crate::session::{Session, ledger_client};
 
 /// Maximum number of envelopes that a node returns at once.
 const PAGE: u32 = 1_000;
@@ -47,7 +47,7 @@ pub async fn page(
             next_leaf: start_leaf,
         });
     }
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     let ask =
         move || session.with_each_node(move || page_once(session, start_leaf, size, with_bodies));
     loop {
@@ -63,7 +63,7 @@ pub async fn page(
         if !backoff.pause().await {
             let node = session.node();
             let message = format!("{node} does not send leaf {start_leaf}, which is recorded");
-            return Err(Failure::Unknown(message));
+            return Err(Failure::unknown(message));
         }
     }
 }
@@ -101,14 +101,6 @@ async fn verified(
     start_leaf: u64,
     entries: &[v1::Entry],
 ) -> Result<Vec<VerifiedEntry>, Failure> {
-    if start_leaf > 0 && entries.first().is_some_and(|first| first.leaf_index == 0) {
-        return Err(Failure::Failed(format!(
-            "{} has an older version, which lists only from leaf 0 on; ask another node",
-            session.node()
-        ))
-        .in_chinese("这个服务器的版本较旧。请改用其他服务器。")
-        .because(Cause::WrongAnswer));
-    }
     for (leaf, entry) in (start_leaf..).zip(entries) {
         if entry.leaf_index != leaf {
             return Err(inclusion::unproven(session, leaf, "it sent another entry"));
@@ -120,7 +112,7 @@ async fn verified(
 /// Fetches the entry at a leaf. Its height and time have no proof, and a node may withhold its body. So a second
 /// node is asked, and if they differ, a verified entry with a body comes first.
 pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let ask = move |link| async move {
         let key = Some(v1::get_entry_request::Key::LeafIndex(leaf));
         let mut client = ledger_client(nodes.channel(link));
@@ -136,7 +128,7 @@ pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
             if session.with_each_node(check).await.is_ok() {
                 for (link, _) in &answers[..at] {
                     let why = format!("it sent another entry than that at leaf {leaf}");
-                    failed_nodes::report(nodes.url(*link), &why);
+                    nodes.report_failed(*link, &why);
                 }
                 return Ok(entry.clone());
             }
@@ -176,7 +168,6 @@ impl KindSearch {
     }
 
     /// A search for those with this subject.
-    #[doc(hidden)]
     pub fn about(kind: EntryKind, subject: &Hash) -> KindSearch {
         KindSearch {
             subject: subject.to_bytes(),
@@ -186,23 +177,22 @@ impl KindSearch {
 
     /// Reads the entries that are new, and returns all of the kind, in the order of the log.
     pub async fn update(&mut self, session: &Session) -> Result<&[(Hash, v1::Envelope)], Failure> {
-        self.update_as(session, Needs::One).await
+        self.update_as(session, RequiredAnswers::One).await
     }
 
     /// Like [`KindSearch::update`], so that one institution cannot hide an entry. Unless two indexes answer, it reads and
     /// verifies the log.
-    #[doc(hidden)]
     pub async fn update_fully(
         &mut self,
         session: &Session,
     ) -> Result<&[(Hash, v1::Envelope)], Failure> {
-        self.update_as(session, Needs::Two).await
+        self.update_as(session, RequiredAnswers::Two).await
     }
 
     async fn update_as(
         &mut self,
         session: &Session,
-        needs: Needs,
+        needs: RequiredAnswers,
     ) -> Result<&[(Hash, v1::Envelope)], Failure> {
         let checkpoint = session.checkpoint().await?;
         loop {
@@ -215,8 +205,8 @@ impl KindSearch {
             let mut search = IndexSearch::new(session, &checkpoint, request, needs);
             let Some(entries) = search.entries(false, &()).await else {
                 return match needs {
-                    Needs::One => self.scan(session).await,
-                    Needs::Two => self.scan_verified(session).await,
+                    RequiredAnswers::One => self.scan(session).await,
+                    RequiredAnswers::Two => self.scan_verified(session).await,
                 };
             };
             if self.take(self.last, entries) {

@@ -32,7 +32,7 @@ pub fn read_pem(path: &Path) -> std::result::Result<Vec<u8>, Failure> {
 }
 
 fn unreadable(error: text_file::Error) -> Failure {
-    Failure::Failed(error.to_string()).in_chinese(error.in_chinese())
+    Failure::failed(error.to_string()).in_chinese(error.in_chinese())
 }
 
 /// Replaces the content of a file, or creates it, like [`replace`]. The failure names it. If the
@@ -58,7 +58,7 @@ pub fn update(file: &Locked, bytes: &[u8]) -> std::result::Result<(), Failure> {
 }
 
 fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
-    Failure::Failed(format!("cannot {what} {}: {error}", path.display())).in_chinese(format!(
+    Failure::failed(format!("cannot {what} {}: {error}", path.display())).in_chinese(format!(
         "无法读写文件 {}。请检查这个文件、它的权限和磁盘空间。",
         path.display()
     ))
@@ -106,7 +106,6 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
 
 /// Whether the name is that of a device or a pipe, which must not be replaced. Names such as /dev/stdout may also lead
 /// to a file that another program has open.
-#[doc(hidden)]
 pub fn is_stream(path: &Path) -> bool {
     let is_system = ["/dev", "/proc"].iter().any(|it| path.starts_with(it));
     is_system && !path.starts_with("/dev/shm") || path.metadata().is_ok_and(|it| !it.is_file())

@@ -20,13 +20,13 @@ use serde_json::Map;
 use toml::{Table, Value};
 
 use crate::failure::Failure;
+use crate::json::duration;
+use crate::json::peer_id;
 use crate::text::timestamp;
-use crate::{duration, peer_id};
 
 pub use cairn_json::words::{kind_word, parse_kind};
 
 /// The value with which a form or a plan states that a limit does not apply.
-#[doc(hidden)]
 pub const NONE: &str = "none";
 /// The first key of a form: the kind of the entry.
 const KIND: &str = "entry";
@@ -74,13 +74,11 @@ fn limits(schema: &Schema) -> &'static [Limit] {
 }
 
 /// Whether a form has to fill in this field, if only with [`NONE`].
-#[doc(hidden)]
 pub fn is_required(schema: &Schema, field: &Field) -> bool {
     limits(schema).iter().any(|limit| limit.field == field.name)
 }
 
 /// Fails unless a form's `fields` state each limit. Removes those that say [`NONE`], because the body omits them.
-#[doc(hidden)]
 pub fn resolve_limits(
     schema: &Schema,
     fields: &mut Map<String, serde_json::Value>,
@@ -95,7 +93,7 @@ pub fn resolve_limits(
     }
     unstated.map_or(Ok(()), |limit| {
         let message = format!("{} is not filled in: write {}", limit.field, limit.advice);
-        Err(Failure::Failed(message).in_chinese(limit.advice_zh))
+        Err(Failure::failed(message).in_chinese(limit.advice_zh))
     })
 }
 

@@ -10,9 +10,11 @@ use cairn_proto::v1::{self, EntryState, RejectReason};
 
 use crate::failure::Failure;
 use crate::ids::EntryKey;
-use crate::session::{Patience, Session};
-use crate::single::{self, Single};
-use crate::submit::{reject_reason, sign_draft};
+use crate::nodes::Backoff;
+use crate::session::Session;
+use crate::sign::sign_draft;
+use crate::single::{self, PreparedEntry};
+use crate::submit::reject_reason;
 use crate::{clock, system};
 
 /// A certified entry.
@@ -35,7 +37,7 @@ pub async fn record(
     key: &str,
 ) -> Result<Recorded, Failure> {
     if key.is_empty() {
-        return Err(Failure::Usage(idempotency::EMPTY_KEY.to_owned()));
+        return Err(Failure::usage(idempotency::EMPTY_KEY.to_owned()));
     }
     let nonce = idempotency::nonce(&session.chain.id, author, key)?;
     let raw = idempotency::raw_key(&author.public_key(), &nonce);
@@ -48,7 +50,7 @@ pub async fn record(
     let used = Some(reject_reason(RejectReason::IdempotencyKeyUsed));
     match single::record(
         session,
-        &Single {
+        &PreparedEntry {
             entry,
             known: false,
         },
@@ -64,14 +66,14 @@ pub async fn record(
         }
     }
     // Another call was faster, and its entry may not be certified yet.
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         if let Some(found) = earlier(session, &raw, &draft).await? {
             return Ok(found);
         }
-        if !patience.pause().await {
+        if !backoff.pause().await {
             let message = "the entry with this idempotency key is not certified yet; call again";
-            return Err(Failure::Unknown(message.to_owned()));
+            return Err(Failure::unknown(message.to_owned()));
         }
     }
 }
@@ -82,9 +84,8 @@ async fn earlier(
     raw: &[u8],
     draft: &Draft,
 ) -> Result<Option<Recorded>, Failure> {
-    let refused = |(reason, message): (RejectReason, String)| Failure::Refused {
-        reason: reject_reason(reason).to_owned(),
-        message,
+    let refused = |(reason, message): (RejectReason, String)| {
+        Failure::refused(reject_reason(reason), message)
     };
     // The ledger rejects a second use of the key, so a stale response does no harm.
     let found = session.at_any_age().map_value(NAMESPACE, raw).await?;

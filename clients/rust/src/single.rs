@@ -14,14 +14,15 @@ use serde_json::{Map, Value};
 use crate::clock;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{self, entry_id};
+use crate::sign;
+use crate::submit::entry_id;
 
 /// The most equal entries that are looked for. A node could call each of them rejected.
 const MAX_ATTEMPTS: u32 = 1_000;
 
 /// A signed entry, and what a node knows about it.
 #[derive(Debug)]
-pub struct Single {
+pub struct PreparedEntry {
     /// The entry.
     pub entry: v1::SignedEntry,
     /// Whether it was submitted before and not rejected. It then needs no check, which would
@@ -40,7 +41,7 @@ pub async fn sign(
     author: &dyn Signer,
     approvers: &[&dyn Signer],
     since: u64,
-) -> Result<Single, Failure> {
+) -> Result<PreparedEntry, Failure> {
     // The first run may have been before the expiry was rounded to the next step.
     let [earlier, newest_end] = again::ends(draft.not_after_ms, again::lifetime_ms(&session.chain));
     clock::check(session, newest_end).await?;
@@ -50,7 +51,7 @@ pub async fn sign(
             not_after_ms,
             ..draft.clone()
         };
-        submit::sign_draft(&session.chain, draft, author, approvers)
+        sign::sign_draft(&session.chain, draft, author, approvers)
     };
     let found = first_live_attempt(session, since, |attempt| compose(earlier, attempt)).await?;
     match found.known {
@@ -65,7 +66,7 @@ async fn first_live_attempt(
     session: &Session,
     since: u64,
     entry: impl Fn(u32) -> Result<v1::SignedEntry, Failure>,
-) -> Result<Single, Failure> {
+) -> Result<PreparedEntry, Failure> {
     for attempt in 0..MAX_ATTEMPTS {
         let entry = entry(attempt)?;
         let status = session.entry_status(&entry_id(&entry)).await?;
@@ -76,14 +77,14 @@ async fn first_live_attempt(
         };
         if !is_dead {
             let known = is_known(status.state());
-            return Ok(Single { entry, known });
+            return Ok(PreparedEntry { entry, known });
         }
     }
     let node = session.node();
     let message = format!(
         "{node} says that this entry was submitted {MAX_ATTEMPTS} times in the last minutes"
     );
-    Err(Failure::Unknown(message))
+    Err(Failure::unknown(message))
 }
 
 /// Records an entry, given by the name of its kind and its fields, as `cairn entry new` lists them. Its
@@ -106,7 +107,7 @@ pub async fn draft_of(
     fields: Map<String, Value>,
     public: Option<bool>,
 ) -> Result<Draft, Failure> {
-    let kind = words::parse_kind(kind).map_err(Failure::Usage)?;
+    let kind = words::parse_kind(kind).map_err(Failure::usage)?;
     let genesis = &session.chain.genesis;
     let body = match kind.kind {
         EntryKind::LotteryOpen => {
@@ -125,21 +126,24 @@ pub async fn draft_of(
         }
         _ => read::body(kind, fields),
     };
-    let body = body.map_err(Failure::Usage)?.into();
+    let body = body.map_err(Failure::usage)?.into();
     let visibility = chosen_visibility(kind.kind, public);
-    Ok(submit::draft(&session.chain, kind.kind, visibility, body))
+    Ok(Draft {
+        visibility,
+        ..sign::new_draft(&session.chain, kind.kind, body)
+    })
 }
 
 /// Finds out whether a signed entry, such as a draft from a file, was submitted before.
-pub async fn of(session: &Session, entry: v1::SignedEntry) -> Result<Single, Failure> {
+pub async fn look_up(session: &Session, entry: v1::SignedEntry) -> Result<PreparedEntry, Failure> {
     let status = session.entry_status(&entry_id(&entry)).await?;
     let known = is_known(status.state());
-    Ok(Single { entry, known })
+    Ok(PreparedEntry { entry, known })
 }
 
 /// Submits the entry, and waits until it is certified. One that the rules would reject is not
 /// submitted.
-pub async fn record(session: &Session, single: &Single) -> Result<v1::EntryStatus, Failure> {
+pub async fn record(session: &Session, single: &PreparedEntry) -> Result<v1::EntryStatus, Failure> {
     if !single.known {
         session.check(&single.entry).await?;
     }

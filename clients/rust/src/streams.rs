@@ -12,10 +12,9 @@ use tokio::time::{Instant, timeout_at};
 use tonic::{Status, Streaming};
 
 use crate::cause_key::NODE_BEHIND;
-use crate::choice::add_source;
-use crate::failed_nodes;
 use crate::failure::Failure;
-use crate::nodes::{Link, Patience, is_retryable, read_message};
+use crate::nodes::selector::add_source;
+use crate::nodes::{Backoff, Link, is_retryable, read_message};
 use crate::session::{Session, is_unproven, ledger_client};
 use crate::text::timestamp;
 
@@ -29,7 +28,7 @@ type Open<T> = (Link, Streaming<T>);
 #[derive(Default)]
 struct Attempts {
     /// Its timeout begins when the first stream ends.
-    patience: Option<Patience>,
+    backoff: Option<Backoff>,
     /// How many nodes have sent something invalid, or an error that does not pass.
     failed: usize,
 }
@@ -47,21 +46,21 @@ impl Attempts {
         if !is_retryable(&status) {
             return self.failed(session, link, Failure::from(status).during(what));
         }
-        let patience = self
-            .patience
-            .get_or_insert_with(|| Patience::new(session.timeout()));
-        let choice = session.choice();
-        choice.pass_over(what, link, &status, patience).await
+        let backoff = self
+            .backoff
+            .get_or_insert_with(|| Backoff::new(session.timeout()));
+        let selector = session.selector();
+        selector.fail_over(what, link, &status, backoff).await
     }
 
     /// Leaves a node that has failed, and names it. Fails if it is the last one.
     fn failed(&mut self, session: &Session, link: Link, failure: Failure) -> Result<(), Failure> {
-        let nodes = &session.choice().nodes;
+        let nodes = &session.selector().nodes;
         self.failed += 1;
         if self.failed >= nodes.count() {
             return Err(failure);
         }
-        failed_nodes::report(nodes.url(link), &failure);
+        nodes.report_failed(link, &failure);
         nodes.move_on(link);
         Ok(())
     }
@@ -95,7 +94,7 @@ impl<'a> Blocks<'a> {
         let (first, last) = (self.first_height, self.last_height);
         if first > last {
             let message = format!("{WHAT}: the first, {first}, is after the last, {last}");
-            return Err(Failure::Usage(message));
+            return Err(Failure::usage(message));
         }
         if self.next_height > last {
             return Ok(None);
@@ -106,7 +105,7 @@ impl<'a> Blocks<'a> {
         };
         let mut attempts = Attempts::default();
         let mut begun = None;
-        let limit = self.session.choice().nodes.stream_timeout();
+        let limit = self.session.selector().nodes.stream_timeout();
         loop {
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
@@ -156,7 +155,7 @@ impl<'a> Blocks<'a> {
         begun: Option<v1::Block>,
         part: Option<v1::Block>,
     ) -> Result<v1::Block, Failure> {
-        let part = part.ok_or_else(|| Failure::Failed("the node sent no block".to_owned()))?;
+        let part = part.ok_or_else(|| Failure::failed("the node sent no block"))?;
         let Some(mut block) = begun else {
             return Ok(part);
         };
@@ -170,7 +169,7 @@ impl<'a> Blocks<'a> {
         let has_too_many = outcomes > self.session.chain.limits().max_block_entries as usize;
         if !follows || has_too_many || proposal.encoded_len() > most {
             let message = "the node sent a part that does not continue the previous one";
-            return Err(Failure::InvalidProof(message.to_owned()));
+            return Err(Failure::invalid_proof(message.to_owned()));
         }
         proposal.entries.extend(entries);
         block.outcomes.extend(part.outcomes);
@@ -229,9 +228,9 @@ impl<'a> Checkpoints<'a> {
     /// The next event. While nodes answer, there is one every few seconds.
     pub async fn next(&mut self) -> Result<Event, Failure> {
         let mut attempts = Attempts::default();
-        while Instant::now() < self.check_at || attempts.patience.is_some() {
+        while Instant::now() < self.check_at || attempts.backoff.is_some() {
             // Later checkpoints may have waited for a slow reader, and a single node has no substitute.
-            let must_be_new = self.open.is_none() && self.session.choice().nodes.count() > 1;
+            let must_be_new = self.open.is_none() && self.session.selector().nodes.count() > 1;
             let (link, mut stream) = match self.open.take() {
                 Some(open) => open,
                 None => {
@@ -312,7 +311,7 @@ impl<'a> Checkpoints<'a> {
     async fn check(&mut self) -> Result<Event, Failure> {
         let newest = self.session.at_any_age().checkpoint().await?;
         self.check_at = next_check(self.session);
-        let in_use = self.session.choice().nodes.link();
+        let in_use = self.session.selector().nodes.link();
         let is_higher = self.is_higher(&newest);
         self.open.take_if(|(link, _)| is_higher || *link != in_use);
         if is_higher {
@@ -325,7 +324,7 @@ impl<'a> Checkpoints<'a> {
         let since = *self.old_since.get_or_insert_with(Instant::now);
         if self.ends_when_old && since.elapsed() >= self.session.timeout() {
             let (what, time) = (Self::WHAT, timestamp(as_of_ms));
-            return Err(Failure::Unknown(format!(
+            return Err(Failure::unknown(format!(
                 "{what}: no new certificate has arrived since {time}: the nodes are behind, or the ledger \
                  certifies nothing"
             )).with_key(NODE_BEHIND));

@@ -8,8 +8,9 @@ use cairn_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use crate::failure::Failure;
-use crate::index::{IndexSearch, Needs};
-use crate::session::{Patience, Session, ledger_client};
+use crate::index::{IndexSearch, RequiredAnswers};
+use crate::nodes::Backoff;
+use crate::session::{Session, ledger_client};
 
 /// How many proofs are asked for at once.
 const AT_ONCE: usize = 4;
@@ -21,12 +22,12 @@ pub async fn fetch(
     source: Source,
     named: &[MapKey],
 ) -> Result<NextTrust, Failure> {
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         match with_statements(session, present, source, named).await? {
             Ok(next) => return compared(session, &next).await,
             Err(MembersChanged) if backoff.pause().await => {}
-            Err(error) => return Err(Failure::Unknown(error.to_string())),
+            Err(error) => return Err(Failure::unknown(error.to_string())),
         }
     }
 }
@@ -50,7 +51,7 @@ async fn with_statements(
     let newest = session.first_where(ask, is_enough).await?;
     let (chain, changes) = (&session.chain, session.epoch_changes());
     let next = NextTrust::from_nodes(present.cloned(), source, chain, &changes, &newest);
-    let mut next = next.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    let mut next = next.map_err(|error| Failure::invalid_proof(error.to_string()))?;
     named.iter().cloned().for_each(|key| next.name(key));
     if let Some(entries) = search(session, &newest).await {
         next.add_found(&entries);
@@ -59,7 +60,7 @@ async fn with_statements(
         let (receipt, proven) = session.map_receipt(key.namespace(), key.key()).await?;
         if proven.value.is_none() && named.contains(&key) {
             let message = format!("{key} is not recorded; the map proves it");
-            return Err(Failure::NotFound(message));
+            return Err(Failure::not_found(message));
         }
         Ok(receipt)
     };
@@ -74,7 +75,7 @@ async fn with_statements(
 
 /// Without an index there is no search: reading a city's log takes hours, and every gate would do it.
 async fn search(session: &Session, newest: &CertifiedCheckpoint) -> Option<Vec<v1::Entry>> {
-    for needs in [Needs::Two, Needs::One] {
+    for needs in [RequiredAnswers::Two, RequiredAnswers::One] {
         let request = v1::ListLeavesRequest {
             kinds: STATEMENT_KINDS.map(i32::from).into(),
             ..Default::default()
@@ -94,7 +95,7 @@ async fn with_consistency(session: &Session, mut next: NextTrust) -> Result<Next
         });
         let proof = answer.await?.into_inner().proof.unwrap_or_default();
         next.add_consistency(&proof).map_err(|error| {
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "{} did not prove that its log extends that of the trust file: {error}",
                 session.node()
             ))
@@ -107,8 +108,8 @@ async fn with_consistency(session: &Session, mut next: NextTrust) -> Result<Next
 pub fn refused(refusal: &Refusal) -> Failure {
     let message = refusal.to_string();
     match refusal {
-        _ if refusal.is_fork() => Failure::Fork(message),
-        Refusal::Unusable(UpdateError::OtherLedger { .. }) => Failure::InvalidProof(message),
-        _ => Failure::Failed(message),
+        _ if refusal.is_fork() => Failure::fork(message),
+        Refusal::Unusable(UpdateError::OtherLedger { .. }) => Failure::invalid_proof(message),
+        _ => Failure::failed(message),
     }
 }

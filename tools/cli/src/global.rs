@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use cairn_client::file::text_file;
-use cairn_client::session::{parse_hash, read_genesis};
+use cairn_client::ids::parse_hash;
+use cairn_client::nodes::failed::FailedNodes;
+use cairn_client::session::read_genesis;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::text;
 use cairn_ledger::hash::Hash;
@@ -100,6 +102,12 @@ pub struct Global {
     /// Whether the command works with a certificate of any age.
     #[arg(skip)]
     pub accepts_any_age: bool,
+    /// Shared by all sessions of the command, so that it warns of each node once.
+    #[arg(skip)]
+    pub failed_nodes: FailedNodes,
+    /// Tells the user what a slow call waits for.
+    #[arg(skip)]
+    pub show_waiting: Option<fn(&str)>,
     /// Output format
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
@@ -184,6 +192,8 @@ impl Global {
             pin,
             timeout: self.timeout,
             max_age: self.max_age.0.filter(|_| !self.accepts_any_age),
+            failed_nodes: self.failed_nodes.clone(),
+            show_waiting: self.show_waiting,
         };
         Ok(settings.with_replicas(&self.replicas))
     }
@@ -191,27 +201,26 @@ impl Global {
 
 /// Reads the file that a flag names.
 fn read(flag: &str, path: &Path) -> Result<Vec<u8>, Failure> {
-    text_file::read_pem(path).map_err(|error| Failure::Failed(format!("--{flag}: {error}")))
+    text_file::read_pem(path).map_err(|error| Failure::failed(format!("--{flag}: {error}")))
 }
 
 /// The chain id that the user pinned with --chain-id or --genesis.
 pub fn pinned_chain_id(global: &Global) -> Result<Hash, Failure> {
     let given = global.chain_id.as_deref().map(|text| {
         let hash = parse_hash(text);
-        hash.map_err(|what| Failure::Usage(format!("--chain-id {what}")))
+        hash.map_err(|what| Failure::usage(format!("--chain-id {what}")))
     });
     let file = global.genesis.as_deref().map(read_genesis);
     let file = file.map(|chain| chain.map(|chain| chain.id));
     match (given.transpose()?, file.transpose()?) {
-        (Some(given), Some(file)) if given != file => Err(Failure::Usage(format!(
+        (Some(given), Some(file)) if given != file => Err(Failure::usage(format!(
             "--chain-id is {given}, but the genesis file has the chain id {file}; use only one of \
              the two"
         ))),
         (Some(id), _) | (None, Some(id)) => Ok(id),
-        (None, None) => Err(Failure::Usage(
+        (None, None) => Err(Failure::usage(
             "which ledger do you trust? Add --chain-id HEX, the chain id that the institutions \
-             published, or --genesis FILE (or set CAIRN_CHAIN_ID or CAIRN_GENESIS)"
-                .to_owned(),
+             published, or --genesis FILE (or set CAIRN_CHAIN_ID or CAIRN_GENESIS)",
         )),
     }
 }

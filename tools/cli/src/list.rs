@@ -97,12 +97,12 @@ fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String
 pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
     // `--encoding` is no remedy here, because it would also change how the main list is read.
     if failure.cause() == Some(&Cause::Encoding) {
-        return Failure::Failed(failure.to_string());
+        return Failure::failed(failure.to_string());
     }
     let asked = Asked::by(&failure);
     match exit::flags_for(&asked, flag) {
         // The new failure asks nothing, so that `remedy` does not add `--sheet`.
-        Some(flags) if asked.sheet => Failure::Failed(format!("{failure}; {flags}")),
+        Some(flags) if asked.sheet => Failure::failed(format!("{failure}; {flags}")),
         _ => failure,
     }
 }
@@ -227,7 +227,8 @@ mod tests {
 
     #[test]
     fn a_further_list_names_only_its_own_flag_for_the_sheet() {
-        let asking = super::Failure::Failed("two sheets of flats".to_owned()).with_tags(&["sheet"]);
+        let question = cairn_client::cause::Cause::Questions(vec!["sheet"]);
+        let asking = super::Failure::failed("two sheets of flats").because(question);
         assert!(crate::exit::message(&asking).contains("add --sheet NAME"));
         let further = super::with_sheet_flag(asking, "--units-sheet");
         assert_eq!(

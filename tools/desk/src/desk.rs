@@ -10,9 +10,11 @@ use axum::response::{Html, IntoResponse as _, Response};
 use cairn_client::entries::KindSearch;
 use cairn_client::failure::Failure;
 use cairn_client::file::read_pem;
-use cairn_client::session::{self, Session, connect, read_genesis};
+use cairn_client::ids;
+use cairn_client::language::Language;
+use cairn_client::nodes::failed::FailedNodes;
+use cairn_client::session::{Session, connect, read_genesis};
 use cairn_client::settings::Tls;
-use cairn_office::language::Language;
 use cairn_platform::own_file;
 use cairn_proto::v1::EntryKind;
 use futures::TryFutureExt as _;
@@ -79,6 +81,8 @@ pub struct Desk {
     last_use: Mutex<Instant>,
     timeout: Duration,
     max_age: Option<Duration>,
+    failed_nodes: FailedNodes,
+    show_waiting: Option<fn(&str)>,
 }
 
 /// Opens connections whose entries go through the outbox.
@@ -134,6 +138,8 @@ impl Desk {
             outbox: Arc::new(Outbox::open(&folder)),
             timeout: options.timeout,
             max_age: options.max_age,
+            failed_nodes: options.failed_nodes.clone(),
+            show_waiting: options.show_waiting,
             folder,
             jobs: JobRunner::default(),
             questions: Questions::default(),
@@ -267,6 +273,8 @@ impl Desk {
         let authority = authority.exists().then(|| read_pem(&authority));
         settings.timeout = timeout;
         settings.max_age = self.max_age;
+        settings.failed_nodes = self.failed_nodes.clone();
+        settings.show_waiting = self.show_waiting;
         settings.tls = Tls {
             authority: authority.transpose()?,
             identity: None,
@@ -364,7 +372,7 @@ impl Desk {
         let restart = session.as_ref().and_then(|session| session.last_restart());
         let old_since_ms = session.and_then(|session| session.old_since_ms());
         let has_late = tab != Tab::Inbox && !self.outbox.notes().is_empty();
-        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg)) (widgets::late_outcomes(msg, has_late)) (body) };
+        let body = html! { (widgets::old_answer(msg, old_since_ms)) (widgets::restart(msg, restart)) (widgets::failed_nodes(msg, &self.failed_nodes)) (widgets::late_outcomes(msg, has_late)) (body) };
         let office = self.name().await;
         (
             status,
@@ -398,7 +406,7 @@ impl Desk {
 
 /// The id in an address.
 pub fn parse_id(text: &str) -> Result<cairn_ledger::hash::Hash, DeskError> {
-    session::parse_hash(text)
+    ids::parse_hash(text)
         .map_err(|error| DeskError::message("这个地址不对。请从收件箱或摇号列表重新打开。", error))
 }
 

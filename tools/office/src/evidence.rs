@@ -10,9 +10,11 @@ use bytes::Bytes;
 use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::Session;
+use cairn_client::sign::new_draft;
 use cairn_client::single;
-use cairn_client::submit::{entry_id, new_draft, reject_reason};
+use cairn_client::submit::{entry_id, reject_reason};
 use cairn_client::text::ledger_time;
 use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -27,7 +29,7 @@ pub fn document_hash(path: &Path) -> Result<Hash, Failure> {
     let mut hasher = blake3::Hasher::new();
     let hashed = own_file::open(path).and_then(|file| hasher.update_reader(file).map(drop));
     hashed.map_err(|error| {
-        Failure::Failed(format!("{}: {error}", path.display()))
+        Failure::failed(format!("{}: {error}", path.display()))
             .in_chinese("读不出这份文件。请重新选择。")
     })?;
     Ok(Hash(*hasher.finalize().as_bytes()))
@@ -169,7 +171,7 @@ async fn own_entry(
     let (time, leaf) = (ledger_time(state.timestamp_ms), state.leaf_index);
     let (document, author) = (hex::encode(document), hex::encode(&state.author));
     let message = format!("{document} was recorded before, at {time} as leaf {leaf} by {author}");
-    Err(Failure::Failed(message)
+    Err(Failure::failed(message)
         .in_chinese(format!(
             "这份文件此前已由另一家单位记入账本，在第 {leaf} 条。"
         ))

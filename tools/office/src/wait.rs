@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use cairn_client::cause_key::NOT_CERTIFIED;
 use cairn_client::failure::Failure;
+use cairn_client::nodes::Backoff;
 use cairn_client::progress::Progress;
-use cairn_client::session::{Patience, Session};
+use cairn_client::session::Session;
 use cairn_client::system;
 
 /// Added to times that the ledger decides about, so that the leader's clock has also passed them.
@@ -34,13 +35,13 @@ pub(crate) async fn certified<T, F>(
 where
     F: Future<Output = Result<Option<T>, Failure>>,
 {
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         if let Some(found) = read().await? {
             return Ok(found);
         }
         if !backoff.pause().await {
-            return Err(Failure::NotFound(format!(
+            return Err(Failure::not_found(format!(
                 "{what} is recorded, but was not certified before the timeout"
             ))
             .with_key(NOT_CERTIFIED)

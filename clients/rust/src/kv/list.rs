@@ -16,7 +16,7 @@ use cairn_proto::v1::{self, EntryKind};
 use super::{id_of, latest, refusals};
 use crate::entries;
 use crate::failure::Failure;
-use crate::index::{self, IndexSearch, Needs};
+use crate::index::{self, IndexSearch, RequiredAnswers};
 use crate::progress::Progress;
 use crate::session::Session;
 
@@ -55,8 +55,8 @@ pub async fn list(
         found: BTreeSet::new(),
     };
     let indexes = [
-        (Needs::Two, RestsOn::TwoIndexes),
-        (Needs::One, RestsOn::OneIndex),
+        (RequiredAnswers::Two, RestsOn::TwoIndexes),
+        (RequiredAnswers::One, RestsOn::OneIndex),
     ];
     progress.begin("entries, searched for names");
     for (needs, rests_on) in indexes.into_iter().filter(|_| !options.without_index) {
@@ -98,7 +98,10 @@ struct Names<'a> {
 
 impl Names<'_> {
     /// Returns the institutions that have answered, or `None` if they are too few.
-    async fn search_indexes(&mut self, needs: Needs) -> Result<Option<Vec<String>>, Failure> {
+    async fn search_indexes(
+        &mut self,
+        needs: RequiredAnswers,
+    ) -> Result<Option<Vec<String>>, Failure> {
         let request = v1::ListLeavesRequest {
             kinds: vec![EntryKind::NamedValue.into()],
             signers: vec![self.author.clone()],
@@ -128,7 +131,7 @@ impl Names<'_> {
             if page.verified.is_empty() {
                 let node = self.session.node();
                 let message = format!("{node} does not send leaf {first}, which is recorded");
-                return Err(Failure::Unknown(message));
+                return Err(Failure::unknown(message));
             }
             for entry in &page.verified {
                 self.take(entry).await?;
@@ -157,7 +160,7 @@ impl Names<'_> {
             let owner = self.session.first_where(ask, Option::is_some).await?;
             let owner = owner.ok_or_else(|| {
                 let (node, leaf) = (self.session.node(), entry.leaf_index);
-                Failure::Unknown(format!(
+                Failure::unknown(format!(
                     "{node} does not know the author of leaf {leaf} yet"
                 ))
             })?;

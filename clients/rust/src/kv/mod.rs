@@ -24,28 +24,20 @@ use tonic::{Code, Status};
 
 pub use cairn_ledger::facts::{Listing, RestsOn};
 pub use cairn_ledger::kv::Put;
-#[doc(hidden)]
 pub use cairn_ledger::kv::decide::{Basis, Decision, Outcome, Write};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
-#[doc(hidden)]
 pub use latest::latest;
-#[doc(hidden)]
 pub use link::link;
 pub use list::{ListOptions, list};
-#[doc(hidden)]
 pub use put::{Call, Row};
 pub use put::{PutOptions, Written, put, put_all};
-#[doc(hidden)]
 pub use refusals::check_rows;
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
-use crate::choice::Dated;
 use crate::failure::Failure;
-use crate::nodes::{CallError, Link};
-use crate::session::{Patience, Session, false_proof};
-
-/// The cause if a node is of a release that lacks a method.
-const METHOD_UNKNOWN: &str = "METHOD_UNKNOWN";
+use crate::nodes::selector::Dated;
+use crate::nodes::{Backoff, CallError, Link};
+use crate::session::{Session, false_proof};
 
 /// The proof of the values under a name.
 #[derive(Debug)]
@@ -98,32 +90,18 @@ pub async fn read(
     name: &str,
     options: ReadOptions<'_>,
 ) -> Result<Proven, Failure> {
-    let proven = read_version(session, author, name, options, 0).await?;
-    refusals::check_author(proven.name.author_revoked, options.allow_revoked)?;
-    Ok(proven)
-}
-
-/// Like [`read`]. If a node lacks this version, the others are asked, too.
-async fn read_version(
-    session: &Session,
-    author: &Hash,
-    name: &str,
-    options: ReadOptions<'_>,
-    version: u64,
-) -> Result<Proven, Failure> {
-    check_name(name).map_err(Failure::Usage)?;
+    check_name(name).map_err(Failure::usage)?;
     let of_author = |id: Hash| {
         let ask = move |link| Box::pin(of_node(session, link, id, name, options));
-        let has_version =
-            move |proven: &Proven| proven.name.latest().map_or(0, |it| it.state.version) >= version;
-        newest(session, options.own_key, ask, has_version)
+        newest(session, options.own_key, ask, |_| true)
     };
-    let proven = of_author(*author).await?;
+    let mut proven = of_author(*author).await?;
     // Under an id that is nobody's, every name would be proven absent.
-    if proven.name.author_name.is_some() {
-        return Ok(proven);
+    if proven.name.author_name.is_none() {
+        proven = of_author(id_of(session, author).await?).await?;
     }
-    of_author(id_of(session, author).await?).await
+    refusals::check_author(proven.name.author_revoked, options.allow_revoked)?;
+    Ok(proven)
 }
 
 /// The id of the author that has or had this key. An id is its author's first key.
@@ -131,7 +109,7 @@ async fn id_of(session: &Session, key: &Hash) -> Result<Hash, Failure> {
     let owner: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, &key.0).await?;
     let id = owner.and_then(|owner| Hash::from_slice(&owner.author));
     id.ok_or_else(|| {
-        Failure::NotFound(format!(
+        Failure::not_found(format!(
             "{key} is neither the id nor a key of an author; see them with: cairn author list"
         ))
     })
@@ -174,21 +152,21 @@ where
         let as_of_ms = value.checkpoint().latest_as_of_ms();
         Ok(Dated { value, as_of_ms })
     };
-    let ask = move || Box::pin(session.choice().ask_newest("asking for the value", dated));
+    let ask = move || Box::pin(session.selector().ask_newest("asking for the value", dated));
     let reads_own = own_key.is_some();
     let covers = move |answer: &T| {
         answer.checkpoint().header().tree_size >= known
             && !(reads_own && answer.versions().any(|it| it.content == Content::Withheld))
     };
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     let mut answer = session
         .first_where(ask, |answer| covers(answer) && is_preferred(answer))
         .await?;
     while !covers(&answer) {
-        if !patience.pause().await {
+        if !backoff.pause().await {
             let message = "the latest version is unknown, because the nodes that answer are behind one that has \
                            answered before, or do not prove an erasure; ask again later";
-            return Err(Failure::Unknown(message.to_owned()).with_key(OLD_ANSWER));
+            return Err(Failure::unknown(message.to_owned()).with_key(OLD_ANSWER));
         }
         answer = session.first_where(ask, covers).await?;
     }
@@ -204,7 +182,7 @@ async fn of_node(
     options: ReadOptions<'_>,
 ) -> Result<Proven, CallError> {
     let is_history = options.with_history;
-    let nodes = &session.choice().nodes;
+    let nodes = &session.selector().nodes;
     let node = nodes.url(link);
     // A replica has no values, and need not learn the name.
     let mut client = KvServiceClient::new(nodes.member_channel(link).await?.channel);
@@ -225,7 +203,7 @@ async fn of_node(
     let mut proof = proof.unwrap_or_default();
     if proof.author != author.0[..] || proof.name != name {
         let message = format!("{node} proved another name than the one requested");
-        return Err(Failure::InvalidProof(message).into());
+        return Err(Failure::invalid_proof(message).into());
     }
     let mut verified = verified(session, link, &mut proof).await?;
     // The latest version is proven, and each page has to come nearer to the first, so this ends.
@@ -244,7 +222,7 @@ async fn of_node(
     }
     if is_history && !verified.has_all_versions() {
         let message = format!("{node} left out the first versions");
-        return Err(Failure::InvalidProof(message).into());
+        return Err(Failure::invalid_proof(message).into());
     }
     if let Some(key) = options.own_key {
         for page in &mut proof.pages {
@@ -273,21 +251,14 @@ async fn verified(
         session.pinned().complete(changes, checkpoint);
     }
     let verified = verify::kv(&session.chain, proof);
-    Ok(verified.map_err(|error| false_proof(session.choice().nodes.url(link), error))?)
+    Ok(verified.map_err(|error| false_proof(session.selector().nodes.url(link), error))?)
 }
 
 /// Of a name without a value, an honest node proves that.
 fn without_proof(node: &str, status: Status) -> CallError {
-    let failure = match status.code() {
-        Code::NotFound => Failure::Unknown(format!(
-            "{node} says that the name has no value, but does not prove it"
-        ))
-        .with_key(WRONG_ANSWER),
-        Code::Unimplemented => Failure::Failed(format!(
-            "{node} has an older version, which cannot answer this; ask another node"
-        ))
-        .with_key(METHOD_UNKNOWN),
-        _ => return status.into(),
-    };
-    failure.into()
+    if status.code() != Code::NotFound {
+        return status.into();
+    }
+    let message = format!("{node} says that the name has no value, but does not prove it");
+    Failure::unknown(message).with_key(WRONG_ANSWER).into()
 }

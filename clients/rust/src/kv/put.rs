@@ -25,9 +25,11 @@ use super::refusals::{check_erasable, check_rows, refused};
 use crate::age::is_old;
 use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
+use crate::nodes::Backoff;
 use crate::progress::Progress;
-use crate::session::{Patience, Session};
-use crate::submit::{accepted, entry_id, reject_reason, sign_draft};
+use crate::session::Session;
+use crate::sign::sign_draft;
+use crate::submit::{accepted, entry_id, reject_reason};
 use crate::{authors, clock, system};
 
 /// Batches under way: while one waits for its certificate, the others fill the blocks.
@@ -113,9 +115,9 @@ fn check(writes: &[Write]) -> Result<(), Failure> {
     for Write { put, .. } in writes {
         let name = visible::escape(&put.name);
         put.check()
-            .map_err(|why| Failure::Usage(format!("\"{name}\" was not put; {why}")))?;
+            .map_err(|why| Failure::usage(format!("\"{name}\" was not put; {why}")))?;
         if !names.insert(&put.name) {
-            return Err(Failure::Usage(format!(
+            return Err(Failure::usage(format!(
                 "\"{name}\" is in the list twice, so nothing was put; put its values one after the other"
             )));
         }
@@ -237,7 +239,7 @@ impl<'a> Call<'a> {
 
     /// Submits the planned rows, until each has its final outcome.
     async fn record(&self, mut rows: Vec<Row>) -> Result<Vec<Row>, Failure> {
-        let mut patience = None;
+        let mut backoff = None;
         loop {
             let is_due = |(_, row): &(usize, &Row)| {
                 row.decision.outcome.is_written() && row.written.is_none() && row.lost_version == 0
@@ -255,8 +257,8 @@ impl<'a> Call<'a> {
             if open.is_empty() {
                 return Ok(rows);
             }
-            let patience = patience.get_or_insert_with(|| Patience::new(self.session.timeout()));
-            self.wait_for_certificate(patience).await?;
+            let backoff = backoff.get_or_insert_with(|| Backoff::new(self.session.timeout()));
+            self.wait_for_certificate(backoff).await?;
             for (at, mut row) in self.decide(open, self.began_ms).await? {
                 if row.decision.outcome == Outcome::Restricted {
                     // Its error would say that nothing was put.
@@ -268,10 +270,10 @@ impl<'a> Call<'a> {
     }
 
     /// Waits until a node has a certificate from after the call began.
-    async fn wait_for_certificate(&self, patience: &mut Patience) -> Result<(), Failure> {
+    async fn wait_for_certificate(&self, backoff: &mut Backoff) -> Result<(), Failure> {
         let (session, began_ms) = (&self.session, self.began_ms);
         let is_new = move |newest: &CertifiedCheckpoint| newest.latest_as_of_ms() >= began_ms;
-        while patience.pause().await {
+        while backoff.pause().await {
             let ask = move || session.checkpoint().boxed();
             if is_new(&session.first_where(ask, is_new).await?) {
                 return Ok(());
@@ -311,7 +313,7 @@ impl<'a> Call<'a> {
         since_ms: u64,
     ) -> Result<Vec<Placed>, Failure> {
         let mut rows = Vec::new();
-        let mut patience = Patience::new(self.session.timeout());
+        let mut backoff = Backoff::new(self.session.timeout());
         while rows.len() < open.len() {
             let open = &open[rows.len()..];
             let batch = self.latest(open, since_ms).await?;
@@ -333,7 +335,7 @@ impl<'a> Call<'a> {
                     continue;
                 }
             }
-            if !patience.pause().await {
+            if !backoff.pause().await {
                 return Err(behind(&self.session));
             }
         }
@@ -479,5 +481,5 @@ fn behind(session: &Session) -> Failure {
         "the latest version is unknown, because {node} and the other nodes have no certificate from after this call \
          began, by this machine's clock; put the value again later: it is recorded once"
     );
-    Failure::Unknown(message).with_key(OLD_ANSWER)
+    Failure::unknown(message).with_key(OLD_ANSWER)
 }

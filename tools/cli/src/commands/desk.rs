@@ -26,9 +26,10 @@ pub struct Args {
 /// Runs the desk until nobody uses it.
 pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
     let home = std::env::home_dir().map(|home| home.join("Cairn"));
-    let folder = args.folder.or(home).ok_or_else(|| {
-        Failure::Usage("there is no home folder: name a folder with --folder".to_owned())
-    })?;
+    let folder = args
+        .folder
+        .or(home)
+        .ok_or_else(|| Failure::usage("there is no home folder: name a folder with --folder"))?;
     if global.client_certificate.is_some() {
         output::note("note: the desk uses no client certificate");
     }
@@ -47,6 +48,8 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
         idle_timeout: Duration::from_secs(args.unused * 60),
         timeout: global.timeout,
         max_age: global.max_age.0,
+        failed_nodes: global.failed_nodes.clone(),
+        show_waiting: global.show_waiting,
         ..Options::new(folder)
     };
     let open = move |page: &Path| match args.no_browser {

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use cairn_client::drafts;
 use cairn_client::inbox::{Credential, about_draft};
-use cairn_client::submit::{self, entry_id};
+use cairn_client::sign;
+use cairn_client::submit::entry_id;
 use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};
 use cairn_ledger::inbox::{self, Content};
@@ -42,7 +43,7 @@ pub fn draft(
     until_ms: u64,
 ) -> v1::SignedEntry {
     let chain = &scene.ledger.chain;
-    let mut draft = submit::new_draft(chain, kind, canonical::encode(body));
+    let mut draft = sign::new_draft(chain, kind, canonical::encode(body));
     draft.not_after_ms = until_ms;
     entry::compose(&chain.id, draft, &key(OFFICES[0]), &[])
 }
@@ -322,9 +323,14 @@ fn a_node_without_an_inbox_is_passed_over() {
         "--key",
         &key_file(&live, OFFICES[0]),
     ];
-    assert!(fails(&old.args(&send), 1).contains("send files by mail"));
+    assert!(fails(&old.args(&send), 1).contains("METHOD_UNKNOWN"));
     json(&old.args(&[&send[..], &["--node", &old.url, "--node", &live.node.url]].concat()));
     assert_eq!(states(&live, OFFICES[1]), ["awaits-you"]);
+
+    // Exit code 3 would say that something does not exist.
+    let wrong = Node::start(&live.ledger);
+    wrong.hook(|_, _: v1::SendMessageRequest| Err(tonic::Status::not_found("no")));
+    assert!(fails(&wrong.args(&send), 1).contains("WRONG_ANSWER"));
 }
 
 #[test]

@@ -12,8 +12,9 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use cairn_client::failure::Failure;
-use cairn_client::session::{Session, parse_hash};
+use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::ids::parse_hash;
+use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked};
 use cairn_client::{drafts, system};
 use cairn_ledger::canonical;
@@ -226,7 +227,7 @@ async fn outcome(session: &Session, kept: &Kept) -> Result<Option<Outcome>, Fail
         _ => match session.decide(&kept.entry, WaitFor::Certified).await {
             Ok(decided) => status = decided,
             Err(failure)
-                if matches!(failure.kind(), Failure::Unknown(_) | Failure::NotFound(_)) =>
+                if matches!(failure.kind(), FailureKind::Unknown | FailureKind::NotFound) =>
             {
                 return Err(failure);
             }
@@ -263,7 +264,7 @@ impl Sender {
     }
 }
 
-impl cairn_client::outbox::Outbox for Sender {
+impl cairn_client::submit::outbox::Outbox for Sender {
     fn keep(&self, entry: &v1::SignedEntry) -> Result<(), Failure> {
         let (id, kind) = (entry_id(entry), drafts::envelope(entry)?.kind());
         let sent_us = {

@@ -132,7 +132,7 @@ impl Questions {
         let answers = |question: &Question| {
             html! {
                 div.actions {
-                    @for (index, (label, _)) in question.answers.iter().enumerate() { (button(index, label.told(msg.0))) }
+                    @for (index, (label, _)) in question.answers.iter().enumerate() { (button(index, label.in_language(msg.0))) }
                 }
             }
         };
@@ -151,13 +151,13 @@ impl Questions {
                 (another_file)
             },
             Topic::Workbook(question) => html! {
-                (heading(question.text.told(msg.0)))
+                (heading(question.text.in_language(msg.0)))
                 p { (msg.decide_hidden()) }
                 (answers(question))
                 (another_file)
             },
             Topic::Damage(question) => html! {
-                (heading(question.text.told(msg.0)))
+                (heading(question.text.in_language(msg.0)))
                 p.actions { a.button href="/" data-back { (msg.choose_corrected_file()) } }
                 details { summary { (msg.file_is_right()) } p { (msg.confirming_may_lose_people()) } (answers(question)) }
             },

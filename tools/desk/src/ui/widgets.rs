@@ -5,9 +5,10 @@
 
 use std::fmt::Display;
 
+use cairn_client::language::Language;
+use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::text;
 use cairn_ledger::visible;
-use cairn_office::language::Language;
 use maud::{DOCTYPE, Markup, html};
 
 use crate::error::DeskError;
@@ -160,7 +161,7 @@ pub fn warning(text: &str) -> Markup {
 pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
     let kind = if error.is_unknown() { "unknown" } else { "no" };
     let headline = error.headline();
-    let mut lines = headline.told(msg.0).lines();
+    let mut lines = headline.in_language(msg.0).lines();
     let first = lines.next().unwrap_or_default();
     let is_english_only = !error.has_chinese_reason();
     // They are in English, and may name paths and commands.
@@ -215,9 +216,9 @@ pub fn restart(msg: Messages, restart: Option<cairn_proto::v1::MembershipRestart
 }
 
 /// Names the nodes whose answers were false or had no proof in the last minutes.
-pub fn failed_nodes(msg: Messages) -> Markup {
+pub fn failed_nodes(msg: Messages, nodes: &FailedNodes) -> Markup {
     html! {
-        @for (node, why) in cairn_client::nodes::failed_lately() {
+        @for (node, why) in nodes.recent() {
             div data-fact="failed_node" data-value=(node) {
                 (notice("unknown", &html! {
                     p { strong { (msg.node_failed()) } " " (untrusted(&node)) }
@@ -377,19 +378,22 @@ pub fn job(msg: Messages, id: &str, job: Option<&Job>) -> Markup {
     let (done, total) = job.progress();
     let ended = job.with_outcome(|outcome| match outcome {
         Ok(message) if message.en.is_empty() => html! {},
-        Ok(message) => notice("yes", &html! { p { strong { (message.told(msg.0)) } } }),
+        Ok(message) => notice(
+            "yes",
+            &html! { p { strong { (message.in_language(msg.0)) } } },
+        ),
         Err(error) => error_notice(msg, error),
     });
     html! {
         div id=(id) data-live data-busy[job.is_running()] data-failed[job.with_outcome(Result::is_err) == Some(true)] {
             @if let Some(ended) = ended { (ended) } @else {
                 (notice("wait", &html! {
-                    p { strong { (job.title.told(msg.0)) } }
+                    p { strong { (job.title.in_language(msg.0)) } }
                     // At the end of a count, the job waits for something else.
                     @if done < total {
-                        progress max=(total) value=(done) aria-label=(job.title.told(msg.0)) {}
+                        progress max=(total) value=(done) aria-label=(job.title.in_language(msg.0)) {}
                         p { (text::count(done)) " / " (text::count(total)) }
-                    } @else { progress aria-label=(job.title.told(msg.0)) {} }
+                    } @else { progress aria-label=(job.title.in_language(msg.0)) {} }
                     p { (msg.may_close()) }
                 }))
             }

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::Session;
 use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, SignaturePurpose};
@@ -44,7 +45,7 @@ pub async fn of_acts(
         }
     }
     let keys: Vec<Bytes> = found.values().flat_map(|(_, keys)| keys.clone()).collect();
-    let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
+    let names = AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)?;
     let approver = |public_key: Bytes| Approver {
         name: names.get(&public_key).to_owned(),
         public_key,
@@ -63,7 +64,7 @@ async fn fetch(session: &Session, id: Hash) -> Result<(v1::StatusOrder, Vec<Byte
     let (state, (_, entry)) = tokio::try_join!(state, session.receipt(EntryKey::Id(id)))?;
     let order = state.and_then(|state| state.order).ok_or_else(|| {
         let node = session.node();
-        Failure::Unknown(format!(
+        Failure::unknown(format!(
             "{node} does not have the order {id} of an act yet; ask another node"
         ))
     })?;

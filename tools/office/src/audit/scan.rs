@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
 use cairn_client::failure::Failure;
-use cairn_client::index::{IndexSearch, Needs};
+use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
@@ -115,8 +115,8 @@ impl<'a> Scan<'a> {
     /// Skips what the indexes do not find with `request`, which must find all that passes the filter.
     pub async fn use_indexes(&mut self, request: v1::ListLeavesRequest) {
         let needs = match self.plan.filter.takes_one_index {
-            true => Needs::One,
-            false => Needs::Two,
+            true => RequiredAnswers::One,
+            false => RequiredAnswers::Two,
         };
         let mut indexes = IndexSearch::new(self.plan.session, &self.plan.newest, request, needs);
         let are_ready = indexes
@@ -210,7 +210,7 @@ impl<'a> Plan<'a> {
 
     fn unproven(&self, height: u64, why: impl std::fmt::Display) -> Failure {
         let node = self.session.node();
-        Failure::InvalidProof(format!("{node} did not prove block {height}: {why}"))
+        Failure::invalid_proof(format!("{node} did not prove block {height}: {why}"))
     }
 
     /// A stream from `first` on, for a reader that has read so many blocks.
@@ -359,7 +359,7 @@ impl<'a> Reader<'a> {
         }
         if height >= plan.last_height() && !self.cursor.is_certified_by(&plan.newest) {
             let (one, other) = (self.cursor.header_hash(), plan.newest.header_hash());
-            return Err(Failure::Fork(format!(
+            return Err(Failure::fork(format!(
                 "the headers {one} and {other} are both certified at height {height}"
             )));
         }

@@ -8,19 +8,19 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use cairn_client::duration::Moment;
 use cairn_client::failure::Failure;
+use cairn_client::json::duration::Moment;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::single::{self, Single};
-use cairn_client::submit::draft;
+use cairn_client::sign::new_draft;
+use cairn_client::single::{self, PreparedEntry};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::rules::{is_locked_out, keeps_lapse};
 use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
 use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RELEASES_KEEP_LAPSES};
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
 
 use super::codes_file::List;
@@ -210,14 +210,17 @@ async fn find_or_sign(
     what: &CheckIn,
     codes: &[[u8; 32]],
     times: &[u64],
-) -> Result<(u64, Vec<Single>), Failure> {
+) -> Result<(u64, Vec<PreparedEntry>), Failure> {
     let sign = async |codes: &[[u8; 32]], observed_at_ms: u64| {
         let body = canonical::encode(&v1::CheckIn {
             region: what.region.clone(),
             codes: Bytes::copy_from_slice(codes.as_flattened()),
             observed_at_ms,
         });
-        let draft = draft(&session.chain, EntryKind::CheckIn, what.visibility, body);
+        let draft = Draft {
+            visibility: what.visibility,
+            ..new_draft(&session.chain, EntryKind::CheckIn, body)
+        };
         single::sign(session, draft, station, &[], 0).await
     };
     let mut parts = codes.chunks(MAX_CHUNK_CODES);

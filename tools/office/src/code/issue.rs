@@ -19,14 +19,14 @@ use cairn_client::cause::Intent;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_client::in_order::{self, Sequence};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::sign::{new_draft, sign_draft};
+use cairn_client::submit::in_order::{self, Sequence};
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment};
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, map};
 use cairn_proto::v1::{self, ActKind, EntryKind, Role, Visibility};
@@ -242,7 +242,7 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
     let salted = codes.iter().any(|code| code.salt.is_some());
     if salted != people.is_some() {
         let how = if salted { "with" } else { "without" };
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{path} exists, and was written {how} holders; to continue with its codes, issue them \
              {how} holders again; for new codes, choose another file"
         ))
@@ -254,7 +254,7 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
         } else {
             "for new codes, choose another file"
         };
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{path} exists, with {} instead of {asked}; to continue with them, ask for \
              {found}; {next}",
             many(found, "code")
@@ -377,14 +377,11 @@ impl Sequence for Entries<'_> {
             holders: holders.into(),
             ..Default::default()
         });
-        let entry = sign_entry(
-            &self.session.chain,
-            EntryKind::CodeIssue,
-            self.what.visibility,
-            body,
-            self.authority,
-            &[],
-        )?;
+        let draft = Draft {
+            visibility: self.what.visibility,
+            ..new_draft(&self.session.chain, EntryKind::CodeIssue, body)
+        };
+        let entry = sign_draft(&self.session.chain, draft, self.authority, &[])?;
         Ok(Some((entry, codes.len() as u64)))
     }
 }
@@ -407,7 +404,7 @@ fn same_region(what: &Issue, state: &v1::CodeState) -> Result<(), Failure> {
     if *region == what.region {
         return Ok(());
     }
-    Err(Failure::Failed(format!(
+    Err(Failure::failed(format!(
         "{path} has codes that are issued for the region {region}; to continue with them, name that region; \
          for new codes, choose another file"
     ))
@@ -423,7 +420,7 @@ fn same_holder(
 ) -> Result<(), Failure> {
     let bound = holder.map(|holder| holder.to_bytes()).unwrap_or_default();
     match state {
-        Some(state) if state.holder != bound => Err(Failure::Failed(format!(
+        Some(state) if state.holder != bound => Err(Failure::failed(format!(
             "code {} is issued already, but for another holder than this list names; use the list \
              of holders of the run that wrote the file of codes, or choose another file, and specify this one \
              with --issued",

@@ -2,7 +2,9 @@
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
-use cairn_client::session::{Patience, Session, code_client};
+use cairn_client::language::Bilingual;
+use cairn_client::nodes::Backoff;
+use cairn_client::session::{Session, code_client};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{NAMESPACE, ORDER_NAMESPACE};
 use cairn_ledger::hash::Hash;
@@ -11,7 +13,6 @@ use cairn_proto::v1;
 
 use super::codes_file::{List, Listed};
 use crate::files::problems::Problems;
-use crate::text::language::Both;
 
 /// Maximum number of codes that a node accepts in one call.
 const PAGE: usize = 1_000;
@@ -59,7 +60,7 @@ async fn since(
     codes: &[[u8; 32]],
     height: u64,
 ) -> Result<Vec<Option<v1::CodeState>>, Failure> {
-    let mut backoff = Patience::new(session.timeout());
+    let mut backoff = Backoff::new(session.timeout());
     loop {
         let (found, states) = session
             .with_each_node(|| proven_page(session, codes))
@@ -68,7 +69,7 @@ async fn since(
             return Ok(states);
         }
         if !backoff.pause().await {
-            return Err(Failure::Unknown(format!(
+            return Err(Failure::unknown(format!(
                 "{} proves the codes only as of block {found}, and the result is in block {height}: \
                  it is recorded, but its effect is unknown here; ask for the codes again later, or \
                  another node",
@@ -105,13 +106,13 @@ pub(super) async fn known(
     for (listed, state) in listed.iter().zip(states) {
         match state {
             None => problems.tell(listed.line, || {
-                Both::of("这个健康码从未发放；请核对", "this code was never issued")
+                Bilingual::new("这个健康码从未发放；请核对", "this code was never issued")
             }),
             Some(state) if state.region != region => {
                 let region = state.region;
                 let zh = format!("这个健康码属于地区 {region}；请删掉这一行");
                 problems.tell(listed.line, || {
-                    Both::of(zh, format!("this code is of region {region}"))
+                    Bilingual::new(zh, format!("this code is of region {region}"))
                 });
             }
             Some(state) => found.push((*listed, state)),
@@ -151,7 +152,7 @@ async fn proven_page(
     if answer.proofs.len() != codes.len() {
         let (node, asked, found) = (session.node(), codes.len(), answer.proofs.len());
         let message = format!("{node} returned {found} proofs for {asked} codes");
-        return Err(Failure::InvalidProof(message));
+        return Err(Failure::invalid_proof(message));
     }
     let pairs = codes.iter().zip(&answer.proofs);
     let states = pairs.map(|(code, proof)| {
@@ -168,7 +169,7 @@ async fn proven_page(
 /// The failure for a code that is proven to be absent.
 pub fn never_issued(code: &Hash, checkpoint: &CertifiedCheckpoint) -> Failure {
     let height = checkpoint.header().height;
-    Failure::NotFound(format!(
+    Failure::not_found(format!(
         "code {code} was not issued; the certified map of block {height} proves it"
     ))
 }
@@ -179,5 +180,5 @@ pub fn decode(code: &[u8], value: &[u8]) -> Result<v1::CodeState, Failure> {
 }
 
 fn rejected(code: &[u8], error: &dyn std::fmt::Display) -> Failure {
-    Failure::InvalidProof(format!("code {}: {error}", hex::encode(code)))
+    Failure::invalid_proof(format!("code {}: {error}", hex::encode(code)))
 }

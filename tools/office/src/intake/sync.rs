@@ -12,7 +12,8 @@ use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::{entry_id, sign_new};
+use cairn_client::sign::sign_new;
+use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::Cause;
@@ -115,7 +116,7 @@ pub async fn sync(
     let chain = session.chain.id;
     if file.journal.opened.chain_id != chain.to_bytes() {
         let theirs = hex::encode(&file.journal.opened.chain_id);
-        return Err(Failure::Failed(format!(
+        return Err(Failure::failed(format!(
             "{} is for the ledger {theirs}, but this node serves {chain}; ask a node of that ledger",
             file.path().display()
         )));

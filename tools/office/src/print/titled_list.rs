@@ -3,13 +3,12 @@
 //! Text is written as text, so no spreadsheet program runs a name as a formula or rounds a long number. Hidden
 //! characters are made visible.
 
+use cairn_client::language::Language;
 use cairn_ledger::visible;
 use maud::{DOCTYPE, PreEscaped, html};
 use rust_xlsxwriter::{
     Format, FormatAlign, FormatBorder, IgnoreError, Workbook, Worksheet, XlsxError,
 };
-
-use crate::text::language::Language;
 
 /// Rows of a list on one sheet. Spreadsheet programs have 1,048,576, with those of titles and notes.
 const ROWS_PER_SHEET: usize = 1_000_000;

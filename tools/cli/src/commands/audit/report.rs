@@ -3,13 +3,14 @@
 use std::path::PathBuf;
 
 use cairn_client::author_search::AuthorKey;
-use cairn_client::duration::{Moment, parse_moment};
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::json::duration::{Moment, parse_moment};
+use cairn_client::language::Language;
+use cairn_client::session;
 use cairn_client::system;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::audit::report::{self, Options, Period, Subject};
 use cairn_office::evidence::document_hash;
-use cairn_office::language::Language;
 use cairn_office::scanner::health_code;
 use clap::{ArgGroup, Args, ValueEnum};
 use serde::Serialize;
@@ -91,8 +92,8 @@ impl Report {
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let ending = self.out.extension().and_then(|ending| ending.to_str());
         if ending.is_some_and(|ending| ending.eq_ignore_ascii_case("pdf")) {
-            return Err(Failure::Usage(
-                "--out: the report is HTML; name a file that ends with .html, and print it to PDF in a browser".to_owned(),
+            return Err(Failure::usage(
+                "--out: the report is HTML; name a file that ends with .html, and print it to PDF in a browser",
             ));
         }
         let (settings, subject) = (global.settings()?, self.subject()?);

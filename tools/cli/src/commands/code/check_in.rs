@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Instant;
 
-use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session;
 use cairn_client::text::many;
 use cairn_ledger::hash::Hash;
@@ -96,7 +96,7 @@ fn listed(args: &CheckIn) -> Result<List, Failure> {
     }
     let mut seen = BTreeSet::new();
     match args.codes.iter().find(|code| !seen.insert(**code)) {
-        Some(twice) => Err(Failure::Usage(format!("the code {twice} is listed twice"))),
+        Some(twice) => Err(Failure::usage(format!("the code {twice} is listed twice"))),
         None => Ok(List::given(&args.codes)),
     }
 }

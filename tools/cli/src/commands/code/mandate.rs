@@ -1,8 +1,9 @@
 //! `cairn code mandate`: shows what an authority may order in a region.
 
 use cairn_client::author_search::AuthorKey;
+use cairn_client::json::duration;
+use cairn_client::session;
 use cairn_client::text::many;
-use cairn_client::{duration, session};
 use cairn_office::code::mandate;
 use cairn_proto::v1;
 use clap::Args;
@@ -49,7 +50,7 @@ pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
     let certificate = Certificate::of(&proven.checkpoint);
     let state = proven.mandate.ok_or_else(|| {
         let message = format!("{authority} had no mandate for {region}; the map proves it");
-        Failure::NotFound(message)
+        Failure::not_found(message)
     })?;
     let mandate = state.mandate.unwrap_or_default();
     let rule = proven.rule;

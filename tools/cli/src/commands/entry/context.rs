@@ -7,13 +7,13 @@
 use std::path::Path;
 use std::time::Duration;
 
-use cairn_client::authors::Names;
+use cairn_client::authors::AuthorNames;
+use cairn_client::language::Bilingual;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, system};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
-use cairn_office::language::Both;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{open, told};
 use cairn_office::members::granter_review;
@@ -34,13 +34,13 @@ const PATIENCE: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub struct Context {
     /// The authors.
-    pub names: Names,
+    pub names: AuthorNames,
     /// What stands in place of a name that is not known.
     pub unnamed: &'static str,
     /// What to consider before signing.
     pub warnings: Vec<String>,
     /// What it covers, if it erases a kind.
-    pub erases: Vec<Both>,
+    pub erases: Vec<Bilingual>,
     /// What it changes, if it is about members.
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.
@@ -108,7 +108,9 @@ impl Context {
                 drafts::envelope(entry)?.kind(),
                 EntryKind::AuthorRevoke | EntryKind::RulesChange
             ) && granter_review::may_concern(chain.as_ref().map(|it| &it.genesis), entry);
-        let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
+        let names = chain
+            .map(|chain| AuthorNames::of(&chain, &[]))
+            .transpose()?;
         let erasure = erasure::of_draft(entry);
         let mut offline = Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),

@@ -1,9 +1,10 @@
 //! `cairn entry list`: searches the ledger, and says whether the list is complete.
 
 use cairn_client::author_search::AuthorKey;
-use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::ids::parse_hash;
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::json::words;
-use cairn_client::session::{self, parse_hash};
+use cairn_client::session;
 use cairn_client::submit::reject_reason;
 use cairn_client::text;
 use cairn_ledger::hash::Hash;
@@ -183,10 +184,9 @@ impl List {
             self.with_body = false;
         }
         if is_table && self.with_body {
-            return Err(Failure::Usage(
+            return Err(Failure::usage(
                 "a table has no room for bodies; add --format csv or --format jsonl, or read one \
-                 entry with cairn entry get"
-                    .to_owned(),
+                 entry with cairn entry get",
             ));
         }
         let session = session::connect(&global.settings()?).await?;

@@ -165,7 +165,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             let chain = session::read_genesis(&file)?;
             let cards = own_cards::compare(&chain, &card, &accept)?;
             // A founder who reads out the digits vouches for the keys under its name.
-            let digits = (not_founder || !cards.is_empty()).then(|| output::spoken(&chain.id));
+            let digits = (not_founder || !cards.is_empty()).then(|| output::fingerprint(&chain.id));
             let view = GenesisView::of(&chain, digits, cards, &accept);
             output::print(global, &view, GenesisView::table);
             Ok(())
@@ -222,7 +222,7 @@ fn check(global: &Global, file: &Path) -> Result<(), Failure> {
         let pinned = pinned_chain_id(global)?;
         if pinned != chain.id {
             let (file, id) = (file.display(), chain.id);
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "{file} is the genesis of {id}, not of {pinned}"
             )));
         }

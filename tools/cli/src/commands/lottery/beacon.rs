@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::beacon::Beacon;
 use cairn_office::key_file;
@@ -105,9 +106,7 @@ impl Submit {
             (Some(path), ..) => key_file::seed(path).map(Source::Own),
             (_, Some(path), _) => Source::file(path),
             (.., Some(url)) => Ok(Source::Relay(url.clone())),
-            (None, None, None) => Err(Failure::Usage(
-                "use --beacon-key, --from-file or --url".to_owned(),
-            )),
+            (None, None, None) => Err(Failure::usage("use --beacon-key, --from-file or --url")),
         }
     }
 }

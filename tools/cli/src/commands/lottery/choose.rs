@@ -3,7 +3,8 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::key_file;
@@ -114,7 +115,7 @@ impl Choose {
                 let row = RowName::Number(number);
                 let choice = Choice::checked(row, ChoiceResult::Chosen, &unit)?;
                 if let Some(offer) = &offer {
-                    offer.check(&choice).map_err(Failure::Failed)?;
+                    offer.check(&choice).map_err(Failure::failed)?;
                 }
                 vec![choice]
             }

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session::{self, parse_hash};
+use cairn_client::ids::parse_hash;
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::close;
 use cairn_ledger::lottery::rows::RowName;
@@ -162,7 +163,7 @@ pub async fn dice(global: &Global, args: Dice) -> Result<(), Failure> {
     if given.callers.is_empty() && !given.digits.iter().all(|digit| (1..=6).contains(digit)) {
         let message =
             "dice are 1 to 6 each; if applicants called the digits, name them with --callers";
-        return Err(Failure::Usage(message.to_owned()));
+        return Err(Failure::usage(message.to_owned()));
     }
     let notary = key_file::author(&args.notary_key)?;
     let session = session::connect(&global.settings()?).await?;

@@ -9,7 +9,7 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::form as forms;
-use cairn_client::submit::check_format;
+use cairn_client::sign::check_format;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
@@ -155,7 +155,7 @@ pub async fn draft(
         let fields = inputs::read(&desk.folder, &form, (kind.body)(), &mut documents)?;
         let body = cairn_json::read::body(kind, fields.clone()).map_err(|error| {
             let field = cairn_json::read::invalid_field(kind, &fields);
-            DeskError::misfilled(Failure::Usage(error).about_field(field))
+            DeskError::misfilled(Failure::usage(error).about_field(field))
         })?;
         let session = desk.connect().await?.at_any_age();
         let own = keys::authors(&session, &desk.keys()).await?;

@@ -48,18 +48,14 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
             && sent.is_none()
             && groups.for_us.is_empty()
             && tasks.as_ref().is_ok_and(Vec::is_empty);
-        let is_known = locked.is_empty() && refreshed.as_ref().err().is_none_or(has_no_inbox);
+        let is_known = locked.is_empty() && refreshed.is_ok();
         let confirmations =
             uploads::confirmations(&desk, &session, &query.unwrap_or_default()).await?;
         let body = html! {
             div.page {
                 h1 { (msg.inbox()) }
                 (confirmations)
-                @match &refreshed {
-                    Ok(()) => {}
-                    Err(error) if has_no_inbox(error) => { p.hint { (msg.nodes_have_no_inbox()) } }
-                    Err(error) => { (unknown(msg, &msg.inbox_is_unknown(), error)) }
-                }
+                @if let Err(error) = &refreshed { (unknown(msg, &msg.inbox_is_unknown(), error)) }
                 @for author in locked { (unlock_form(msg, author)) }
                 @if is_empty && is_known { p.hint { (msg.inbox_is_empty()) } }
                 @if let Some(sent) = sent { (sent) }
@@ -108,7 +104,7 @@ async fn groups(desk: &Desk, session: &Session, own: &[Author]) -> Result<Groups
             Some(title) => title.to_owned(),
             None => match description::of(desk, session, &draft).await {
                 Ok(explanation) => explanation.title,
-                Err(error) => error.headline().told(msg.0).to_owned(),
+                Err(error) => error.headline().in_language(msg.0).to_owned(),
             },
         };
         let mut label = draft.status.label(msg);
@@ -204,10 +200,6 @@ fn unknown(msg: Messages, what: &str, error: &DeskError) -> Markup {
     let why = error.headline();
     notice(
         "unknown",
-        &html! { p { strong { (what) } " " (untrusted(why.told(msg.0))) } },
+        &html! { p { strong { (what) } " " (untrusted(why.in_language(msg.0))) } },
     )
-}
-
-fn has_no_inbox(error: &DeskError) -> bool {
-    matches!(error, DeskError::Failed(failure, _) if failure.refused_for() == Some("METHOD_UNKNOWN"))
 }

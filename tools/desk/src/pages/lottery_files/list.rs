@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_office::CsvWriter;
-use cairn_office::language::Both;
 use cairn_office::lottery::applicants::{Applicants, means_tickets};
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::Personal;
@@ -421,7 +421,7 @@ impl List {
         session: &Session,
         files: &Files,
         lottery: &Proven,
-    ) -> Result<Both, DeskError> {
+    ) -> Result<Bilingual, DeskError> {
         let tiers = lottery.rules()?.tiers.len();
         self.people = 0;
         let (cohort, mut problems) = self.applicants(files).examine(lottery, MAX_PROBLEMS)?;
@@ -467,12 +467,12 @@ impl List {
         self.write(files)?;
         let people = count(self.people);
         Ok(match is_valid && self.shared.is_empty() {
-            true => Both::of(
+            true => Bilingual::new(
                 format!("名单没有问题，共 {people} 人。"),
                 format!("The list is valid: {people} people."),
             ),
             // The page shows them.
-            false => Both::of("", ""),
+            false => Bilingual::new("", ""),
         })
     }
 

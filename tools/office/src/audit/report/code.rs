@@ -1,7 +1,8 @@
 //! The report on a health code: each of its states, with the order that set it, and its renewals and appeals.
 
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::Session;
 use cairn_client::text::{count, many};
 use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -79,7 +80,7 @@ fn summary(page: &Page, history: &History) -> Vec<String> {
         .latest_as_of_ms()
         .max(newest.valid_from_ms);
     let status = terms::STATUS.name(CodeFacts::at(newest, at_ms).status.key());
-    let (status, at) = (status.told(page.language), page.time(at_ms));
+    let (status, at) = (status.in_language(page.language), page.time(at_ms));
     let changes = history.states.len() as u64 - 1;
     vec![
         page.pick(

@@ -3,7 +3,8 @@
 //! Only its body names the code of an appeal. The map has the newest one against each order, also after an erasure.
 
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_ledger::canonical;
 use cairn_ledger::code::APPEAL_NAMESPACE;
@@ -36,7 +37,7 @@ pub(super) async fn write(
         let mut search = Search::new(session, &filter, &()).await?;
         loop {
             let found = search.next().await?.ok_or_else(|| {
-                Failure::Unknown(format!(
+                Failure::unknown(format!(
                     "the map has the appeal {newest}, but no search has found it; try again"
                 ))
             })?;
@@ -110,7 +111,7 @@ async fn outcome(
     let state: Option<v1::AppealState> =
         session.map_message(APPEAL_NAMESPACE, &appeal.id.0).await?;
     let unknown = || {
-        Failure::Unknown(format!(
+        Failure::unknown(format!(
             "the map has no appeal {} yet; try again",
             appeal.id
         ))

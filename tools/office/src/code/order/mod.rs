@@ -30,23 +30,24 @@ use cairn_client::clock;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_client::in_order;
+use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::single;
-use cairn_client::submit::{accepted, draft, sign_entry};
+use cairn_client::submit::accepted;
+use cairn_client::submit::in_order;
 use cairn_client::system;
 use cairn_client::text::many;
 use cairn_ledger::canonical;
 use cairn_ledger::code::{DAY_MS, changes_root};
-use cairn_ledger::entry::{self, Signer};
+use cairn_ledger::entry::{self, Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
 use super::codes_file::List;
 use super::{STEP_MS, can_continue_after, recent_times, states};
 use crate::files::problems::Problems;
-use crate::text::language::Both;
 use changes::{Change, before_newest_order, current_changes};
 use chunks::Chunks;
 use left_out::LeftOut;
@@ -286,7 +287,7 @@ impl Job<'_> {
         if exists {
             let signed = drafts::read(path)?;
             if signed.envelope != signed_order.entry.envelope {
-                return Err(Failure::Failed(format!(
+                return Err(Failure::failed(format!(
                     "{file} is the draft of another order; choose a new file for the draft"
                 )));
             }
@@ -300,7 +301,7 @@ impl Job<'_> {
         if !exists {
             let created = file::create(path, &entry::write_draft(&signed_order.entry));
             let synced = created.and_then(|()| file::sync_folder(path));
-            synced.map_err(|error| Failure::Failed(format!("cannot write {file}: {error}")))?;
+            synced.map_err(|error| Failure::failed(format!("cannot write {file}: {error}")))?;
         }
         // The authority should not learn of these codes only after the approval.
         if let Some(left_out) = left_out::remainder(&signed_order.left_out) {
@@ -308,7 +309,7 @@ impl Job<'_> {
         }
         let awaited = awaited.join("; ");
         let message = format!("the order needs the approval of {awaited}; the draft is {file}");
-        Err(Failure::QuorumNotMet(message).because(cause::Cause::Awaited(path.clone())))
+        Err(Failure::quorum_not_met(message).because(cause::Cause::Awaited(path.clone())))
     }
 
     /// Fails if the resume file belongs to another order.
@@ -341,7 +342,7 @@ impl Job<'_> {
             // A reviewed order has exactly the codes that its review has shown.
             for code in selection.left_out.iter().filter(|code| !code.is_allowed) {
                 let chinese = "这个决定会提前结束它的限制，而本单位的权限不允许；请删掉这一行";
-                problems.tell(code.line, || Both::of(chinese, code.reason()));
+                problems.tell(code.line, || Bilingual::new(chinese, code.reason()));
             }
         }
         if !problems.is_empty() {
@@ -350,7 +351,7 @@ impl Job<'_> {
         let differs = |root: Hash| root != changes_root(current_changes(&selection.codes));
         if self.what.reviewed.is_some_and(differs) {
             let message = "nothing was signed, because codes may have changed since the order's review; draft it again";
-            return Err(Failure::Failed(message.to_owned())
+            return Err(Failure::failed(message.to_owned())
                 .in_chinese("核对之后，健康码可能有变化，所以没有签名。请重新起草。"));
         }
         if let Some(warning) = selection.warning() {
@@ -388,7 +389,10 @@ impl Job<'_> {
     ) -> Result<(SignedOrder, bool), Failure> {
         let chain = &self.session.chain;
         let body = canonical::encode(&self.what.compose(changes, signed_at_ms));
-        let draft = draft(chain, EntryKind::StatusOrder, self.what.visibility, body);
+        let draft = Draft {
+            visibility: self.what.visibility,
+            ..new_draft(chain, EntryKind::StatusOrder, body)
+        };
         let approvers: Vec<&dyn Signer> = self.signers.approval.key().into_iter().collect();
         let authority = &self.signers.authority;
         let single = single::sign(self.session, draft, authority, &approvers, 0).await?;
@@ -508,14 +512,11 @@ impl Order {
             return drafts::compose(session, kind, visibility, body, authority);
         }
         let approvers: Vec<&dyn Signer> = signers.approval.key().into_iter().collect();
-        sign_entry(
-            &session.chain,
-            kind,
+        let draft = Draft {
             visibility,
-            body,
-            authority,
-            &approvers,
-        )
+            ..new_draft(&session.chain, kind, body)
+        };
+        sign_draft(&session.chain, draft, authority, &approvers)
     }
 
     /// The order for these changes. `signed_at_ms` determines its dates.

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_platform::text_file::Flaw;
 
 use crate::files::workbook::{FORMATS, WorkbookError};
-use crate::text::language::Both;
 
 /// Why a file cannot be read. Invalid rows are reported separately.
 #[derive(Debug, thiserror::Error)]
@@ -56,17 +56,21 @@ struct LongLine(usize);
 /// A message in both languages. The released enum cannot get further variants.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.en)]
-struct WrongFile(Both);
+struct WrongFile(Bilingual);
 
 impl TableError {
     /// The error for a flaw that only another file can correct, such as a secret key.
     pub(super) fn flawed(flaw: Flaw) -> TableError {
-        std::io::Error::other(WrongFile(Both::of(flaw.in_chinese(), flaw.to_string()))).into()
+        std::io::Error::other(WrongFile(Bilingual::new(
+            flaw.in_chinese(),
+            flaw.to_string(),
+        )))
+        .into()
     }
 
     /// The error for a text that lacks a column, and whose lines must not be shown.
     pub(super) fn no_list() -> TableError {
-        let told = Both::of(
+        let told = Bilingual::new(
             "这不是名单，或者缺少所需的列；名单应有一行写明各列的名称，下面每行一条记录",
             "this is not a list with the column that is needed; a list has a line that names the columns, \
              and rows below it",
@@ -87,7 +91,7 @@ impl TableError {
     }
 
     /// The message in both languages.
-    pub fn told(&self) -> Both {
+    pub fn told(&self) -> Bilingual {
         let zh = match self {
             TableError::Io(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
                 match error.get_ref().and_then(|inner| inner.downcast_ref()) {
@@ -117,12 +121,12 @@ impl TableError {
             TableError::NotClosed(line) => format!("第 {line} 行的引号没有闭合；请更正"),
             TableError::Csv(error) => format!("无法读取这个 CSV 文件（{error}）"),
         };
-        Both::of(zh, self.to_string())
+        Bilingual::new(zh, self.to_string())
     }
 
     /// The failure for the list with this path, which it names.
     pub fn failure(&self, path: &Path) -> Failure {
-        let failure = self.told().into_failure(Failure::Failed);
+        let failure = self.told().into_failure(Failure::failed);
         let failure = failure.during(&path.display().to_string());
         match self {
             TableError::Encoding {
@@ -131,7 +135,9 @@ impl TableError {
             TableError::Workbook(WorkbookError::Doubtful(_, lines)) => {
                 failure.because(Cause::Doubtful(lines.clone()))
             }
-            TableError::Workbook(WorkbookError::Undecided(_, tags)) => failure.with_tags(tags),
+            TableError::Workbook(WorkbookError::Undecided(_, tags)) => {
+                failure.because(Cause::Questions(tags.clone()))
+            }
             _ => failure,
         }
     }

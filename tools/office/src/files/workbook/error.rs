@@ -2,10 +2,10 @@
 
 use std::fmt::Display;
 
-use crate::text::language::{Both, Text};
+use cairn_client::language::Bilingual;
 
 /// The formats that a list can have.
-pub(crate) const FORMATS: Text = Text {
+pub(crate) const FORMATS: Bilingual<&str> = Bilingual {
     zh: "名单须是 CSV 文件，或 .xlsx、.xlsm、.xlsb、.xls（Excel 97 及以后）、.ods 格式的工作簿",
     en: "a list is a CSV file, or a workbook saved as .xlsx, .xlsm, .xlsb, .xls (Excel 97 or later) or .ods",
 };
@@ -37,10 +37,10 @@ pub enum WorkbookError {
     TooLarge,
     /// A person has to say how it is read. The tags name the questions.
     #[error("{}", .0.en)]
-    Undecided(Both, Vec<&'static str>),
+    Undecided(Bilingual, Vec<&'static str>),
     /// A person has to correct or confirm these lines, which may also be those of a text file.
     #[error("{}", .0.en)]
-    Doubtful(Both, Vec<u64>),
+    Doubtful(Bilingual, Vec<u64>),
 }
 
 impl WorkbookError {

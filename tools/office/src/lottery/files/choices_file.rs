@@ -8,6 +8,7 @@
 //! A second file can list the units on offer, in a column `unit`. Then other units are rejected.
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::spelling::plain;
 use cairn_proto::v1::ChoiceResult::{self, Absent, Chosen, Renounced};
@@ -19,7 +20,6 @@ use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::corruption;
 use crate::files::table::{ListSource, Table, TableError};
-use crate::text::language::{Both, Text};
 
 pub use super::offer::Offer;
 
@@ -44,7 +44,7 @@ const RESULT_NAMES: [(&str, ChoiceResult); 13] = [
     ("书面放弃", Renounced),
 ];
 
-const NO_UNIT: Text = Text {
+const NO_UNIT: Bilingual<&str> = Bilingual {
     zh: "没有填写所选的房号；请补上",
     en: "the unit that was chosen is missing",
 };
@@ -79,7 +79,7 @@ impl Choice {
             Ok(None) if result == Chosen => Err(NO_UNIT.into()),
             unit => unit,
         };
-        let unit = unit.map_err(|what| what.into_failure(Failure::Usage))?;
+        let unit = unit.map_err(|what| what.into_failure(Failure::usage))?;
         Ok(Choice::new(row, result, &unit.unwrap_or_default()))
     }
 }
@@ -91,7 +91,7 @@ impl Offer {
     }
 
     /// Like [`Offer::check`], with the message in both languages.
-    pub fn check_in_both(&self, choice: &Choice) -> Result<(), Both> {
+    pub fn check_in_both(&self, choice: &Choice) -> Result<(), Bilingual> {
         match choice.result {
             Chosen => self.expect(&choice.unit),
             _ => Ok(()),
@@ -177,7 +177,11 @@ pub fn headed(table: Table) -> Table {
 }
 
 /// What a line says. None if the winner's turn is still to come.
-fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<Choice>, Both> {
+fn choice(
+    winner: Cell<'_>,
+    unit: Cell<'_>,
+    result_text: &str,
+) -> Result<Option<Choice>, Bilingual> {
     let unit = entered::unit(unit)?;
     // A dash stands for "nothing yet" in this column, too.
     let has_result = entered::unit(Cell::typed(result_text)) != Ok(None);
@@ -190,7 +194,7 @@ fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<
     }
     let typed = number(&plain(written)).filter(|_| !winner.is_date);
     let typed = typed.ok_or_else(|| {
-        Both::of(
+        Bilingual::new(
             format!("“{written}”不是申请人的编号；请更正"),
             format!("\"{written}\" is not the number of an applicant"),
         )
@@ -201,7 +205,7 @@ fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<
         Some((_, result)) => *result,
         None if !has_result => Chosen,
         None => {
-            return Err(Both::of(
+            return Err(Bilingual::new(
                 format!("不认识“{result_text}”这一结果；请写“已选”“未到场”或“放弃”"),
                 format!(
                     "the result \"{result_text}\" is not known; write chosen, absent or renounced"
@@ -211,7 +215,7 @@ fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<
     };
     match (result == Chosen, unit) {
         (true, None) => Err(NO_UNIT.into()),
-        (false, Some(_)) => Err(Both::of(
+        (false, Some(_)) => Err(Bilingual::new(
             format!("“{result_text}”与房号互相矛盾；请删掉其中一个"),
             format!("\"{result_text}\" and a unit contradict each other"),
         )),

@@ -12,8 +12,8 @@ use std::path::Path;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
 use cairn_client::irreplaceable::Irreplaceable;
-use cairn_client::session::parse_hash;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Opening;
@@ -66,7 +66,7 @@ impl ReceiptFile {
     /// Reads an applicant's receipt.
     pub fn read(path: &Path) -> Result<ReceiptFile, Failure> {
         let name = path.display();
-        let file_error = |what: String| Failure::Failed(format!("{name}: {what}"));
+        let file_error = |what: String| Failure::failed(format!("{name}: {what}"));
         let file = own_file::open(path).map_err(|error| file_error(error.to_string()))?;
         let mut text = Vec::new();
         let read = file.take(MAX_BYTES).read_to_end(&mut text);

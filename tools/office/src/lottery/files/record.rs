@@ -10,7 +10,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::authors::Names;
+use cairn_client::authors::AuthorNames;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::session::{rejected, uncertified};
@@ -44,7 +44,7 @@ pub struct Record {
     /// The entries, in the order of the log.
     pub entries: Vec<Recorded>,
     /// The institutions and all signers.
-    pub names: Names,
+    pub names: AuthorNames,
     /// The member sets up to the state.
     pub epochs: Epochs,
 }
@@ -54,7 +54,7 @@ impl Record {
     pub fn of(chain: &Chain, file: v1::LotteryFile) -> Result<Record, Failure> {
         let mut lottery = lottery_of(chain, file.lottery.unwrap_or_default())?;
         let voided = voided_of(chain, &lottery, &file.attempts)?;
-        let names = Names::of(chain, &file.authors)?;
+        let names = AuthorNames::of(chain, &file.authors)?;
         let listed = listed_beside(chain, &lottery, file.uncertified.as_ref())?;
         let found = found_beside(chain, &lottery, &names, &file.authors)?;
         lottery.others = found_draws(&lottery.id, listed, &found);
@@ -63,9 +63,8 @@ impl Record {
         let mut sources = Vec::new();
         for page in file.pages {
             if page.entries.is_empty() {
-                return Err(Failure::InvalidProof(
-                    "the record has a page without entries, so it was edited; export it again"
-                        .to_owned(),
+                return Err(Failure::invalid_proof(
+                    "the record has a page without entries, so it was edited; export it again",
                 ));
             }
             let checkpoint = page.checkpoint.unwrap_or_default();
@@ -87,7 +86,7 @@ impl Record {
         let ascending = entries.is_sorted_by(|a, b| a.leaf_index < b.leaf_index);
         let last = entries.last().map_or(0, |entry| entry.leaf_index);
         if !ascending || last >= size {
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "the record's entries are not in the order of the log, or are newer than its \
                  state, which covers {size} entries"
             )));
@@ -137,22 +136,21 @@ pub fn read(pinned: &Hash, path: &Path) -> Result<(Chain, Record), Failure> {
 
 fn decode(pinned: &Hash, bytes: &[u8]) -> Result<(Chain, v1::LotteryFile), Failure> {
     let message = bytes.strip_prefix(MAGIC).ok_or_else(|| {
-        Failure::Failed(
+        Failure::failed(
             "this is not a record of a lottery: it does not begin with the line cairn-lottery-v1; \
-             use a file from cairn lottery export"
-                .to_owned(),
+             use a file from cairn lottery export",
         )
     })?;
     let file: v1::LotteryFile = canonical::decode(message).map_err(|error| {
-        Failure::InvalidProof(format!("the record is incomplete or was edited: {error}"))
+        Failure::invalid_proof(format!("the record is incomplete or was edited: {error}"))
     })?;
     let chain = Chain::from_bytes(&file.genesis)
-        .map_err(|error| Failure::InvalidProof(format!("the record's genesis: {error}")))?;
+        .map_err(|error| Failure::invalid_proof(format!("the record's genesis: {error}")))?;
     if chain.id == *pinned {
         return Ok((chain, file));
     }
     let id = chain.id;
-    Err(Failure::InvalidProof(format!(
+    Err(Failure::invalid_proof(format!(
         "the record is for the ledger {id}, but you pinned {pinned}"
     )))
 }
@@ -161,8 +159,8 @@ fn lottery_of(chain: &Chain, receipt: v1::MapReceipt) -> Result<Proven, Failure>
     let value = verify::map_receipt(chain, &receipt).map_err(rejected)?;
     match Hash::from_slice(&value.key) {
         Some(id) if value.namespace == NAMESPACE => Proven::of(chain, id, receipt, value),
-        _ => Err(Failure::InvalidProof(
-            "the record does not prove a lottery's state".to_owned(),
+        _ => Err(Failure::invalid_proof(
+            "the record does not prove a lottery's state",
         )),
     }
 }
@@ -177,7 +175,9 @@ fn listed_beside(
     let Some(key) = others::key(&lottery.state) else {
         let message = "the record has a list of other draws, which a lottery of its edition does not have, so \
                        it was edited; export it again";
-        return receipt.map_or(Ok(None), |_| Err(Failure::InvalidProof(message.to_owned())));
+        return receipt.map_or(Ok(None), |_| {
+            Err(Failure::invalid_proof(message.to_owned()))
+        });
     };
     let value = receipt.map(|receipt| verify::map_receipt(chain, receipt));
     let value = value.transpose().map_err(rejected)?.filter(|value| {
@@ -185,10 +185,9 @@ fn listed_beside(
         is_recent && value.namespace == UNCERTIFIED_NAMESPACE && value.key == key
     });
     let value = value.ok_or_else(|| {
-        Failure::InvalidProof(
+        Failure::invalid_proof(
             "the record is incomplete: it does not prove which other lotteries the organiser has \
-             drawn; export it again"
-                .to_owned(),
+             drawn; export it again",
         )
     })?;
     let value = value.value.as_deref();
@@ -203,7 +202,7 @@ fn listed_beside(
 fn found_beside(
     chain: &Chain,
     lottery: &Proven,
-    names: &Names,
+    names: &AuthorNames,
     receipts: &[v1::MapReceipt],
 ) -> Result<Vec<Proven>, Failure> {
     let states = receipts
@@ -234,7 +233,7 @@ fn voided_of(
     let voids = &lottery.state.voids;
     if receipts.len() != voids.len() {
         let (have, all) = (receipts.len(), voids.len());
-        return Err(Failure::InvalidProof(format!(
+        return Err(Failure::invalid_proof(format!(
             "the record contains {have} of the {all} voided attempts"
         )));
     }
@@ -244,7 +243,7 @@ fn voided_of(
         let key = attempt_key(&lottery.id, void.attempt);
         let unproven = || {
             let attempt = void.attempt;
-            Failure::InvalidProof(format!("the state of attempt {attempt} is not proven"))
+            Failure::invalid_proof(format!("the state of attempt {attempt} is not proven"))
         };
         let ours = value.namespace == ATTEMPT_NAMESPACE && value.key == key;
         let bytes = value.value.filter(|_| ours).ok_or_else(unproven)?;
@@ -271,7 +270,7 @@ struct Reader<'a> {
     chain: &'a Chain,
     lottery_id: &'a Hash,
     checkpoint: &'a CertifiedCheckpoint,
-    names: &'a Names,
+    names: &'a AuthorNames,
 }
 
 impl Reader<'_> {
@@ -288,19 +287,20 @@ impl Reader<'_> {
         let signed = entry.entry.clone().unwrap_or_default();
         kind_of(&signed, self.lottery_id).ok_or_else(|| {
             let id = self.lottery_id;
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the entry at leaf {leaf} does not belong to lottery {id}"
             ))
         })?;
-        let admitted = admission::admit(self.chain, signed)
-            .map_err(|error| Failure::InvalidProof(format!("the entry at leaf {leaf}: {error}")))?;
+        let admitted = admission::admit(self.chain, signed).map_err(|error| {
+            Failure::invalid_proof(format!("the entry at leaf {leaf}: {error}"))
+        })?;
         self.in_log(&admitted.signed, &inclusion)?;
         let id_of = |key: &[u8]| self.names.id_of(key);
         let recorded = Recorded::of(leaf, &admitted, id_of).map_err(|error| {
-            Failure::InvalidProof(format!("the body of the entry at leaf {leaf}: {error}"))
+            Failure::invalid_proof(format!("the body of the entry at leaf {leaf}: {error}"))
         })?;
         recorded.ok_or_else(|| {
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the entry at leaf {leaf} does not belong into a lottery's record"
             ))
         })
@@ -315,7 +315,7 @@ impl Reader<'_> {
         let (envelope, signatures) = (&signed.envelope, &signed.signatures);
         let proven = verify::log_inclusion(self.checkpoint, envelope, signatures, inclusion);
         proven.map_err(|why| {
-            Failure::InvalidProof(format!(
+            Failure::invalid_proof(format!(
                 "the entry at leaf {leaf} is not proven to be in the log: {why}"
             ))
         })

@@ -120,12 +120,12 @@ pub fn only_as_of_receipt(unanswered: &Failure) -> Failure {
     let message = format!(
         "the result is from the receipt, and may have changed since; check again when a node responds: {unanswered}"
     );
-    Failure::Failed(message).because(Cause::Incomplete)
+    Failure::failed(message).because(Cause::Incomplete)
 }
 
 /// The failure for a receipt of another ledger than the pinned one.
 pub fn other_chain(receipt: &Hash, pinned: &Hash) -> Failure {
-    Failure::Usage(format!(
+    Failure::usage(format!(
         "the receipt is for the ledger {receipt}, but you pinned {pinned}; use the genesis or \
          chain id that the institutions of that ledger published, or the right receipt"
     ))

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::index::{IndexSearch, Needs};
+use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
@@ -78,7 +78,7 @@ async fn entries_of(
         subject: lottery.id.to_bytes(),
         ..Default::default()
     };
-    let mut search = IndexSearch::new(session, &lottery.checkpoint, request, Needs::One);
+    let mut search = IndexSearch::new(session, &lottery.checkpoint, request, RequiredAnswers::One);
     let mut found = match search.entries(true, progress).await {
         Some(entries) => entries
             .into_iter()
@@ -129,7 +129,7 @@ fn check_not_withheld(leaf: u64, signed: &v1::SignedEntry) -> Result<(), Failure
         return Ok(());
     }
     let kind = envelope.kind();
-    let failure = Failure::Failed(format!(
+    let failure = Failure::failed(format!(
         "the lottery cannot be checked from this listener: it needs the {} at leaf {leaf}, whose body is \
          withheld, because its author restricted it",
         form::kind_word(kind)
@@ -175,7 +175,7 @@ async fn prove_page(session: &Session, page: &[Placed]) -> Result<v1::LotteryPag
         let (envelope, signatures) = (&entry.envelope, &entry.signatures);
         verify::log_inclusion(&certified, envelope, signatures, &inclusion).map_err(|error| {
             let node = session.node();
-            Failure::InvalidProof(format!("{node} did not prove leaf {leaf}: {error}"))
+            Failure::invalid_proof(format!("{node} did not prove leaf {leaf}: {error}"))
         })?;
         entries.push(v1::RecordedEntry {
             entry: Some(entry.clone()),

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use bytes::Bytes;
-use cairn_client::authors::{self, Names};
+use cairn_client::authors::{self, AuthorNames};
 use cairn_client::entries;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{Session, lottery_client};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
@@ -67,8 +67,8 @@ pub(crate) fn offices(lottery: &Proven) -> Result<[Bytes; 4], Failure> {
 pub(crate) async fn names(
     session: &Session,
     keys: impl IntoIterator<Item = Bytes>,
-) -> Result<Names, Failure> {
-    Names::of(&session.chain, &authors::receipts(session, keys).await?)
+) -> Result<AuthorNames, Failure> {
+    AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)
 }
 
 /// The organiser's other lotteries that the proofs of an earlier edition leave out, as far as a node lists them.
@@ -178,7 +178,7 @@ async fn select(
             if let Entry::Vacant(place) = lotteries.entry(id) {
                 match Proven::read(session, &id).await {
                     // The rest of this list is invented, or newer than the map.
-                    Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => break,
+                    Err(failure) if failure.kind() == FailureKind::NotFound => break,
                     lottery => place.insert(lottery?),
                 };
             }

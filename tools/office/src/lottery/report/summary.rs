@@ -2,6 +2,7 @@
 //! the pages that the notary signs need no appendix to be understood.
 
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::places::list_end;
@@ -11,7 +12,6 @@ use cairn_proto::v1::{LotteryStage, RulingDecision};
 use super::choices::struck;
 use super::html::{Cell, Html};
 use super::subject::{Subject, number};
-use super::words::Both;
 use crate::lottery::files::roster;
 use crate::lottery::queries::history::Objected;
 
@@ -19,18 +19,18 @@ use crate::lottery::queries::history::Objected;
 const LISTED: usize = 5_000;
 
 /// A text of the third form, which has no English.
-pub fn chinese(text: impl Into<String>) -> Both {
-    Both::of(text, "")
+pub fn chinese(text: impl Into<String>) -> Bilingual {
+    Bilingual::new(text, "")
 }
 
 /// The lines of the first page that the notary fills in by hand. Anything typed would have to be kept with the
 /// record, or the report could not be reproduced.
-pub fn blanks() -> [(Both, Cell); 2] {
+pub fn blanks() -> [(Bilingual, Cell); 2] {
     ["公证书编号", "摇号地点"].map(|name| (chinese(name), Cell::Text(String::new())))
 }
 
 /// The lines of the first page about what happened after the draw.
-pub fn on_cover(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
+pub fn on_cover(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
     let Some(attempt) = subject.history.attempts.last() else {
         return Vec::new();
     };
@@ -120,7 +120,7 @@ pub fn waiting_lists(page: &mut Html, chain: &Chain, subject: &Subject<'_>) -> R
         return Ok(());
     }
     let rankings = recompute(chain, &lottery.id, state, roster::recorded(subject.record)?);
-    let rankings = rankings.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+    let rankings = rankings.map_err(|error| Failure::invalid_proof(error.to_string()))?;
     page.section(chinese("候补名单"))
         .paragraph(subject.by_number(
             "以下为摇号当时的候补顺序，括号内为第几位，其后为序号。其后的递补另行列明。",

@@ -8,8 +8,10 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
-use cairn_client::submit::{entry_id, new_draft};
+use cairn_client::sign::new_draft;
+use cairn_client::submit::entry_id;
 use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
@@ -26,7 +28,6 @@ use crate::lottery::files::rules_file;
 use crate::lottery::queries::list;
 use crate::lottery::state::{Proven, found_draws, name_in};
 use crate::lottery::told;
-use crate::text::language::Both;
 
 /// What the ledger says about an opening that is not recorded yet.
 #[derive(Debug)]
@@ -41,7 +42,7 @@ pub struct Review {
     /// could be computed.
     pub others: OtherDraws,
     /// What everybody has to read before signing.
-    pub warnings: Vec<Both>,
+    pub warnings: Vec<Bilingual>,
 }
 
 /// Reads rules from a TOML file, and checks them as nodes do, as far as that needs no other state than
@@ -68,7 +69,7 @@ pub async fn read_rules_with(
     let rules = rules_file::parse_with(beacons, edition, &text, &mut read_units);
     // The list's own failure says what the person can decide about it.
     let failed = |error: rules_file::RulesError| {
-        Failure::Failed(format!("{}: {error}", path.display())).about_field(error.field())
+        Failure::failed(format!("{}: {error}", path.display())).about_field(error.field())
     };
     rules.map_err(|error| unreadable.unwrap_or_else(|| failed(error)))
 }
@@ -138,7 +139,7 @@ fn too_few_contributors(
     let contributors = rules.contributors.iter().map(|c| c.institution.as_str());
     let contributors: Vec<&str> = contributors.collect();
     let (zh, en) = (contributors.join("、"), contributors.join(", "));
-    Both::of(
+    Bilingual::new(
         format!(
             "封闭式摇号须有至少两家单位确认开摇，其中一家既不是主办方，也不是登记单位，否则结果可以被挑选。\
              现在确认开摇的是：{zh}；登记单位是：{registrar}。请增加一家单位，或改用公共随机数。"
@@ -149,18 +150,18 @@ fn too_few_contributors(
              use a public beacon"
         ),
     )
-    .into_failure(Failure::Failed)
+    .into_failure(Failure::failed)
 }
 
 /// Warns if a counter cannot tell whose paper receipt it sees.
-fn at_the_counter(rules: &v1::LotteryOpen) -> Option<Both> {
+fn at_the_counter(rules: &v1::LotteryOpen) -> Option<Bilingual> {
     let rule = IdentityRule::named(&rules.identity_rule);
     let has_documents = matches!(
         rule,
         Some(IdentityRule::ResidentId | IdentityRule::Document)
     );
     (rules.redemption_window_ms > 0 && !has_documents).then(|| {
-        Both::of(
+        Bilingual::new(
             "名单不按证件号码登记：没有智能手机的中签者凭纸质凭证领取时，柜台无法用证件号码核对是不是本人。",
             "people are not registered by the number of a document, so a counter cannot check by that number whether \
              a paper receipt belongs to the person who brings it",
@@ -206,7 +207,7 @@ pub async fn submit(
     let rules = without_list(&rules);
     drafts::sign(&session.chain.id, &mut entry, notary)?;
     let id = entry_id(&entry);
-    let entry = single::of(session, entry).await?;
+    let entry = single::look_up(session, entry).await?;
     let status = single::record(session, &entry).await?;
     let as_opened = |state: &v1::LotteryState| state.rules.as_ref() == Some(&rules);
     let lottery = Proven::wait_until(session, &id, "the opening", as_opened).await?;

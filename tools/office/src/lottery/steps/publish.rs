@@ -5,10 +5,10 @@
 //! own draw. An interrupted run continues with the first batch that is not certified.
 
 use cairn_client::failure::Failure;
-use cairn_client::in_order::{self, Sequence};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_new;
+use cairn_client::sign::sign_new;
+use cairn_client::submit::in_order::{self, Sequence};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
@@ -178,7 +178,7 @@ impl Sequence for Batches<'_> {
         let state = Proven::read(session, &self.lottery_id).await?.state;
         if state.attempt != self.attempt || state.stage() == LotteryStage::Voided {
             let (id, attempt) = (self.lottery_id, self.attempt);
-            return Err(Failure::Failed(format!(
+            return Err(Failure::failed(format!(
                 "attempt {attempt} of lottery {id} was voided, so its results are not published; \
                  see: cairn lottery show {id}"
             ))

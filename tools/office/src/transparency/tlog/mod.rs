@@ -6,7 +6,8 @@ mod checkpoint;
 mod mirror;
 
 use cairn_client::failure::Failure;
-use cairn_client::session::{EntryKey, Session, ledger_client};
+use cairn_client::ids::EntryKey;
+use cairn_client::session::{Session, ledger_client};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::{self, TreeId};
 use cairn_ledger::tlog;
@@ -36,7 +37,7 @@ async fn proof_once(session: &Session, entry: EntryKey) -> Result<String, Failur
     let (receipt, entry) = session.receipt(entry).await?;
     let (head, note) = published(session).await?;
     if entry.leaf_index >= head.size {
-        return Err(Failure::NotFound(format!(
+        return Err(Failure::not_found(format!(
             "leaf {} is not covered by the published checkpoint yet; try again in a second",
             entry.leaf_index
         )));
@@ -63,6 +64,6 @@ async fn proof_once(session: &Session, entry: EntryKey) -> Result<String, Failur
         Ok(path)
     });
     let path =
-        path.map_err(|error| Failure::InvalidProof(error.to_string()).during(session.node()))?;
+        path.map_err(|error| Failure::invalid_proof(error.to_string()).during(session.node()))?;
     Ok(tlog::proof(index, &path, &note))
 }

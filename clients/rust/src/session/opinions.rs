@@ -28,7 +28,6 @@ pub(crate) struct Opinions<T> {
 impl Session {
     /// Like [`Session::retry`], for an answer that has no proof. Returns the different answers of the nodes:
     /// first the one that two of them gave, or else that of the node in use.
-    #[doc(hidden)]
     pub async fn ask_several<T: PartialEq, F>(
         &self,
         what: &str,
@@ -37,7 +36,7 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let call = |link| call(self.choice().nodes.channel(link));
+        let call = |link| call(self.selector().nodes.channel(link));
         let mut different = Vec::new();
         for (_, answer) in self.opinions(what, call, T::eq).await?.all {
             if !different.contains(&answer) {
@@ -57,8 +56,8 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let (nodes, call, agree) = (&self.choice().nodes, &call, &agree);
-        let (link, first) = self.choice().ask(what, self, call).await?;
+        let (nodes, call, agree) = (&self.selector().nodes, &call, &agree);
+        let (link, first) = self.selector().ask(what, self, call).await?;
         let mut all: Vec<(Link, T)> = Vec::new();
         // The place in the result of an answer that a second node has given.
         let mut confirmed = None;

@@ -13,8 +13,9 @@ use cairn_proto::v1;
 use crate::cause_key::NOT_CERTIFIED;
 use crate::clock;
 use crate::failure::Failure;
+use crate::nodes::Backoff;
 use crate::progress::Progress;
-use crate::session::{Patience, Session};
+use crate::session::Session;
 
 /// How long a rejection may be caused by entries that are committed but not certified yet.
 const CATCH_UP: Duration = Duration::from_secs(3);
@@ -104,7 +105,7 @@ async fn certified(
     expected: u64,
     timeout: Duration,
 ) -> Result<u64, Failure> {
-    let mut backoff = Patience::new(timeout);
+    let mut backoff = Backoff::new(timeout);
     loop {
         let read = tokio::time::timeout_at(backoff.deadline, sequence.resume(session)).await;
         match read {
@@ -119,7 +120,7 @@ async fn certified(
 }
 
 fn not_certified_in_time(expected: u64) -> Failure {
-    Failure::NotFound(format!(
+    Failure::not_found(format!(
         "{expected} are committed, but were not all certified before the timeout; run the same \
          command again to continue"
     ))

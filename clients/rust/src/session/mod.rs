@@ -1,8 +1,12 @@
 //! A session: the nodes to ask, and the one chain that is trusted.
 //!
 //! The caller pins the chain id; it is never taken from a node. Certificates and proofs are verified
-//! before they are returned. Which node answers is decided in `choice`, changes of members are fetched in
+//! before they are returned. Which node answers is decided in `nodes::selector`, changes of members are fetched in
 //! `epochs` and proofs in `receipts`, and entries are submitted in `submit`.
+
+mod epochs;
+mod opinions;
+mod receipts;
 
 use std::future::poll_fn;
 use std::path::Path;
@@ -34,18 +38,13 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 use crate::age::{Age, is_old};
 use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
-use crate::choice::{Choice, Dated, Probe, UNCERTIFIED, with_sources};
-use crate::failure::Failure;
-use crate::nodes::{CallError, Link, Nodes};
-use crate::not_grpc::NotGrpc;
-use crate::outbox::Outbox;
+use crate::failure::{Failure, FailureKind};
+use crate::file;
+use crate::nodes::not_grpc::NotGrpc;
+use crate::nodes::selector::{Dated, NodeSelector, Probe, UNCERTIFIED, with_sources};
+use crate::nodes::{Backoff, CallError, Link, Nodes, is_retryable};
 use crate::settings::Settings;
-use crate::{failed_nodes, file};
-
-pub use crate::ids::{EntryKey, parse_hash};
-#[allow(deprecated)]
-pub use crate::nodes::passes;
-pub use crate::nodes::{Patience, is_retryable};
+use crate::submit::outbox::Outbox;
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
@@ -64,7 +63,7 @@ pub struct Session {
     pub chain: Arc<Chain>,
     /// The pinned chain, with the members that this session has verified so far.
     pub(crate) pinned: Arc<Mutex<Pinned>>,
-    choice: Arc<Choice>,
+    selector: Arc<NodeSelector>,
     /// The latest time in a verified certificate, in milliseconds since 1970.
     ledger_ms: Arc<AtomicU64>,
     /// The largest log in a verified certificate.
@@ -80,7 +79,7 @@ pub struct Session {
 pub fn read_genesis(path: &Path) -> Result<Chain, Failure> {
     let name = path.display();
     Chain::from_bytes(&file::read(path)?)
-        .map_err(|error| Failure::Failed(format!("{name} is not a valid genesis: {error}")))
+        .map_err(|error| Failure::failed(format!("{name} is not a valid genesis: {error}")))
 }
 
 /// Connects to a node, and checks that its genesis is the one that the settings pin.
@@ -89,10 +88,10 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
     let (link, chain) = first_genesis(&nodes, settings.pin).await?;
     nodes.use_link(link);
     let chain = Arc::new(chain);
-    let choice = Choice::new(nodes, chain.genesis.created_at_ms, settings.max_age);
+    let selector = NodeSelector::new(nodes, chain.genesis.created_at_ms, settings.max_age);
     Ok(Session {
         pinned: Arc::new(Mutex::new(Pinned::new(chain.clone()))),
-        choice: Arc::new(choice),
+        selector: Arc::new(selector),
         chain,
         ledger_ms: Arc::default(),
         tree_size: Arc::default(),
@@ -114,18 +113,18 @@ async fn first_genesis(nodes: &Nodes, pinned: Hash) -> Result<(Link, Chain), Fai
                 Status::unavailable("no node is served below this path").into()
             }
             // Callers would take it for the answer to their own question.
-            Code::NotFound => Failure::Unknown(format!("{url} says that it has no genesis"))
+            Code::NotFound => Failure::unknown(format!("{url} says that it has no genesis"))
                 .with_key(WRONG_ANSWER)
                 .into(),
             _ => CallError::from(status),
         })?;
         let chain = Chain::from_bytes(&answer.into_inner().genesis).map_err(|error| {
-            Failure::InvalidProof(format!("{url} answered with an invalid genesis: {error}"))
+            Failure::invalid_proof(format!("{url} answered with an invalid genesis: {error}"))
         })?;
         if chain.id != pinned {
             let id = chain.id;
             let message = format!("{url} serves the ledger {id}, but you pinned {pinned}");
-            let failure = Failure::InvalidProof(message).because(Cause::OtherLedger);
+            let failure = Failure::invalid_proof(message).because(Cause::OtherLedger);
             return Err(CallError::Unproven(failure));
         }
         Ok(chain)
@@ -138,9 +137,9 @@ async fn first_genesis(nodes: &Nodes, pinned: Hash) -> Result<(Link, Chain), Fai
             false => nodes.first_of(nodes.alternatives(first), ask).await,
         }
     };
-    let mut patience = Patience::new(nodes.timeout());
+    let mut backoff = Backoff::new(nodes.timeout());
     tokio::select! {
-        answer = nodes.until_answered("asking for the genesis", ask, &mut patience) => answer,
+        answer = nodes.until_answered("asking for the genesis", ask, &mut backoff) => answer,
         Some(answer) = of_others => Ok(answer),
     }
 }
@@ -172,7 +171,6 @@ impl Probe for Session {
 
 impl Session {
     /// The same session, which tells this outbox of its entries.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_outbox(mut self, outbox: Arc<dyn Outbox>) -> Session {
         self.outbox = Some(outbox);
@@ -181,24 +179,18 @@ impl Session {
 
     /// The URL of the node in use.
     pub fn node(&self) -> &str {
-        self.choice.nodes.url(self.choice.nodes.link())
-    }
-
-    /// The channel to the node in use.
-    #[deprecated(note = "its answers have no age; use `Session::retry`")]
-    pub fn channel(&self) -> Channel {
-        self.choice.nodes.channel(self.choice.nodes.link())
+        self.selector.nodes.url(self.selector.nodes.link())
     }
 
     /// The overall timeout of a call.
     pub fn timeout(&self) -> Duration {
-        self.choice.nodes.timeout()
+        self.selector.nodes.timeout()
     }
 
     /// The time as of which the last answer holds, if it was old: no node had a recent certificate, so what
     /// happened since is unknown. In milliseconds since 1970.
     pub fn old_since_ms(&self) -> Option<u64> {
-        self.choice.last_age()?.old_since_ms()
+        self.selector.last_age()?.old_since_ms()
     }
 
     /// The same session, for work that states nothing about the present: it accepts certificates of any age.
@@ -228,14 +220,14 @@ impl Session {
 
     /// Turns a "not found" into "unknown" if the last response was stale.
     pub(crate) fn with_age(&self, failure: Failure) -> Failure {
-        match self.choice.last_age() {
+        match self.selector.last_age() {
             Some(age) => age.check_absence(failure, self.max_age),
             None => failure,
         }
     }
 
-    pub(crate) fn choice(&self) -> &Choice {
-        &self.choice
+    pub(crate) fn selector(&self) -> &NodeSelector {
+        &self.selector
     }
 
     /// The size of the largest log that this session has verified.
@@ -255,16 +247,15 @@ impl Session {
 
     /// Fails if a response that may change is stale, or is under a much older certificate than its node has shown
     /// before. In the second case, [`Session::with_each_node`] asks the next node.
-    #[doc(hidden)]
     pub fn check_not_outdated(&self, answer: &CertifiedCheckpoint) -> Result<(), Failure> {
-        let shown_ms = self.choice.as_of(self.choice.nodes.link());
+        let shown_ms = self.selector.as_of(self.selector.nodes.link());
         if answer.header().tree_size >= self.known_tree_size()
             || !is_old(answer.latest_as_of_ms(), shown_ms)
         {
             return self.check_age(answer);
         }
         let (node, height) = (self.node(), answer.header().height);
-        let failure = Failure::Unknown(format!(
+        let failure = Failure::unknown(format!(
             "{node} answered as of block {height}, although it has shown a newer one"
         ))
         .with_key(NODE_BEHIND);
@@ -294,13 +285,12 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let call = |link| call(self.choice.nodes.channel(link));
-        self.choice.ask(what, self, call).await
+        let call = |link| call(self.selector.nodes.channel(link));
+        self.selector.ask(what, self, call).await
     }
 
     /// Like [`Session::retry`], but asks no replica. A request that names an office's list of health codes tells
     /// as much as the restricted body that has them.
-    #[doc(hidden)]
     pub async fn retry_at_member<T, F>(
         &self,
         what: &str,
@@ -309,21 +299,20 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let (nodes, call) = (&self.choice.nodes, &call);
+        let (nodes, call) = (&self.selector.nodes, &call);
         let call = |link| async move { call(nodes.member_channel(link).await?.channel).await };
-        Ok(self.choice.ask(what, self, call).await?.1)
+        Ok(self.selector.ask(what, self, call).await?.1)
     }
 
     /// Whether all nodes are replicas, which answer from the map alone.
-    #[doc(hidden)]
     pub async fn has_only_replicas(&self) -> bool {
-        let nodes = &self.choice.nodes;
+        let nodes = &self.selector.nodes;
         for link in [nodes.link()]
             .into_iter()
             .chain(nodes.other_links(nodes.link()))
         {
             let answer = nodes.member_channel(link).await;
-            if !answer.is_err_and(|status| crate::members_only::is_from_replica(&status)) {
+            if !answer.is_err_and(|status| crate::nodes::members_only::is_from_replica(&status)) {
                 return false;
             }
         }
@@ -340,7 +329,7 @@ impl Session {
             (Err(failure), sources) if is_unproven(&failure) => (failure, sources),
             (done, _) => return done,
         };
-        let nodes = &self.choice.nodes;
+        let nodes = &self.selector.nodes;
         let suspect = sources.last().copied().unwrap_or(nodes.link());
         for link in nodes.other_links(suspect) {
             nodes.use_link(link);
@@ -349,7 +338,7 @@ impl Session {
                 done => {
                     // Of several nodes that answered, any may be the one that failed.
                     if sources.len() == 1 && done.is_ok() {
-                        failed_nodes::report(nodes.url(suspect), &first);
+                        nodes.report_failed(suspect, &first);
                     }
                     return done;
                 }
@@ -360,7 +349,6 @@ impl Session {
 
     /// The answer of the first node that `is_enough` for a caller who holds something newer than some nodes do.
     /// That node stays in use. If there is none, it is the answer of the node in use.
-    #[doc(hidden)]
     pub async fn first_where<T, F>(
         &self,
         ask: impl Fn() -> F,
@@ -373,13 +361,13 @@ impl Session {
         if is_enough(&first) {
             return Ok(first);
         }
-        let nodes = &self.choice.nodes;
+        let nodes = &self.selector.nodes;
         let asked = nodes.link();
         for link in nodes.alternatives(asked) {
             nodes.use_link(link);
             match ask().await {
                 Ok(answer) if is_enough(&answer) => return Ok(answer),
-                Err(failure) if matches!(failure.kind(), Failure::Fork(_)) => return Err(failure),
+                Err(failure) if failure.kind() == FailureKind::Fork => return Err(failure),
                 _ => {}
             }
         }
@@ -431,31 +419,17 @@ impl Session {
         self.pinned().epochs().set(epoch).cloned()
     }
 
-    /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
-    /// reached with these settings.
-    #[deprecated(note = "use `Session::retry`, or `streams`")]
-    pub async fn pass_over(
-        &self,
-        what: &str,
-        status: &Status,
-        backoff: &mut Patience,
-    ) -> Result<(), Failure> {
-        let link = self.choice.nodes.link();
-        self.choice.pass_over(what, link, status, backoff).await
-    }
-
     /// Fetches and verifies the newest certified checkpoint. If it is old, the newest one of all nodes counts.
     pub async fn checkpoint(&self) -> Result<CertifiedCheckpoint, Failure> {
         let ask = |link| self.checkpoint_of(link);
         let what = "asking for the newest checkpoint";
-        let checkpoint = self.choice.ask_newest(what, ask).await?;
+        let checkpoint = self.selector.ask_newest(what, ask).await?;
         self.check_age(&checkpoint)?;
         Ok(checkpoint)
     }
 
     /// Like [`Session::checkpoint`], but asks the other nodes if its log is shorter than one that this session has
     /// verified. That would hide a rollback from a caller who looks for one.
-    #[doc(hidden)]
     pub async fn checkpoint_without_going_back(&self) -> Result<CertifiedCheckpoint, Failure> {
         let known = self.known_tree_size();
         let ask = move || Box::pin(self.checkpoint());
@@ -467,7 +441,7 @@ impl Session {
         &self,
         link: Link,
     ) -> Result<Dated<CertifiedCheckpoint>, CallError> {
-        let mut client = ledger_client(self.choice.nodes.channel(link));
+        let mut client = ledger_client(self.selector.nodes.channel(link));
         let answer = client.get_checkpoint(v1::GetCheckpointRequest { old_size: 0 });
         let checkpoint = answer.await?.into_inner().checkpoint.unwrap_or_default();
         let value = self.certify_at(link, &checkpoint).await?;
@@ -482,7 +456,7 @@ impl Session {
         checkpoint: &v1::Checkpoint,
     ) -> Result<CertifiedCheckpoint, CallError> {
         self.fetch_epochs_of(link, &checkpoint.header, &[]).await?;
-        Ok(self.certify_from(self.choice.nodes.url(link), checkpoint)?)
+        Ok(self.certify_from(self.selector.nodes.url(link), checkpoint)?)
     }
 
     /// Verifies a checkpoint from a node. If it belongs to an epoch that this session does not
@@ -529,7 +503,7 @@ impl Session {
             self.fetch_epochs_for(header, &[]).await?;
         }
         let proven = equivocation::verify(&self.chain.id, self.pinned().epochs(), evidence);
-        proven.map_err(|e| Failure::InvalidProof(e.to_string()).during(self.node()))
+        proven.map_err(|e| Failure::invalid_proof(e.to_string()).during(self.node()))
     }
 
     /// The membership changes that this session has verified, starting from the genesis.
@@ -551,7 +525,6 @@ impl Session {
     }
 
     /// The newest restart that this session has verified.
-    #[doc(hidden)]
     pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
         self.pinned().epochs().last_restart()
     }
@@ -561,7 +534,7 @@ impl Session {
 pub(crate) fn is_unproven(failure: &Failure) -> bool {
     matches!(
         failure.kind(),
-        Failure::InvalidProof(_) | Failure::QuorumNotMet(_)
+        FailureKind::InvalidProof | FailureKind::QuorumNotMet
     ) || failure.cause() == Some(&Cause::WrongAnswer)
 }
 
@@ -589,20 +562,20 @@ pub fn code_client(channel: Channel) -> CodeStatusServiceClient<Channel> {
 /// The failure for an invalid certificate.
 pub fn uncertified(error: CertifyError) -> Failure {
     match error {
-        CertifyError::QuorumNotMet { .. } => Failure::QuorumNotMet(error.to_string()),
+        CertifyError::QuorumNotMet { .. } => Failure::quorum_not_met(error.to_string()),
         CertifyError::Abandoned { .. } => {
-            Failure::InvalidProof(error.to_string()).with_key(HISTORY_CHANGED)
+            Failure::invalid_proof(error.to_string()).with_key(HISTORY_CHANGED)
         }
-        _ => Failure::InvalidProof(error.to_string()),
+        _ => Failure::invalid_proof(error.to_string()),
     }
 }
 
 /// The failure for a membership change that does not verify.
 pub(crate) fn invalid_epoch_change(error: &EpochError) -> Failure {
     if error.is_quorum_not_met() {
-        Failure::QuorumNotMet(error.to_string())
+        Failure::quorum_not_met(error.to_string())
     } else {
-        Failure::InvalidProof(error.to_string())
+        Failure::invalid_proof(error.to_string())
     }
 }
 
@@ -611,13 +584,14 @@ pub fn rejected(error: VerifyError) -> Failure {
     match error {
         VerifyError::Certificate(error) => uncertified(error),
         VerifyError::Members(error) => invalid_epoch_change(&error),
-        error => Failure::InvalidProof(error.to_string()),
+        error => Failure::invalid_proof(error.to_string()),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ids::EntryKey;
 
     #[test]
     fn a_block_that_a_restart_dropped_has_the_cause_of_a_fork() {
@@ -625,7 +599,7 @@ mod tests {
         assert_eq!(dropped.reason(), "INVALID_PROOF");
         assert_eq!(
             dropped.cause_key(),
-            Failure::Fork(String::new()).cause_key()
+            Failure::fork(String::new()).cause_key()
         );
     }
 

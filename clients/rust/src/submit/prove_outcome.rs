@@ -13,8 +13,7 @@ use tonic::Status;
 
 use crate::cause::Cause;
 use crate::cause_key::WRONG_ANSWER;
-use crate::failed_nodes;
-use crate::failure::Failure;
+use crate::failure::{Failure, FailureKind};
 use crate::ids::EntryKey;
 use crate::nodes::Link;
 use crate::session::{Session, ledger_client};
@@ -60,7 +59,7 @@ impl Session {
             return Err(unproven.swap_remove(0).1);
         };
         for (link, failure) in unproven {
-            failed_nodes::report(self.choice().nodes.url(link), &failure);
+            self.selector().nodes.report_failed(link, &failure);
         }
         Ok(status)
     }
@@ -70,7 +69,7 @@ impl Session {
         link: Link,
         id: &Hash,
     ) -> Result<v1::GetEntryStatusResponse, Status> {
-        let mut client = ledger_client(self.choice().nodes.channel(link));
+        let mut client = ledger_client(self.selector().nodes.channel(link));
         let entry_id = id.to_bytes();
         let answer = client.get_entry_status(v1::GetEntryStatusRequest { entry_id });
         Ok(answer.await?.into_inner())
@@ -99,7 +98,7 @@ impl Session {
         };
         match proven {
             Ok(Some(status)) => return Ok(Verdict::Proven(status)),
-            Err(failure) if matches!(failure.kind(), Failure::Unknown(_)) => {
+            Err(failure) if failure.kind() == FailureKind::Unknown => {
                 return Err(failure.because(Cause::Undecided(*id)));
             }
             Ok(None) | Err(_) => {}
@@ -108,8 +107,8 @@ impl Session {
     }
 
     pub(crate) fn unproven_claim(&self, link: Link, id: &Hash, claim: &v1::EntryStatus) -> Failure {
-        let (node, state) = (self.choice().nodes.url(link), state_label(claim.state()));
-        Failure::Unknown(format!(
+        let (node, state) = (self.selector().nodes.url(link), state_label(claim.state()));
+        Failure::unknown(format!(
             "{node} says that entry {id} is {state}, but no node proves it"
         ))
         .with_key(WRONG_ANSWER)
@@ -164,7 +163,7 @@ impl Session {
         let (first, last) = (claim.height, newest.header().height);
         let invalid = |why: &dyn std::fmt::Display| {
             let node = self.node();
-            Failure::InvalidProof(format!("{node} did not prove block {first}: {why}"))
+            Failure::invalid_proof(format!("{node} did not prove block {first}: {why}"))
         };
         let (mut block, mut later, mut height) = (v1::Block::default(), Vec::new(), first);
         let mut stream = Blocks::new(self, first, first);

@@ -2,9 +2,27 @@
 //!
 //! If a node does not answer, the next one is asked, with growing pauses, until the timeout. After
 //! an error that no later try can avoid, or a false answer, each other node is asked once. Whether an answer
-//! is recent is checked in `choice`, and whether it is true in `session`.
+//! is recent is checked in `selector`, and whether it is true in `session`.
+//!
+//! | file | content |
+//! |---|---|
+//! | `selector` | which node gets a call |
+//! | [`failed`] | the nodes whose responses were false |
+//! | `endpoints`, `hosts` | addresses and certificates; the nodes behind a name with several addresses |
+//! | `path_prefix`, `not_grpc` | nodes below a path of a proxy; responses that no node gave |
+//! | `members_only` | keeps bodies and requests of the inbox from replicas |
+//! | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 
-use std::sync::OnceLock;
+mod attempts;
+mod endpoints;
+pub mod failed;
+mod faults;
+mod hosts;
+pub(crate) mod members_only;
+pub(crate) mod not_grpc;
+mod path_prefix;
+pub(crate) mod selector;
+
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -17,20 +35,16 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use crate::attempts::AttemptLog;
 use crate::failure::Failure;
-use crate::hosts::{self, Host};
-use crate::members_only::{MemberChannel, Role, is_from_replica};
-use crate::not_grpc::NotGrpc;
+use crate::nodes::attempts::AttemptLog;
+use crate::nodes::failed::FailedNodes;
+use crate::nodes::hosts::Host;
+use crate::nodes::members_only::{MemberChannel, Role, is_from_replica};
+use crate::nodes::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
-use crate::{endpoints, failed_nodes, faults, path_prefix, system};
+use crate::system;
 
-#[doc(hidden)]
 pub use cairn_net::address::implies_tls;
-
-#[doc(hidden)]
-pub use crate::failed_nodes::failed_lately;
-pub use crate::failed_nodes::show_failed;
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
 /// asked for: behind a load balancer, it leads to another node.
@@ -51,15 +65,6 @@ const FIRST_PAUSE: Duration = Duration::from_millis(50);
 const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// People who have waited so long for a call are told what it waits for.
 const NOTIFY_AFTER: Duration = Duration::from_secs(5);
-
-/// Shows people what a call waits for.
-static ON_WAITING: OnceLock<fn(&str)> = OnceLock::new();
-
-/// From now on, `show` gets a sentence if a call has to be tried again for seconds, once for each session.
-/// Only the first call of this function has an effect.
-pub fn show_waiting(show: fn(&str)) {
-    let _ = ON_WAITING.set(show);
-}
 
 /// One connection to one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,6 +114,8 @@ pub struct Nodes {
     timeout: Duration,
     /// Whether people were notified that a call takes long.
     notified: AtomicBool,
+    show_waiting: Option<fn(&str)>,
+    failed_nodes: FailedNodes,
 }
 
 impl Nodes {
@@ -156,68 +163,14 @@ impl Nodes {
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
             notified: AtomicBool::new(false),
+            show_waiting: settings.show_waiting,
+            failed_nodes: settings.failed_nodes.clone(),
         }
-    }
-
-    /// The node in use: its URL and its channel.
-    #[doc(alias = "current")]
-    #[deprecated(note = "its answers have no age; use `Session::retry`")]
-    pub fn asked(&self) -> &(String, Channel) {
-        &self.all[self.link().0]
     }
 
     /// The overall timeout of a call.
     pub fn timeout(&self) -> Duration {
         self.timeout
-    }
-
-    /// The number of the node in use.
-    pub fn in_use(&self) -> usize {
-        self.number(self.link())
-    }
-
-    /// The numbers of all other nodes.
-    pub fn others(&self) -> impl Iterator<Item = usize> + use<> {
-        let (asked, nodes) = (self.in_use(), self.count());
-        (1..nodes).map(move |step| (asked + step) % nodes)
-    }
-
-    /// Switches to one of these nodes.
-    #[deprecated(note = "a `Session` chooses its node")]
-    pub fn switch_to(&self, node: usize) {
-        self.use_link(Link(node % self.count()));
-    }
-
-    /// Calls a node, and the next ones if it does not answer, until the timeout.
-    #[deprecated(note = "its answers have no age; use `Session::retry`")]
-    pub async fn retry<T, F>(
-        &self,
-        what: &str,
-        mut call: impl FnMut(Channel) -> F,
-    ) -> Result<T, Failure>
-    where
-        F: Future<Output = Result<T, Status>>,
-    {
-        let mut patience = Patience::new(self.timeout);
-        let ask = |link| call(self.channel(link));
-        Ok(self.until_answered(what, ask, &mut patience).await?.1)
-    }
-
-    /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
-    /// reached with these settings.
-    #[doc(alias = "failover")]
-    #[deprecated(note = "use `Session::retry`, or `streams`")]
-    pub async fn pass_over(
-        &self,
-        what: &str,
-        node: &str,
-        status: &Status,
-        backoff: &mut Patience,
-    ) -> Result<(), Failure> {
-        let named = self.all.iter().position(|(url, _)| url == node);
-        let link = named.filter(|_| node != self.url(self.link()));
-        self.leave(what, link.map_or(self.link(), Link), status, backoff)
-            .await
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -254,6 +207,11 @@ impl Nodes {
         &self.all[link.0].0
     }
 
+    /// Reports that the response of this node was false or had no proof.
+    pub(crate) fn report_failed(&self, link: Link, why: &dyn std::fmt::Display) {
+        self.failed_nodes.report(self.url(link), why);
+    }
+
     /// Whether one node's word confirms that of the other. Whoever has a name can give it more addresses, so
     /// these count as one, unless there is no other name.
     pub(crate) fn confirms(&self, one: Link, other: Link) -> bool {
@@ -268,7 +226,7 @@ impl Nodes {
 
     /// The channel for a body or a request of the inbox. Fails for a replica.
     pub(crate) async fn member_channel(&self, link: Link) -> Result<MemberChannel, Status> {
-        let timeout = self.answer_timeout(&Patience::new(self.timeout));
+        let timeout = self.answer_timeout(&Backoff::new(self.timeout));
         let confirmed = self.role(link).confirm(self.channel(link), timeout);
         let confirmed = confirmed.await;
         confirmed.inspect_err(|status| self.note_error(link, status))
@@ -318,7 +276,7 @@ impl Nodes {
         &self,
         what: &str,
         mut ask: impl FnMut(Link) -> F,
-        patience: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<(Link, T), Failure>
     where
         F: Future<Output = Result<T, E>>,
@@ -326,17 +284,17 @@ impl Nodes {
     {
         let (link, failure) = loop {
             let link = self.link();
-            let status = match self.attempt(patience, ask(link)).await.map_err(E::into) {
+            let status = match self.attempt(backoff, ask(link)).await.map_err(E::into) {
                 Ok(answer) => return Ok((link, answer)),
                 Err(CallError::Unproven(failure)) => break (link, failure),
                 Err(CallError::Status(status)) if is_retryable(&status) => status,
                 Err(CallError::Status(status)) => break (link, Failure::from(status).during(what)),
             };
-            self.leave(what, link, &status, patience).await?;
+            self.leave(what, link, &status, backoff).await?;
         };
         for other in self.other_links(link) {
-            if let Ok(answer) = self.attempt(patience, ask(other)).await {
-                failed_nodes::report(self.url(link), &failure);
+            if let Ok(answer) = self.attempt(backoff, ask(other)).await {
+                self.report_failed(link, &failure);
                 self.use_link(other);
                 return Ok((other, answer));
             }
@@ -347,10 +305,10 @@ impl Nodes {
     /// Waits for one node's answer, for that node's share of the time.
     pub(crate) async fn attempt<T, E: From<Status>>(
         &self,
-        patience: &Patience,
+        backoff: &Backoff,
         answer: impl Future<Output = Result<T, E>>,
     ) -> Result<T, E> {
-        let answer = timeout(self.answer_timeout(patience), answer).await;
+        let answer = timeout(self.answer_timeout(backoff), answer).await;
         answer.unwrap_or_else(|_| Err(no_answer().into()))
     }
 
@@ -406,7 +364,7 @@ impl Nodes {
     }
 
     /// How long one node may take for an answer.
-    pub(crate) fn answer_timeout(&self, backoff: &Patience) -> Duration {
+    pub(crate) fn answer_timeout(&self, backoff: &Backoff) -> Duration {
         match self.count() {
             1 => backoff.left(),
             // Each of them gets a turn.
@@ -424,7 +382,7 @@ impl Nodes {
         what: &str,
         link: Link,
         status: &Status,
-        backoff: &mut Patience,
+        backoff: &mut Backoff,
     ) -> Result<(), Failure> {
         self.role(link).forget();
         self.note_error(link, status);
@@ -437,13 +395,13 @@ impl Nodes {
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;
         if let Some(fault) = attempts.permanent_fault(self.count()) {
-            let failure = Failure::Failed(format!("{what}: {}", attempts.describe(None)));
+            let failure = Failure::failed(format!("{what}: {}", attempts.describe(None)));
             return Err(match fault.cause.clone() {
                 Some(cause) => failure.because(cause),
                 None => failure,
             });
         }
-        if let Some(show) = ON_WAITING.get()
+        if let Some(show) = self.show_waiting
             && let Some(text) = waiting_message(what, waited, backoff.left(), attempts)
             && !self.notified.swap(true, Ordering::Relaxed)
         {
@@ -452,13 +410,13 @@ impl Nodes {
         self.move_on(link);
         if backoff.pause().await {
             if self.count() > 1 && is_fault_of_node(status) {
-                failed_nodes::report(self.url(link), &Failure::from(status.clone()).during(what));
+                self.report_failed(link, &Failure::from(status.clone()).during(what));
             }
             return Ok(());
         }
         let outcome = format!("no result within {} s", self.timeout.as_secs_f32());
         let attempts = backoff.attempts.describe(Some(&outcome));
-        let failure = Failure::Unknown(format!("{what}: {attempts}"));
+        let failure = Failure::unknown(format!("{what}: {attempts}"));
         Err(match backoff.attempts.reason() {
             Some(reason) => failure.with_named_key(reason),
             None => failure,
@@ -480,8 +438,7 @@ fn waiting_message(
 
 /// Limits how long and how often a call is retried.
 #[derive(Debug)]
-#[doc(alias("Backoff", "RetryPolicy"))]
-pub struct Patience {
+pub struct Backoff {
     /// When retrying ends.
     pub deadline: Instant,
     /// When the first attempt had failed.
@@ -490,10 +447,10 @@ pub struct Patience {
     attempts: AttemptLog,
 }
 
-impl Patience {
+impl Backoff {
     /// Starts the timeout now.
-    pub fn new(timeout: Duration) -> Patience {
-        Patience {
+    pub fn new(timeout: Duration) -> Backoff {
+        Backoff {
             deadline: Instant::now() + timeout,
             failed: None,
             pause: FIRST_PAUSE,
@@ -518,12 +475,6 @@ impl Patience {
     pub fn left(&self) -> Duration {
         self.deadline.saturating_duration_since(Instant::now())
     }
-}
-
-/// Reads the next message of a server stream, with the idle timeout.
-#[deprecated(note = "use `streams`, which continue at another node")]
-pub async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
-    read_message(stream, STREAM_IDLE_TIMEOUT).await
 }
 
 /// Reads the next message of a server stream, which may be silent for `limit`.
@@ -556,12 +507,6 @@ fn is_fault_of_node(status: &Status) -> bool {
         && NotGrpc::behind(status).is_none()
 }
 
-/// Whether a retry, at this node or another one, may succeed.
-#[deprecated(note = "use `is_retryable`")]
-pub fn passes(status: &Status) -> bool {
-    is_retryable(status)
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -591,6 +536,35 @@ mod tests {
         assert!(!nodes.confirms(Link(0), Link(2)));
         let nodes = of(&["http://a:1"]);
         assert!(nodes.confirms(Link(0), Link(1)) && !nodes.confirms(Link(0), Link(2)));
+    }
+
+    #[tokio::test]
+    async fn only_sessions_with_the_same_settings_share_their_failed_nodes() {
+        let (sender, warnings) = std::sync::mpsc::channel();
+        let settings = |name: &'static str| {
+            let sender = sender.clone();
+            Settings::new(Default::default(), ["http://a.invalid:1"])
+                .show_failed(move |text| sender.send(format!("{name}: {text}")).unwrap())
+        };
+        let report = |settings: &Settings| {
+            let nodes = Nodes::new(settings).unwrap();
+            nodes.report_failed(Link(0), &"no proof");
+        };
+        let first = settings("first");
+        let second = settings("second");
+
+        report(&first);
+        report(&first.clone());
+        assert_eq!(first.failed_nodes.recent().len(), 1);
+        assert_eq!(second.failed_nodes.recent(), []);
+
+        report(&second);
+        let warning =
+            "the answer of http://a.invalid:1 was not used, and another node was asked: no proof";
+        assert_eq!(
+            Vec::from_iter(warnings.try_iter()),
+            [format!("first: {warning}"), format!("second: {warning}")]
+        );
     }
 
     #[test]

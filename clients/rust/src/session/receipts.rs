@@ -10,9 +10,9 @@ use prost::Message;
 use tonic::Code;
 
 use crate::cause_key::WRONG_ANSWER;
-use crate::choice::Dated;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
+use crate::nodes::selector::Dated;
 use crate::nodes::{CallError, Link};
 use crate::session::{Session, false_proof, invalid_epoch_change, ledger_client};
 
@@ -43,7 +43,7 @@ impl Session {
         let decoded = value.value.map(|bytes| canonical::decode(&bytes));
         let decoded = decoded.transpose().map_err(|error| {
             let key = hex::encode(key);
-            Failure::InvalidProof(format!("the map's {namespace} {key}: {error}"))
+            Failure::invalid_proof(format!("the map's {namespace} {key}: {error}"))
         })?;
         Ok((decoded, value.checkpoint))
     }
@@ -59,13 +59,12 @@ impl Session {
             key: Bytes::copy_from_slice(key),
         };
         let ask = |link| self.map_receipt_of(link, &request);
-        let (receipt, value) = self.choice().ask_newest("asking the map", ask).await?;
+        let (receipt, value) = self.selector().ask_newest("asking the map", ask).await?;
         self.check_age(&value.checkpoint)?;
         Ok((receipt, value))
     }
 
     /// Like [`Session::map_value`], but asks no replica: see [`Session::retry_at_member`].
-    #[doc(hidden)]
     pub async fn map_value_at_member(
         &self,
         namespace: &str,
@@ -76,10 +75,10 @@ impl Session {
             key: Bytes::copy_from_slice(key),
         };
         let ask = |link| async move {
-            self.choice().nodes.member_channel(link).await?;
+            self.selector().nodes.member_channel(link).await?;
             self.map_receipt_of(link, request).await
         };
-        let (_, value) = self.choice().ask_newest("asking the map", ask).await?;
+        let (_, value) = self.selector().ask_newest("asking the map", ask).await?;
         self.check_age(&value.checkpoint)?;
         Ok(value)
     }
@@ -89,11 +88,11 @@ impl Session {
         link: Link,
         request: &v1::GetMapProofRequest,
     ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
-        let mut client = ledger_client(self.choice().nodes.channel(link));
-        let node = self.choice().nodes.url(link);
+        let mut client = ledger_client(self.selector().nodes.channel(link));
+        let node = self.selector().nodes.url(link);
         let answer = match client.get_map_proof(request.clone()).await {
             Err(status) if status.code() == Code::NotFound => {
-                let failure = Failure::Unknown(format!(
+                let failure = Failure::unknown(format!(
                     "{node} says that the ledger has no such value, but does not prove it"
                 ))
                 .with_key(WRONG_ANSWER);
@@ -113,7 +112,7 @@ impl Session {
         let value = value.map_err(|error| false_proof(node, error))?;
         if value.namespace != request.namespace || value.key != request.key {
             let message = format!("{node} proved another key than the one requested");
-            return Err(Failure::InvalidProof(message).into());
+            return Err(Failure::invalid_proof(message).into());
         }
         self.record_checkpoint(&value.checkpoint);
         // So that `members_of` knows every epoch up to that of the value.
@@ -161,7 +160,7 @@ impl Session {
         };
         if !asked {
             let node = self.node();
-            return Err(Failure::InvalidProof(format!(
+            return Err(Failure::invalid_proof(format!(
                 "{node} proved another entry, not {key}"
             )));
         }
