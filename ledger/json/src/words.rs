@@ -2,7 +2,7 @@
 
 use cairn_ledger::kinds::{self, Kind};
 use cairn_proto::schema::{Enum, REJECT_REASON, Value};
-use cairn_proto::v1::EntryKind;
+use cairn_proto::v1::{EntryKind, Role};
 
 /// The name of the default value.
 const UNSPECIFIED: &str = "UNSPECIFIED";
@@ -20,6 +20,11 @@ pub fn bare(name: &str, prefix: &str) -> String {
 /// The spelling of an entry's kind.
 pub fn kind_word(kind: EntryKind) -> String {
     bare(kind.as_str_name(), "ENTRY_KIND_")
+}
+
+/// The spelling of an author's role.
+pub fn role_word(role: Role) -> String {
+    bare(role.as_str_name(), "ROLE_")
 }
 
 /// Finds an entry's kind by its spelling.

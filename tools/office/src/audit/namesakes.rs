@@ -3,6 +3,7 @@
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
 use cairn_client::index::RequiredAnswers;
+use cairn_client::json::words::role_word;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -11,7 +12,6 @@ use cairn_proto::v1::{EntryKind, Role};
 use super::authors::{self, Authors, Registered};
 use super::filter::{Filter, is_same_name};
 use super::search::Search;
-use crate::keys::card::role_word;
 
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///

@@ -23,6 +23,7 @@ use cairn_ledger::signers::KEY_NAMESPACE;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, SignaturePurpose, Visibility};
 
 use super::edition;
+use super::newest_appeal::newest;
 use super::states::{self, PARALLEL_CALLS};
 
 /// Filing an appeal that blocks or replaces other appeals for the same code and order. Before edition 8, the rules
@@ -105,18 +106,6 @@ async fn in_turn(
         found.extend(newest(session, order_id, code).await?.map(|id| (id, *code)));
     }
     Ok(found)
-}
-
-pub(crate) async fn newest(
-    session: &Session,
-    order_id: &[u8],
-    code: &Hash,
-) -> Result<Option<Hash>, Failure> {
-    let key = [order_id, code.as_bytes()].concat();
-    let newest = session
-        .map_value_at_member(APPEAL_OF_NAMESPACE, &key)
-        .await?;
-    Ok(newest.value.and_then(|id| Hash::from_slice(&id)))
 }
 
 /// The appeal with this id.

@@ -27,6 +27,7 @@ use super::codes_file::List;
 use super::days::Days;
 use super::mandate::region_rule;
 use super::{STEP_MS, edition, recent_times, states};
+use crate::code::listed;
 use crate::files::problems::Problems;
 
 /// Whom a station saw.
@@ -278,7 +279,7 @@ async fn known(
     what: &CheckIn,
 ) -> Result<Vec<([u8; 32], v1::CodeState)>, Failure> {
     let mut problems = Problems::default();
-    let found = states::of_region(session, &what.region, &what.codes, &mut problems);
+    let found = listed::of_region(session, &what.region, &what.codes, &mut problems);
     let mut found = found.await?;
     if !problems.is_empty() {
         return Err(problems.into_failure(&what.codes.file));

@@ -11,7 +11,9 @@ pub mod days;
 pub mod handout;
 pub mod issue;
 mod issued_file;
+pub mod listed;
 pub mod mandate;
+pub mod newest_appeal;
 pub mod order;
 #[doc(hidden)]
 pub mod people;

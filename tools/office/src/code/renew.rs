@@ -27,6 +27,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility, WaitFor};
 use super::codes_file::{List, Listed};
 use super::days::Days;
 use super::{edition, states};
+use crate::code::listed;
 use crate::files::csv_writer::CsvWriter;
 use crate::files::private_file;
 use crate::files::problems::Problems;
@@ -117,7 +118,7 @@ pub async fn renew(
     let mut done = 0;
     for part in codes.chunks(AT_ONCE) {
         let now_ms = system::now_ms();
-        for (listed, state) in states::known(session, &what.region, part, &mut problems).await? {
+        for (listed, state) in listed::known(session, &what.region, part, &mut problems).await? {
             match Renewal::of(&state, until_ms, now_ms) {
                 Renewal::Due => due.push(listed),
                 Renewal::Needless => result.already_valid += 1,

@@ -292,10 +292,3 @@ impl AuthorRole {
         }
     }
 }
-
-/// A role as cards, plans and forms spell it.
-#[doc(hidden)]
-pub fn role_word(role: v1::Role) -> String {
-    let name = role.as_str_name().trim_start_matches("ROLE_");
-    name.to_lowercase().replace('_', "-")
-}

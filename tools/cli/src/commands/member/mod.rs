@@ -12,6 +12,7 @@ mod view;
 use std::path::PathBuf;
 
 use cairn_client::drafts;
+use cairn_client::json::words::role_word;
 use cairn_client::session::{self, Session};
 use cairn_ledger::signers;
 use cairn_office::members::{self, Change, Edits, old_keys, prepared};
@@ -253,7 +254,7 @@ async fn unregistered_authors(
                      (docs/members.md#authors)",
                     hex::encode(key),
                     author.name,
-                    role = card::role_word(author.role())
+                    role = role_word(author.role())
                 ));
             }
         }

@@ -6,12 +6,13 @@
 use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
+use cairn_client::json::words::role_word;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::spelling::name as spelling;
 use cairn_proto::v1;
 use unicode_security::skeleton;
 
-use crate::keys::card::{self, Contents, role_word};
+use crate::keys::card::{self, Contents};
 
 /// A card that a genesis has with all its fields.
 #[derive(Debug)]

@@ -4,6 +4,7 @@
 //! their order in the plan does not matter.
 
 use bytes::Bytes;
+use cairn_client::json::words::role_word;
 use cairn_client::system;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::code::DAY_MS;
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::or_none::OrNone;
 use crate::admin::members::losses;
 use crate::files::toml_file::hex_bytes;
-use crate::keys::card::{Author, AuthorRole, Contents, Member, role_word};
+use crate::keys::card::{Author, AuthorRole, Contents, Member};
 
 /// A genesis configuration.
 #[derive(Debug, Default, Deserialize)]

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_client::json::words::role_word;
 use cairn_client::session::Session;
 use cairn_ledger::address::Address;
 use cairn_ledger::chain::Chain;
@@ -146,7 +147,7 @@ fn create_author(role: Role, out: &Path) -> Result<AuthorKeys, Failure> {
     let create =
         |purpose, path: &PathBuf| PublicPart::of(purpose, key_file::create(purpose, path)?, path);
     let needs_tags = [Role::Notary, Role::Registrar].contains(&role);
-    let role = card::role_word(role);
+    let role = role_word(role);
     let key = out.join(format!("{role}.key"));
     let tag_key = needs_tags.then(|| out.join(format!("{role}-tag.key")));
     let tag = tag_key.as_ref().map(|path| create(Purpose::Tag, path));

@@ -15,7 +15,7 @@ use super::page::{Cell, Line, Page, cell, rounded_up};
 use crate::audit::history::History;
 use crate::audit::search::{Filter, Found, Search};
 use crate::audit::signers::Signers;
-use crate::code::appeal;
+use crate::code::newest_appeal;
 
 pub(super) async fn write(
     session: &Session,
@@ -25,7 +25,7 @@ pub(super) async fn write(
 ) -> Result<(), Failure> {
     let (mut appeals, mut unknown) = (Vec::new(), 0);
     for order in history.orders.keys() {
-        let Some(newest) = appeal::newest(session, order, code).await? else {
+        let Some(newest) = newest_appeal::newest(session, order, code).await? else {
             continue;
         };
         let filter = Filter {

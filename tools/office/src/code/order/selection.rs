@@ -18,6 +18,7 @@ use super::changes::Code;
 use super::effect::{Eased, Effect};
 use super::left_out::{LeftOut, first_lines};
 use super::overlap::Easing;
+use crate::code::listed;
 use crate::code::{edition, mandate, states};
 use crate::files::problems::Problems;
 
@@ -117,7 +118,7 @@ impl Order {
         problems: &mut Problems,
     ) -> Result<Vec<Code>, Failure> {
         let mut codes =
-            states::of_region(session, &self.order.region, &self.codes, problems).await?;
+            listed::of_region(session, &self.order.region, &self.codes, problems).await?;
         codes.sort_unstable_by_key(|(code, _)| *code);
         Ok(codes)
     }
