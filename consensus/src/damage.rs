@@ -9,8 +9,8 @@
 use std::error::Error;
 use std::io;
 
-use cairn_ledger::apply::ApplyError;
-use cairn_ledger::state::StateError;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::engine::apply::ApplyError;
 use cairn_storage::{DiskError, GuardError, LogError, StoreError};
 
 use crate::cosign::CosignError;

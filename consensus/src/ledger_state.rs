@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, Mutex};
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::log::TileCache;
-use cairn_ledger::map::MapCache;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::log::TileCache;
+use cairn_ledger::data::map::MapCache;
 use cairn_storage::{Disk, StateSnapshot, StateStore, View};
 
 use crate::locked;

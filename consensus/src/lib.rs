@@ -15,7 +15,7 @@
 //! 2. **Ordered.** On the leader, `ordering::sequencer` makes a proposal of the queued entries. Raft
 //!    replicates it (`raft::network`), and commits it once a majority has synced it (`raft::log`).
 //! 3. **Applied.** On every node, `raft::state_machine` gives the proposal to `apply::applier`, which
-//!    computes the block with `cairn_ledger::apply` and writes it to the state.
+//!    computes the block with `cairn_ledger::engine::apply` and writes it to the state.
 //! 4. **Certified.** `cosign` signs the header of a checkpoint, and collects the cosignatures of the
 //!    others into a certificate. [`Core::wait`] returns, and [`Core::view`] can prove the entry.
 //!
@@ -29,7 +29,7 @@
 //! | `ordering` | the write path: submitting, forwarding, overdue entries, the sequencer |
 //! | `leadership` | elections after a lost leader, stepping down, deposing a leader, leadership transfer |
 //! | [`repair`] | replacing a damaged state by another member's |
-//! | `recovery` | detection of a disk that was rolled back; the certified state during an outage; [`lost_disk`], [`backup`], [`fsck`], [`stopped`] |
+//! | [`recovery`] | detection of a disk that was rolled back; the certified state during an outage; lost disks, backups, and checks of a stopped node |
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
 //! | `pending` | entries without an outcome: the leader's queue, waiting clients, overdue entries, rejections |
@@ -59,7 +59,7 @@ mod ordering;
 mod peers;
 mod pending;
 mod raft;
-mod recovery;
+pub mod recovery;
 pub mod repair;
 mod snapshot;
 mod stop;
@@ -88,10 +88,8 @@ pub use crate::peers::quorum::{Cosigners, Quorum};
 pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
-pub use crate::recovery::enquiry;
 pub use crate::recovery::log_repair::LogRepair;
 pub use crate::recovery::rollback::ResumeError;
-pub use crate::recovery::{backup, fsck, lost_disk, stopped};
 pub use crate::snapshot::erasures::{ErasureStep, PendingErasures};
 pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
 pub use crate::stop::{StopCause, StopSignal};

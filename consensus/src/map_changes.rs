@@ -8,9 +8,9 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
+use cairn_ledger::data::keyspace::MAP_VALUE;
+use cairn_ledger::data::state::Writes;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::keyspace::MAP_VALUE;
-use cairn_ledger::state::Writes;
 
 use crate::locked;
 
@@ -95,7 +95,7 @@ impl MapChanges {
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::keyspace::{self, HISTORY};
+    use cairn_ledger::data::keyspace::{self, HISTORY};
 
     use super::*;
 

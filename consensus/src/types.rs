@@ -5,11 +5,10 @@
 //! postcard. A payload is opaque bytes here; the sequencer and apply interpret it as a proposal.
 
 use std::cell::RefCell;
-use std::fmt;
-use std::io;
+use std::{fmt, io};
 
 use bytes::Bytes;
-use cairn_ledger::apply::Place;
+use cairn_ledger::engine::apply::Place;
 use cairn_storage::seal::Unsealed;
 use openraft::impls::leader_id_std;
 use openraft::raft::{AppendError, AppendResult, VoteRequest};

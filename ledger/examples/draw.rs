@@ -12,9 +12,9 @@ use std::fs;
 use std::hint::black_box;
 use std::time::Instant;
 
+use cairn_ledger::apps::lottery::draw::{self, Ranking};
+use cairn_ledger::data::log::TreeHash;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::log::TreeHash;
-use cairn_ledger::lottery::draw::{self, Ranking};
 
 /// Rows a draw; 543,384 applied for masks in the lottery that Cairn measures itself by.
 const SIZES: [u32; 5] = [1_000, 10_000, 100_000, 543_384, 1_000_000];

@@ -19,16 +19,16 @@ use std::path::Path;
 use std::time::Instant;
 
 use bytes::Bytes;
-use cairn_ledger::chain;
-use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{self, header_hash};
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::chain::{self, Chain};
+use cairn_ledger::data::checkpoint::{self, header_hash};
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::MemoryState;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::map::MapCache;
-use cairn_ledger::pass::Pass;
-use cairn_ledger::pass::gate::{Gate, GatePolicy, Verdict};
-use cairn_ledger::state::MemoryState;
-use cairn_ledger::trust::Trust;
-use cairn_ledger::{canonical, code, map};
+use cairn_ledger::verify::health_codes::pass::Pass;
+use cairn_ledger::verify::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use cairn_ledger::verify::health_codes::trust::Trust;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 

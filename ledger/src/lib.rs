@@ -7,64 +7,50 @@
 //!
 //! # Source layout
 //!
-//! Each folder is a layer, and uses only the layers listed before it. The folders are private:
-//! their public modules are exported here, so `data/entry/` is `cairn_ledger::entry`.
+//! Each module is a layer, and uses only the layers listed before it.
 //!
-//! | folder | purpose | modules |
-//! |---|---|---|
-//! | `crypto` | hashes and signatures | [`hash`], [`ed25519`], [`bls`] |
-//! | `encoding` | byte and text forms | [`canonical`], [`file`](mod@file), [`base45`], [`visible`], [`duration`] |
-//! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], `disclosure`, [`inbox`], [`chain`], `edition`, [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
-//! | `runtime` | what a rule runs in | `rule`, `ctx`, `rejection`, [`signers`], [`allowance`], [`idempotency`], `roster_tags` |
-//! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
-//! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`kv`]; [`spelling`] |
-//! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`], [`inbox_access`], `own_values` |
-//! | `verifier` | checks what others present | [`verify`], [`blocks`], `public_rules`, [`facts`], [`pinned`], [`equivocation`], `rollback`, [`foreign`]; health codes: [`pass`], [`trust`] |
+//! | module | content |
+//! |---|---|
+//! | [`hash`] | BLAKE3 and domain separation |
+//! | [`crypto`] | signatures |
+//! | [`encoding`] | byte and text forms |
+//! | [`edition`] | what each edition of the rules changed |
+//! | [`chain`] | the immutable facts of a ledger |
+//! | [`entry`] | composing and signing entries |
+//! | [`data`] | admission, headers, checkpoints, the Merkle log and map, the state |
+//! | [`runtime`] | what a rule runs in |
+//! | [`governance`] | the rules for members, authors and editions |
+//! | [`apps`] | the rules for lotteries, health codes, registers and documents |
+//! | [`engine`] | computes blocks |
+//! | [`verify`] | verifies proofs, blocks, passes and snapshots |
 //!
 //! Unit tests are beside their modules. `testing` is their ledger in memory, and `tests` checks the
 //! golden files in `ledger/vectors`.
 //!
 //! # The path of an entry
 //!
-//! 1. [`entry::sign`] signs it, and [`admission`] checks it without the state.
-//! 2. After Raft has ordered it, [`apply::apply`] runs the rule that [`kinds`] lists for it, appends
-//!    it to the [`log`] and updates the [`map`].
-//! 3. Members cosign the header of its block or a later one ([`checkpoint`]).
-//! 4. [`apply::prove_entry`] (in `data/records/prove.rs`) proves that the log contains it, and [`verify`]
-//!    checks the receipt.
+//! 1. [`entry::sign`] signs the entry, and [`data::admission`] checks it without the state.
+//! 2. After Raft has ordered the entry, [`engine::apply::apply`] runs the rule that [`engine::kinds`] lists for it,
+//!    appends it to the [`data::log`] and updates the [`data::map`].
+//! 3. Members cosign the header of its block or a later one ([`data::checkpoint`]).
+//! 4. [`data::records::prove_entry`] proves that the log contains the entry, and [`verify`] checks the receipt.
 //!
-//! A lottery's seed is made in [`lottery::seed`]. [`lottery`] has a map of its own modules.
+//! A lottery's seed is computed in [`apps::lottery::seed`].
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
-mod apps;
-mod crypto;
-mod data;
-mod encoding;
-mod engine;
-mod governance;
-mod runtime;
-mod verifier;
-
-pub use apps::health_codes::{code, intake};
-pub use apps::{evidence, kv, lottery, spelling};
-pub use crypto::{bls, ed25519, hash};
-pub use data::{
-    address, admission, chain, checkpoint, entry, header, inbox, keyspace, log, map, policy, state,
-    tlog,
-};
-#[doc(hidden)]
-pub use data::{disclosure, edition};
-pub use encoding::{base45, canonical, duration, file, visible};
-pub use engine::{apply, genesis, inbox_access, kinds};
-#[doc(hidden)]
-pub use engine::{index, own_values};
-pub use governance::{authors, epochs, members, upgrade};
-pub use runtime::{allowance, idempotency, signers};
-pub use verifier::health_codes::{pass, trust};
-pub use verifier::{blocks, equivocation, facts, foreign, pinned, verify};
-#[doc(hidden)]
-pub use verifier::{public_rules, rollback};
+pub mod apps;
+pub mod chain;
+pub mod crypto;
+pub mod data;
+pub mod edition;
+pub mod encoding;
+pub mod engine;
+pub mod entry;
+pub mod governance;
+pub mod hash;
+pub mod runtime;
+pub mod verify;
 
 #[cfg(test)]
 mod testing;

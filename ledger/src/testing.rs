@@ -15,19 +15,19 @@ use prost::Message;
 
 use crate::apps::evidence;
 use crate::apps::lottery::{RosterTagCache, beacon};
+use crate::chain::Chain;
 use crate::crypto::bls::SeedSecret;
-use crate::crypto::hash::{self, Hash};
-use crate::data::chain::Chain;
-use crate::data::entry::{self, Draft};
-use crate::data::map::MapCache;
-use crate::data::records;
+use crate::data::map::{self, MapCache};
+use crate::data::records::{self, Bodies};
 use crate::data::state::{MemoryState, StateError, StateRead};
-use crate::data::{checkpoint, keyspace, map};
+use crate::data::{checkpoint, keyspace};
 use crate::encoding::canonical;
-use crate::engine::apply::{self, Applied, ApplyError, Bodies, Caches, Place, Proposal, Rejection};
+use crate::engine::apply::{self, Applied, ApplyError, Caches, Place, Proposal, Rejection};
+use crate::entry::{self, Draft};
 use crate::governance::members;
+use crate::hash::{self, Hash};
 use crate::runtime::allowance;
-use crate::verifier::foreign::indexes;
+use crate::verify::foreign::indexes;
 
 // Authors, by the byte that their keys are made of.
 pub const ORGANISER: u8 = 1;
@@ -376,8 +376,8 @@ impl Ledger {
         assert_eq!(completed.pairs(), self.state.pairs());
     }
 
-    pub fn tip(&self) -> apply::Tip {
-        apply::tip(&self.state).unwrap().unwrap()
+    pub fn tip(&self) -> records::Tip {
+        records::tip(&self.state).unwrap().unwrap()
     }
 
     /// Asserts the hash of the newest header, which covers all earlier blocks. If it changes although the

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use cairn_consensus::{Clock as _, Core, MapChanges, StopCause, SystemClock};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::state::StateError;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use cairn_storage::View;
 use tokio::sync::watch;

@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use bytes::Buf as _;
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::engine::index::{self, GROUP};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::index::{self, GROUP};
-use cairn_ledger::log::{self, TreeId};
 use cairn_proto::v1;
 use cairn_storage::{Memory, Purpose, RocksDisk, StateStore, View};
 use ed25519_dalek::SigningKey;

@@ -1,6 +1,6 @@
 //! Searches the member sets of all epochs.
 
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 
 pub fn newest_first(epochs: &Epochs) -> impl Iterator<Item = &v1::MemberSet> {

@@ -13,14 +13,15 @@ use std::time::Instant;
 use std::{env, fs};
 
 use bytes::Bytes;
-use cairn_ledger::apply::{Caches, Place};
+use cairn_ledger::apps::health_codes::code::{self, MAX_CHUNK_CODES};
+use cairn_ledger::apps::lottery::RosterTagCache;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::code::{self, MAX_CHUNK_CODES};
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::records;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::{self, Caches, Place};
 use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::lottery::RosterTagCache;
-use cairn_ledger::map::MapCache;
-use cairn_ledger::{apply, canonical, map};
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role, Visibility};
 use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
 use ed25519_dalek::SigningKey;
@@ -260,7 +261,7 @@ impl Node {
 
     fn prove(&self, codes: &[[u8; 32]]) {
         let snapshot = self.store.snapshot().unwrap();
-        let header = apply::tip(&snapshot).unwrap().unwrap().header;
+        let header = records::tip(&snapshot).unwrap().unwrap().header;
         let root = Hash::from_slice(&header.map_root).unwrap();
         for code in codes {
             let key = map::map_key(code::NAMESPACE, code);

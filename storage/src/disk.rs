@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::state::Writes;
+use cairn_ledger::data::state::Writes;
 
 /// Why a disk operation failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

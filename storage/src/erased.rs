@@ -5,8 +5,8 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
-use cairn_ledger::code::erasures;
-use cairn_ledger::state::Writes;
+use cairn_ledger::apps::health_codes::code::erasures;
+use cairn_ledger::data::state::Writes;
 
 use crate::disk::{Disk, DiskError};
 

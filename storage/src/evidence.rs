@@ -2,7 +2,7 @@
 //!
 //! The space for each member's evidence is limited, so one member cannot displace proofs against
 //! another. An unreadable record does not hide others. What proves an equivocation is defined in
-//! `cairn_ledger::equivocation`.
+//! `cairn_ledger::verify::equivocation`.
 
 use cairn_proto::v1;
 use prost::Message as _;

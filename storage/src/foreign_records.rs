@@ -4,7 +4,7 @@
 //! erasures are its own, and it computes the indexes.
 
 use bytes::Bytes;
-use cairn_ledger::foreign::indexes;
+use cairn_ledger::verify::foreign::indexes;
 
 use crate::disk::{Batch, DiskError, Durability};
 use crate::state_store::{CHECKPOINTS, StateStore};

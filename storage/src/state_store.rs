@@ -10,15 +10,15 @@
 //! `map_root` and `log_root`, which cover what `apply` reads. Records of the Raft log have their
 //! own checksums (`seal`), because nothing else protects a vote.
 //!
-//! Keys are defined in `cairn_ledger::keyspace`, evidence is in [`crate::evidence`]. Blocks are not
+//! Keys are defined in `cairn_ledger::data::keyspace`, evidence is in [`crate::evidence`]. Blocks are not
 //! synced one by one: the Raft log keeps each block until a synced checkpoint covers it.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use bytes::Bytes;
+use cairn_ledger::data::state::{StateError, StateRead, Writes};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::{StateError, StateRead, Writes};
 use cairn_proto::v1;
 use prost::Message;
 

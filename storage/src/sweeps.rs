@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_ledger::code::erasures::{self, Sweep, Swept};
-use cairn_ledger::state::StateError;
+use cairn_ledger::apps::health_codes::code::erasures::{self, Sweep, Swept};
+use cairn_ledger::data::state::StateError;
 
 use crate::disk::{Batch, DiskError, Durability, Limit};
 use crate::state_store::{OWN, StateStore};

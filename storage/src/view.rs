@@ -2,18 +2,18 @@
 //! reads from it.
 //!
 //! The snapshot is taken right after the checkpoint's block, so all answers from one view agree
-//! with one certificate. `consensus` decides when views are made and replaced; `cairn_ledger::map`
+//! with one certificate. `consensus` decides when views are made and replaced; `cairn_ledger::data::map`
 //! makes the proofs.
 
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::apply;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::log::{LogError, TileCache};
+use cairn_ledger::data::map::MapCache;
+use cairn_ledger::data::records;
+use cairn_ledger::data::state::{StateError, StateRead};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{LogError, TileCache};
-use cairn_ledger::map::MapCache;
-use cairn_ledger::state::{StateError, StateRead};
 use cairn_proto::v1;
 
 use crate::state_store::StateSnapshot;
@@ -69,7 +69,7 @@ impl View {
         leaf_indexes: &[u64],
         size: u64,
     ) -> Result<Vec<v1::InclusionProof>, LogError> {
-        apply::prove_entries(&self.snapshot, &self.tiles, leaf_indexes, size)
+        records::prove_entries(&self.snapshot, &self.tiles, leaf_indexes, size)
     }
 
     /// Proves that the first `old` leaves of the log are the beginning of the first `new` ones, which the checkpoint

@@ -1,7 +1,7 @@
 //! The verified and complete list of an authority's acts.
 
-use cairn_ledger::canonical;
-use cairn_ledger::code::{ACTS_OF_NAMESPACE, acts};
+use cairn_ledger::apps::health_codes::code::{ACTS_OF_NAMESPACE, acts};
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

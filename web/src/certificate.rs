@@ -1,6 +1,6 @@
 //! Who certified a result, and as of when.
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use wasm_bindgen::prelude::*;
 
 use crate::text::escape;

@@ -5,13 +5,13 @@
 //! ranking are compared with the certified state, with the same function that auditors use. A
 //! difference there is a result. The draw can also be computed with other digits, to show their effect.
 
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::draw::Ranking;
+use cairn_ledger::apps::lottery::index::Entrants;
+use cairn_ledger::apps::lottery::roster::{Columns, Row};
+use cairn_ledger::apps::lottery::rows::{number_of, serial_of};
+use cairn_ledger::apps::lottery::{recompute, rounds};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::draw::Ranking;
-use cairn_ledger::lottery::index::Entrants;
-use cairn_ledger::lottery::roster::{Columns, Row};
-use cairn_ledger::lottery::rows::{number_of, serial_of};
-use cairn_ledger::lottery::{recompute, rounds};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

@@ -2,10 +2,10 @@
 //!
 //! Nothing is derived here. Keys are those of the JSON of all other front ends, and of `web/page/terms.ts`.
 
-use cairn_ledger::facts::{NotShown, not_shown};
-use cairn_ledger::lottery::facts::{self, LotteryFacts};
-use cairn_ledger::lottery::others::OtherDraws;
-use cairn_ledger::lottery::{choices, influence};
+use cairn_ledger::apps::lottery::facts::{self, LotteryFacts};
+use cairn_ledger::apps::lottery::others::OtherDraws;
+use cairn_ledger::apps::lottery::{choices, influence};
+use cairn_ledger::verify::facts::{NotShown, not_shown};
 use wasm_bindgen::prelude::*;
 
 use crate::text::escape;

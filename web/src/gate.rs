@@ -5,9 +5,9 @@
 
 use std::ops::RangeInclusive;
 
-use cairn_ledger::pass::gate::{self, Conflict, GatePolicy, Proven, Scan};
-use cairn_ledger::pass::rejection::{IdCardError, Rejection, name};
-use cairn_ledger::trust::Trust;
+use cairn_ledger::verify::health_codes::pass::gate::{self, Conflict, GatePolicy, Proven, Scan};
+use cairn_ledger::verify::health_codes::pass::rejection::{IdCardError, Rejection, name};
+use cairn_ledger::verify::health_codes::trust::Trust;
 use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
@@ -162,7 +162,7 @@ impl Gate {
 /// Whether a scanner has typed this text with another keyboard layout than the device expects.
 #[wasm_bindgen(js_name = hasOtherLayout)]
 pub fn has_other_layout(text: &str) -> bool {
-    cairn_ledger::pass::has_other_layout(text)
+    cairn_ledger::verify::health_codes::pass::has_other_layout(text)
 }
 
 /// A trust file of the ledger `pinned`, unless that is empty.

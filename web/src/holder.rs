@@ -7,19 +7,19 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::chain::Chain;
-use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::code::granters::{Granters, follow_members};
-use cairn_ledger::code::rules::counted_status;
-use cairn_ledger::code::{
+use cairn_ledger::apps::health_codes::code::granters::{Granters, follow_members};
+use cairn_ledger::apps::health_codes::code::rules::counted_status;
+use cairn_ledger::apps::health_codes::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, REGION_RULE_NAMESPACE,
 };
-use cairn_ledger::facts::{CodeFacts, EffectiveStatus, ReleaseFacts, SetBy};
-use cairn_ledger::pass::gate::GatePolicy;
-use cairn_ledger::pass::link::HolderLink;
-use cairn_ledger::pass::{Pass, change};
+use cairn_ledger::chain::{Chain, NEWEST_RULES};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::runtime::signers;
+use cairn_ledger::verify::facts::{CodeFacts, EffectiveStatus, ReleaseFacts, SetBy};
+use cairn_ledger::verify::health_codes::pass::gate::GatePolicy;
+use cairn_ledger::verify::health_codes::pass::link::HolderLink;
+use cairn_ledger::verify::health_codes::pass::{Pass, change};
 use cairn_ledger::verify::{self, VerifiedValue};
-use cairn_ledger::{canonical, signers};
 use cairn_proto::schema::Described;
 use cairn_proto::v1::{self, CodeStatus};
 use prost::Message;
@@ -115,7 +115,7 @@ pub struct CodeView {
     pub released_at_ms: f64,
 }
 
-/// `cairn_ledger::facts::ReleaseFacts`, for the page.
+/// `cairn_ledger::verify::facts::ReleaseFacts`, for the page.
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone)]
 pub struct CodeRelease {

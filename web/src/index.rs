@@ -1,7 +1,7 @@
 //! Searches in the members' indexes. No root covers an index, so each answer counts only as its signer's word.
 
+use cairn_ledger::engine::index::{self, PAGE};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::index::{self, PAGE};
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

@@ -1,8 +1,8 @@
 //! Registers: the verified versions under a name, and the latest versions of names that are known by their hashes.
 
-use cairn_ledger::facts::{ValueStanding, not_shown};
+use cairn_ledger::apps::kv::{self, Put};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kv::{self, Put};
+use cairn_ledger::verify::facts::{ValueStanding, not_shown};
 use cairn_ledger::verify::{self, VerifiedName, Version};
 use cairn_proto::v1;
 use prost::Message as _;

@@ -1,14 +1,14 @@
 //! The client's view of a ledger, given only its chain id.
 //!
-//! The genesis must match the chain id, and members are verified from there (`cairn_ledger::pinned`).
+//! The genesis must match the chain id, and members are verified from there (`cairn_ledger::verify::pinned`).
 //! Without a chain id, the first genesis that a node sends is accepted, and the page says so.
 
 use std::sync::Arc;
 
 use cairn_ledger::chain::{self, Chain};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::pinned::Pinned;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::verify::pinned::Pinned;
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_proto::v1;
 use prost::Message as _;

@@ -1,8 +1,8 @@
 //! Verified entries of the log, and the hashes of documents.
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
-use cairn_ledger::facts::{ValueStanding, not_shown};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::facts::{ValueStanding, not_shown};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;

@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::others::OtherDraws;
+use cairn_ledger::apps::lottery::places::{list_end, objections_until, reached};
+use cairn_ledger::apps::lottery::recompute::seed_beacon;
+use cairn_ledger::apps::lottery::rows::{number_of, serial_of, taking_part};
+use cairn_ledger::apps::lottery::schedule::{self, Moment};
+use cairn_ledger::apps::lottery::{NAMESPACE, beacon, close, publication, rounds};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::edition;
-use cairn_ledger::facts::not_shown;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{Hash, plain};
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::OtherDraws;
-use cairn_ledger::lottery::places::{list_end, objections_until, reached};
-use cairn_ledger::lottery::recompute::seed_beacon;
-use cairn_ledger::lottery::rows::{number_of, serial_of, taking_part};
-use cairn_ledger::lottery::schedule::{self, Moment};
-use cairn_ledger::lottery::{NAMESPACE, beacon, close, publication, rounds};
+use cairn_ledger::verify::facts::not_shown;
 use cairn_proto::v1::{self, LotteryStage};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

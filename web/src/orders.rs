@@ -1,7 +1,7 @@
 //! What an order says, from its verified state in the map.
 
-use cairn_ledger::canonical;
-use cairn_ledger::facts::EffectiveStatus;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::facts::EffectiveStatus;
 use cairn_proto::v1;
 use wasm_bindgen::prelude::*;
 

@@ -3,8 +3,8 @@
 //! For a lottery of edition 5 or later, one value of the map lists them. For an older one, a node's list of
 //! lotteries says where to look, and each is proven; that the list is complete is not.
 
-use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
-use cairn_ledger::lottery::others::{self, OtherDraws};
+use cairn_ledger::apps::lottery::UNCERTIFIED_NAMESPACE;
+use cairn_ledger::apps::lottery::others::{self, OtherDraws};
 use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

@@ -1,8 +1,8 @@
 //! What came before a draw: the notice period, corrections of the list, and the first digits of the seed.
 
-use cairn_ledger::lottery::journey::{corrections, is_test_draw};
-use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::lottery::schedule::notice_until;
+use cairn_ledger::apps::lottery::journey::{corrections, is_test_draw};
+use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::schedule::notice_until;
 use cairn_proto::v1;
 use wasm_bindgen::prelude::*;
 

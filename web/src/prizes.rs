@@ -1,11 +1,11 @@
 //! What became of the prizes after the draw, for the hall's screen: who chose which flat, and who lost a prize.
 
-use cairn_ledger::canonical;
-use cairn_ledger::lottery::choices::ChoiceHistory;
-use cairn_ledger::lottery::pending::{self, Ranked};
-use cairn_ledger::lottery::places::{PrizeChanges, is_contestable, possible_changes};
-use cairn_ledger::lottery::unit::plain_name;
-use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
+use cairn_ledger::apps::lottery::pending::{self, Ranked};
+use cairn_ledger::apps::lottery::places::{PrizeChanges, is_contestable, possible_changes};
+use cairn_ledger::apps::lottery::unit::plain_name;
+use cairn_ledger::apps::lottery::{PLACE_NAMESPACE, place_key};
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, PlaceStatus};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

@@ -1,9 +1,12 @@
 //! Files with proofs. They bring their genesis, so no node is asked.
 
-use cairn_ledger::facts::CodeFacts;
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::apps::lottery;
+use cairn_ledger::chain;
+use cairn_ledger::encoding::file;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::verify::{self, ProofFileError, VerifiedValue};
-use cairn_ledger::{chain, code, equivocation, file, lottery};
+use cairn_ledger::verify::facts::CodeFacts;
+use cairn_ledger::verify::{self, ProofFileError, VerifiedValue, equivocation};
 use cairn_proto::v1;
 use wasm_bindgen::prelude::*;
 

@@ -26,7 +26,7 @@ pub fn lotteries(page_token: String) -> Vec<u8> {
 #[wasm_bindgen(js_name = askLottery)]
 pub fn lottery(id: &str) -> Result<Vec<u8>, JsError> {
     let request = v1::GetMapProofRequest {
-        namespace: cairn_ledger::lottery::NAMESPACE.to_owned(),
+        namespace: cairn_ledger::apps::lottery::NAMESPACE.to_owned(),
         key: hash("the lottery's id", id)?.to_bytes(),
     };
     Ok(request.encode_to_vec())

@@ -4,17 +4,17 @@
 //! The result comes from `cairn_ledger`, and the receipt opens exactly the row that the proof is
 //! about. The secret in a receipt signs redemption codes and is never sent.
 
-use cairn_ledger::canonical;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{PrizeFacts, not_shown};
+use cairn_ledger::apps::lottery::check::{CheckError, Checked, Opening, Verdict};
+use cairn_ledger::apps::lottery::facts::ApplicantFacts;
+use cairn_ledger::apps::lottery::holder::Presented;
+use cairn_ledger::apps::lottery::journey::{self, Journey};
+use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
+use cairn_ledger::apps::lottery::roster;
+use cairn_ledger::apps::lottery::rows::taking_part;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::{CheckError, Checked, Opening, Verdict};
-use cairn_ledger::lottery::facts::ApplicantFacts;
-use cairn_ledger::lottery::holder::Presented;
-use cairn_ledger::lottery::journey::{self, Journey};
-use cairn_ledger::lottery::redemption_code::RedemptionCode;
-use cairn_ledger::lottery::roster;
-use cairn_ledger::lottery::rows::taking_part;
+use cairn_ledger::verify::facts::{PrizeFacts, not_shown};
 use cairn_ledger::verify::{self, VerifyError};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;

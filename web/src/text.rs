@@ -1,7 +1,7 @@
 //! Converts text that crosses the border to JavaScript.
 
+use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::visible;
 use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;

@@ -2,7 +2,9 @@
 //!
 //! It searches for no new rejections or recognitions, because its policy follows none.
 
-use cairn_ledger::trust::{MapKey, NextTrust, Notice, Refusal, Source, Trust};
+use cairn_ledger::verify::health_codes::trust::{
+    MapKey, NextTrust, Notice, Refusal, Source, Trust,
+};
 use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
@@ -141,7 +143,8 @@ impl Renewal {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::{canonical, checkpoint, file};
+    use cairn_ledger::data::checkpoint;
+    use cairn_ledger::encoding::{canonical, file};
     use ed25519_dalek::SigningKey;
 
     use super::*;

@@ -1,7 +1,7 @@
 //! Verified values of the map, whatever their namespace.
 
-use cairn_ledger::facts::not_shown;
 use cairn_ledger::verify::VerifiedValue;
+use cairn_ledger::verify::facts::not_shown;
 use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;

@@ -3,10 +3,10 @@
 //! A node's list proves nothing, and a proof of every rank would be long. The proofs of the first and
 //! the last rank of a page show all ranks between them.
 
+use cairn_ledger::apps::lottery::recompute::ranking_leaf;
+use cairn_ledger::apps::lottery::rounds;
+use cairn_ledger::data::log::{self, TreeHash};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{self, TreeHash};
-use cairn_ledger::lottery::recompute::ranking_leaf;
-use cairn_ledger::lottery::rounds;
 use cairn_ledger::verify;
 use cairn_proto::v1;
 use prost::Message as _;

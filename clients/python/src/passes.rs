@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use cairn_json::pass::{self, Judged};
-use cairn_ledger::pass::gate;
+use cairn_ledger::verify::health_codes::pass::gate;
 use pyo3::prelude::*;
 use serde_json::json;
 

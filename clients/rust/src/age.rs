@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use cairn_ledger::duration;
+use cairn_ledger::encoding::duration;
 
 use crate::cause::Cause;
 use crate::failure::{Failure, FailureKind};

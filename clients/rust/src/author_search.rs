@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::str::FromStr;
 
 use bytes::Bytes;
+use cairn_ledger::apps::spelling::name as spelling;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::signers::NAMESPACE;
-use cairn_ledger::spelling::name as spelling;
+use cairn_ledger::runtime::signers::NAMESPACE;
 use cairn_proto::v1::{self, EntryKind, Role};
 
 use crate::authors::Signer;

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::signers::{KEY_NAMESPACE, NAMESPACE};
-use cairn_ledger::{canonical, entry, verify};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::runtime::signers::{KEY_NAMESPACE, NAMESPACE};
+use cairn_ledger::{entry, verify};
 use cairn_proto::v1;
 
 use crate::failure::Failure;

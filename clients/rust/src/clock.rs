@@ -6,7 +6,7 @@
 //! An entry that ends before the present ledger time would be rejected as expired, which does not
 //! tell people that their clock is wrong.
 
-use cairn_ledger::duration;
+use cairn_ledger::encoding::duration;
 use cairn_ledger::entry::again::lifetime_ms;
 
 use crate::failure::Failure;

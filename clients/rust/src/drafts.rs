@@ -6,11 +6,10 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_ledger::admission;
-use cairn_ledger::canonical;
+use cairn_ledger::data::admission;
+use cairn_ledger::encoding::{canonical, file as text_form};
 use cairn_ledger::entry::{self, Signer};
-use cairn_ledger::epochs::RestartBase;
-use cairn_ledger::file as text_form;
+use cairn_ledger::governance::epochs::RestartBase;
 use cairn_ledger::hash::Hash;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
@@ -21,9 +20,8 @@ use crate::failure::Failure;
 use crate::session::Session;
 use crate::sign::{check_format, new_draft, sign_draft};
 use crate::submit::entry_id;
-use crate::system;
 use crate::text::fingerprint;
-use crate::{file, form};
+use crate::{file, form, system};
 
 /// What to do about a draft that cannot be read, in Chinese.
 const DAMAGED: &str = "这份草稿已损坏，或在签名后被改动过。请向起草单位重新索取。";

@@ -1,6 +1,6 @@
 //! Reads recorded entries. Only those of a [`page`] are verified; callers prove what matters of others.
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1::{self, EntryKind};

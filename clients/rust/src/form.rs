@@ -10,8 +10,8 @@ use std::fmt::Write as _;
 
 use bytes::Bytes;
 use cairn_json::words::{all as enum_values, word};
-use cairn_ledger::canonical;
-use cairn_ledger::kinds::Kind as EntryRow;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds::Kind as EntryRow;
 use cairn_platform::text_file::parse_toml;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
@@ -20,8 +20,7 @@ use serde_json::Map;
 use toml::{Table, Value};
 
 use crate::failure::Failure;
-use crate::json::duration;
-use crate::json::peer_id;
+use crate::json::{duration, peer_id};
 use crate::text::timestamp;
 
 pub use cairn_json::words::{kind_word, parse_kind};
@@ -306,7 +305,7 @@ fn format_number(field: &Field, number: u64) -> (String, String) {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::kinds;
+    use cairn_ledger::engine::kinds;
 
     use super::*;
 

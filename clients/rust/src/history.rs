@@ -4,9 +4,9 @@
 //! exclude each other are a fork: it requires that members of at least two institutions cosigned
 //! both, unless the policy only detects forks.
 
-use cairn_ledger::checkpoint::{CertifiedCheckpoint, header_hash};
+use cairn_ledger::data::checkpoint::{CertifiedCheckpoint, header_hash};
+use cairn_ledger::data::log::{self, TreeId};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{self, TreeId};
 use cairn_proto::v1;
 
 use crate::failure::Failure;

@@ -1,7 +1,7 @@
 //! Ids as people type and copy them.
 
+use cairn_ledger::encoding::visible::is_hidden;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::visible::is_hidden;
 
 /// How users name an entry: by its id or by its index in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

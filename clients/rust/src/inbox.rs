@@ -5,9 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use cairn_ledger::apps::lottery;
+use cairn_ledger::data::{admission, inbox};
+use cairn_ledger::engine::inbox_access;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{admission, inbox, inbox_access, lottery};
 use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::{self, DraftAction, RejectReason};
 use ed25519_dalek::SigningKey;
@@ -15,7 +17,7 @@ use tonic::transport::Channel;
 use tonic::{Response, Status};
 use tonic_types::StatusExt as _;
 
-pub use cairn_ledger::inbox::{Content, Credential};
+pub use cairn_ledger::data::inbox::{Content, Credential};
 
 use crate::failure::{Failure, FailureKind};
 use crate::nodes::Link;

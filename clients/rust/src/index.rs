@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::index::{self, PAGE};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::engine::index::{self, PAGE};
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1;
 use cairn_proto::v1::index_service_client::IndexServiceClient;

@@ -5,7 +5,8 @@
 use std::io::{Error, ErrorKind, Read as _, Result};
 use std::path::Path;
 
-use cairn_ledger::{canonical, intake};
+use cairn_ledger::apps::health_codes::intake;
+use cairn_ledger::encoding::canonical;
 use cairn_platform::own_file;
 use cairn_platform::text_file::{SEARCHED_FOR_KEYS, line_with_key};
 use cairn_proto::v1;

@@ -1,11 +1,11 @@
 //! Entries with an idempotency key, which the ledger records at most once, however late a call is repeated.
 //!
-//! The rule is in `cairn_ledger::idempotency`. Without a key, `single` finds an equal entry for some minutes.
+//! The rule is in `cairn_ledger::runtime::idempotency`. Without a key, `single` finds an equal entry for some minutes.
 
 use cairn_ledger::entry::again::lifetime_ms;
 use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::idempotency::{self, NAMESPACE};
+use cairn_ledger::runtime::idempotency::{self, NAMESPACE};
 use cairn_proto::v1::{self, EntryState, RejectReason};
 
 use crate::failure::Failure;

@@ -5,8 +5,9 @@
 
 use bytes::Bytes;
 use cairn_json::proof;
+use cairn_ledger::apps::lottery;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{lottery, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1;
 use serde_json::Value;
 

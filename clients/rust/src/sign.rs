@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::entry::again::lifetime_ms;
 use cairn_ledger::entry::{self, Draft, Signer};
-use cairn_ledger::kinds;
 use cairn_proto::v1;
 
 use crate::failure::Failure;

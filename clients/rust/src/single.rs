@@ -6,16 +6,15 @@
 
 use cairn_json::{lottery_rules, read, words};
 use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::entry::{Draft, Signer, again};
-use cairn_ledger::kinds::chosen_visibility;
 use cairn_proto::v1::{self, EntryKind, EntryState, WaitFor};
 use serde_json::{Map, Value};
 
-use crate::clock;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::sign;
 use crate::submit::entry_id;
+use crate::{clock, sign};
 
 /// The most equal entries that are looked for. A node could call each of them rejected.
 const MAX_ATTEMPTS: u32 = 1_000;

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 use futures::FutureExt as _;
 use prost::Message as _;

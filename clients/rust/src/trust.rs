@@ -1,7 +1,7 @@
-//! Fetches what the next trust file of a gate needs. What goes into it is decided in `cairn_ledger::trust`.
+//! Fetches what the next trust file of a gate needs. What goes into it is decided in `cairn_ledger::verify::health_codes::trust`.
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::trust::{
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::verify::health_codes::trust::{
     MapKey, MembersChanged, NextTrust, Refusal, STATEMENT_KINDS, Source, Trust, UpdateError,
 };
 use cairn_proto::v1;

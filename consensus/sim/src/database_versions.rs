@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
-use cairn_ledger::{apply, keyspace};
+use cairn_ledger::data::{keyspace, records};
 use cairn_storage::database_versions::{DatabaseVersions, SnapshotFile};
 use cairn_storage::disk::{Batch, Disk, DiskError, Durability};
 use cairn_storage::{SimDatabaseVersions, SimDisk, StateStore};
@@ -116,9 +116,9 @@ fn with_an_older_tip(disk: SimDisk) -> Result<SimDisk, DiskError> {
     const BLOCKS: u64 = 3;
     let state = StateStore::new_unchecked(Arc::new(disk.clone()));
     let tip = keyspace::key(keyspace::TIP, &[]);
-    if let Ok(Some(newest)) = apply::tip(&state)
+    if let Ok(Some(newest)) = records::tip(&state)
         && let Some(height) = newest.header.height.checked_sub(BLOCKS)
-        && let Ok(Some(older)) = apply::header_at(&state, height)
+        && let Ok(Some(older)) = records::header_at(&state, height)
     {
         let checkpoint = newest.last_checkpoint_height.min(height).to_be_bytes();
         let time = newest.last_checkpoint_ms.to_be_bytes();

@@ -8,7 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
-use cairn_ledger::{canonical, keyspace};
+use cairn_ledger::data::keyspace;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use cairn_storage::SimDisk;
 use cairn_storage::disk::{Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};

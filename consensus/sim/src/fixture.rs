@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::admission::{self, Admitted};
-use cairn_ledger::canonical;
+use cairn_ledger::apps::kv::{self, Put};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint;
+use cairn_ledger::data::admission::{self, Admitted};
+use cairn_ledger::data::{checkpoint, map};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{self, Draft};
-use cairn_ledger::kv::{self, Put};
-use cairn_ledger::{hash, map};
+use cairn_ledger::hash;
 use cairn_proto::v1;
 use cairn_storage::StateSnapshot;
 use ed25519_dalek::SigningKey;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cairn_consensus::lost_disk;
+use cairn_consensus::recovery::lost_disk;
 use cairn_storage::{Batch, Disk, Durability, LogStore, SignGuard, SimDatabaseVersions, SimDisk};
 
 use crate::planted::Planted;

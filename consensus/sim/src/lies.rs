@@ -8,8 +8,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use cairn_consensus::Lane;
+use cairn_ledger::data::checkpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, checkpoint};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use prost::Message as _;

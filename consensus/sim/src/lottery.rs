@@ -4,13 +4,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::admission::{self, Admitted};
-use cairn_ledger::bls::{self, SeedSecret};
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::beacon;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::crypto::bls::{self, SeedSecret};
+use cairn_ledger::data::admission::{self, Admitted};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::beacon;
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 

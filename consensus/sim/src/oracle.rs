@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use cairn_consensus::Core;
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::data::admission::Admitted;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tokio::time::Instant;

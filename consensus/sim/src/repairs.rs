@@ -7,7 +7,7 @@ use cairn_consensus::{
     Clock as _, Core, DataError, Io, LogRepair, Meter, RepairHost, SIMULATED_ENTRY_CACHE_BYTES,
     SelfRepair, StopSignal,
 };
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_storage::{DamagedLog, DatabaseVersions as _, DiskError, DiskRead as _, Limit, SimDisk};
 use tokio::task::JoinHandle;
 

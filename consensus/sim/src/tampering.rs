@@ -4,7 +4,7 @@
 //! in another format stay unchanged, and then the planted bug is not caught.
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use cairn_storage::seal;
 use prost::Message as _;

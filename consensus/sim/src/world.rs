@@ -13,9 +13,9 @@ use cairn_consensus::{
     Clock as _, Core, CoreConfig, Io, SIMULATED_ENTRY_CACHE_BYTES, SnapshotRules, StartError,
     StopCause, Timing,
 };
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::{checkpoint, records};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{apply, checkpoint};
 use cairn_proto::v1;
 use cairn_storage::{DiskError, LogStore, SimDatabaseVersions, SimDisk, StateStore};
 use tokio::task::JoinHandle;
@@ -489,7 +489,7 @@ impl World {
     /// The height of the state on the node's disk.
     pub fn store_height(&self, id: u64) -> u64 {
         let store = self.readable_store(id);
-        let tip = store.and_then(|store| apply::tip(&store).ok().flatten());
+        let tip = store.and_then(|store| records::tip(&store).ok().flatten());
         tip.map_or(0, |tip| tip.header.height)
     }
 
@@ -506,7 +506,7 @@ impl World {
             return;
         };
         let mut height = from;
-        while let Some(header) = apply::header_at(&store, height).unwrap_or(None) {
+        while let Some(header) = records::header_at(&store, height).unwrap_or(None) {
             let hash = checkpoint::header_hash(&header);
             let seen = &mut *locked(&self.seen);
             let (first, by) = *seen.blocks.entry(height).or_insert((hash, id));

@@ -1,16 +1,17 @@
 //! Applying: turns a committed log entry into a block, and writes it to the state.
 //!
-//! `cairn_ledger::apply` decides what the block contains. The block's writes and Raft's position
+//! `cairn_ledger::engine::apply` decides what the block contains. The block's writes and Raft's position
 //! are one batch, and waiting clients are notified after it. Reading an entry and verifying its
 //! signatures needs no state, so this is a separate step that can run ahead. An error is fatal: the
 //! node stops before its state can diverge. Threads and openraft's traits are in `raft::state_machine`.
 
 use std::sync::{Arc, Mutex};
 
-use cairn_ledger::apply::{self, Place, Proposal, RuleCaches};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::records;
+use cairn_ledger::data::state::Writes;
+use cairn_ledger::engine::apply::{self, Place, Proposal, RuleCaches};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::Writes;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 
@@ -62,7 +63,7 @@ pub struct Applier {
 
 /// Writes the genesis block to an empty store.
 pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> Result<(), DataError> {
-    if apply::tip(store)?.is_some() {
+    if records::tip(store)?.is_some() {
         return Ok(());
     }
     let genesis = apply::genesis_block(chain)?;

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use cairn_ledger::apply;
+use cairn_ledger::data::records;
 use cairn_ledger::hash::Hash;
 use cairn_storage::{LogStore, StateStore};
 
@@ -66,11 +66,11 @@ impl Installer {
         };
         self.applier.moved_to(position.clone());
         self.cosigner.installed()?;
-        let tip = apply::tip(&*self.ledger.store)?;
+        let tip = records::tip(&*self.ledger.store)?;
         let height = tip.map_or(0, |tip| tip.header.height);
         self.snapshots.installed(height, position, certificate)?;
         let decided =
-            |id: &Hash| matches!(apply::entry_outcome(&*self.ledger.store, id), Ok(Some(_)));
+            |id: &Hash| matches!(records::entry_outcome(&*self.ledger.store, id), Ok(Some(_)));
         let ids: Vec<_> = self.tracker.all().iter().map(|entry| entry.id).collect();
         let decided = ids.into_iter().filter(decided);
         self.tracker.installed(decided);

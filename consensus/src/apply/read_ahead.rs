@@ -5,9 +5,10 @@
 
 use std::thread;
 
-use cairn_ledger::apply::{self, Proposal};
+use cairn_ledger::data::records;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::engine::apply::Proposal;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::StateError;
 
 use crate::ledger_state::LedgerState;
 
@@ -28,7 +29,7 @@ fn read(ledger: &LedgerState, mut keys: Vec<Hash>) -> Result<(), StateError> {
         return Ok(());
     }
     let state = ledger.store.snapshot()?;
-    let Some(tip) = apply::tip(&state)? else {
+    let Some(tip) = records::tip(&state)? else {
         return Ok(());
     };
     let (root, state) = (

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::NodeKeys;
-use cairn_ledger::state::StateError;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::governance::epochs::NodeKeys;
 use cairn_storage::{DatabaseVersions, Disk, LogError, StoreError};
 use ed25519_dalek::SigningKey;
 

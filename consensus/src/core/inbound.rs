@@ -16,8 +16,8 @@ use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use cairn_ledger::apply::Proposal;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::Proposal;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use openraft::EntryPayload;

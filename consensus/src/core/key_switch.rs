@@ -11,8 +11,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use cairn_ledger::epochs::{Epochs, NodeKeys, Standing};
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
+use cairn_ledger::governance::epochs::{Epochs, NodeKeys, Standing};
 use cairn_proto::v1;
 use futures::future::join_all;
 use tokio::time::Instant;

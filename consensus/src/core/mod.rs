@@ -33,14 +33,15 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use cairn_ledger::admission::Admitted;
-use cairn_ledger::apply::{self, EntryOutcome};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::{Epochs, Standing};
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::records::{self, EntryOutcome};
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::members;
+use cairn_ledger::governance::upgrade::RulesSchedule;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::StateError;
-use cairn_ledger::upgrade::RulesSchedule;
-use cairn_ledger::{members, signers};
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
 use cairn_storage::{EquivocationKey, StateSnapshot, View};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -149,7 +150,7 @@ impl Core {
 
     /// The status of an entry: unknown, pending, rejected, committed or certified.
     pub fn entry_status(&self, id: &Hash) -> Result<v1::EntryStatus, StateError> {
-        let outcome = apply::entry_outcome(&*self.shared.store, id)?;
+        let outcome = records::entry_outcome(&*self.shared.store, id)?;
         Ok(self.status_of(id, outcome))
     }
 
@@ -203,7 +204,7 @@ impl Core {
     ) -> Result<(v1::EntryStatus, Option<String>), StateError> {
         let update = self.shared.tracker.outcome_of(id);
         let state = self.shared.submitter.reads.state()?;
-        let status = self.status_of(id, apply::entry_outcome(&*state, id)?);
+        let status = self.status_of(id, records::entry_outcome(&*state, id)?);
         // It would keep the values of its block in memory during the wait.
         drop(state);
         let (status, details) = if status.height == 0 && !decided(&status) {

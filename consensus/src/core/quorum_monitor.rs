@@ -8,7 +8,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use openraft::async_runtime::Instant as _;
 use openraft::async_runtime::watch::WatchReceiver as _;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_storage::DiskError;
 use openraft::async_runtime::watch::WatchReceiver as _;
 

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::NodeKeys;
+use cairn_ledger::governance::epochs::NodeKeys;
 use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
 use tokio::sync::watch;

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::{Epochs, Standing};
-use cairn_ledger::members;
+use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::members;
 use cairn_storage::{Durability, LogError, LogStore, SignGuard, Slot, StateStore, StoreError};
 use futures::future::BoxFuture;
 use openraft::LogIdOptionExt as _;

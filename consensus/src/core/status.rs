@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use cairn_ledger::upgrade::RulesSchedule;
+use cairn_ledger::governance::upgrade::RulesSchedule;
 use cairn_proto::v1;
 
 use crate::core::lag::Lag;

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::apply;
-use cairn_ledger::checkpoint::{self, CertifiedCheckpoint, CertifyError};
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::equivocation;
-use cairn_ledger::policy;
-use cairn_ledger::state::StateError;
+use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint, CertifyError};
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::data::{policy, records};
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::equivocation;
 use cairn_proto::v1;
 use cairn_storage::{EquivocationKey, StateSnapshot};
 use tokio::time::Instant;
@@ -305,7 +304,7 @@ impl Cosigner {
     /// keep the bodies that were emptied without a block.
     pub(crate) fn renew_view(&self) -> Result<(), StateError> {
         let snapshot = self.store.snapshot()?;
-        let tip = apply::tip(&snapshot)?.map(|tip| tip.header_hash);
+        let tip = records::tip(&snapshot)?.map(|tip| tip.header_hash);
         // Keeps `publish` from running meanwhile.
         let _inner = locked(&self.inner);
         let view = self.ledger.view();
@@ -332,7 +331,7 @@ impl Cosigner {
 
     /// The header that this node computed at `height`, if the block is part of the state.
     fn header_at(&self, height: u64) -> Result<Option<Bytes>, CosignError> {
-        Ok(apply::header_at(&*self.store, height)?)
+        Ok(records::header_at(&*self.store, height)?)
     }
 }
 

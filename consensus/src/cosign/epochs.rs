@@ -9,10 +9,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
-use cairn_ledger::epochs::{EpochError, Epochs};
-use cairn_ledger::state::StateError;
-use cairn_ledger::{apply, members};
+use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint};
+use cairn_ledger::data::records;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::governance::epochs::{EpochError, Epochs};
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use prost::Message as _;
@@ -159,7 +160,7 @@ impl Cosigner {
         if !state.pending || height == tip {
             return Ok(());
         }
-        let Some(header_bytes) = apply::header_at(&*self.store, height)? else {
+        let Some(header_bytes) = records::header_at(&*self.store, height)? else {
             return Ok(());
         };
         let header = v1::Header::decode(header_bytes.clone()).map_err(corrupt)?;

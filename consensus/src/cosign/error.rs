@@ -1,7 +1,7 @@
 //! Errors of cosigning. Each of them stops the node.
 
+use cairn_ledger::data::state::StateError;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::StateError;
 use cairn_storage::{GuardError, LogError, StoreError};
 
 use crate::stop::StopCause;

@@ -4,9 +4,9 @@
 //! only if they are valid, so a lying member stops nobody. What follows from the answers is synced beside the
 //! guard, so that a restart does not undo it. Whom to ask, and for how long, is in `recovery`.
 
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::data::{checkpoint, header, records};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::StateError;
-use cairn_ledger::{apply, checkpoint, header};
 use cairn_proto::v1;
 use cairn_storage::{Durability, LastSigned, LogError, LogStore, Slot};
 use serde::{Deserialize, Serialize};
@@ -189,14 +189,14 @@ impl Cosigner {
 
     /// The hash of the header that this node has at `height`.
     pub(crate) fn hash_at(&self, height: u64) -> Result<Option<Hash>, CosignError> {
-        let header = apply::header_at(&*self.store, height)?;
+        let header = records::header_at(&*self.store, height)?;
         Ok(header.map(|header| checkpoint::header_hash(&header)))
     }
 
     /// Ends a recovery: the guard gets the newest checkpoint, which is at least what the lost one had.
     pub(crate) fn restore_guard(&self) -> Result<(), CosignError> {
-        let height = apply::tip(&*self.store)?.map_or(0, |tip| tip.last_checkpoint_height);
-        let bytes = apply::header_at(&*self.store, height)?.unwrap_or_default();
+        let height = records::tip(&*self.store)?.map_or(0, |tip| tip.last_checkpoint_height);
+        let bytes = records::header_at(&*self.store, height)?.unwrap_or_default();
         let header = header::read(&self.chain.id, &bytes).map_err(|error| StateError::Corrupt {
             place: format!("block {height}"),
             detail: error.to_string(),

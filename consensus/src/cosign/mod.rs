@@ -47,12 +47,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint};
+use cairn_ledger::data::records;
+use cairn_ledger::data::tlog::TreeHead;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::tlog::TreeHead;
 use cairn_proto::v1;
 use cairn_storage::{LastSigned, SignGuard, StateSnapshot, StateStore};
 use ed25519_dalek::SigningKey;
@@ -206,7 +206,7 @@ impl Cosigner {
         if let Some(own) = own {
             cosigner.is_known(me, &own)?;
         }
-        if let Some(tip) = apply::tip(&*cosigner.store)? {
+        if let Some(tip) = records::tip(&*cosigner.store)? {
             cosigner.resume_at(&tip)?;
         }
         Ok(cosigner)
@@ -227,7 +227,7 @@ impl Cosigner {
             inner.uncertified_since = None;
         }
         self.learn_from_state()?;
-        let Some(tip) = apply::tip(&*self.store)? else {
+        let Some(tip) = records::tip(&*self.store)? else {
             return Ok(());
         };
         self.resume_at(&tip)?;
@@ -314,8 +314,8 @@ impl Cosigner {
     }
 
     /// Handles the newest block of the state as if it had just been applied.
-    fn resume_at(&self, tip: &apply::Tip) -> Result<(), CosignError> {
-        let header_bytes = cairn_ledger::canonical::encode(&tip.header);
+    fn resume_at(&self, tip: &records::Tip) -> Result<(), CosignError> {
+        let header_bytes = cairn_ledger::encoding::canonical::encode(&tip.header);
         self.block_computed(&tip.header, &header_bytes, &tip.header_hash)?;
         self.block_applied(&tip.header, 0)?;
         self.resume_change(tip.header.height)

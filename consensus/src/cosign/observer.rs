@@ -13,8 +13,8 @@
 
 use std::collections::BTreeMap;
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use cairn_storage::{Durability, LogError, LogStore, Slot};
 use prost::Message as _;

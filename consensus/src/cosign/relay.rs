@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::checkpoint;
+use cairn_ledger::data::checkpoint;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 

@@ -2,8 +2,8 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use cairn_ledger::apply::{Applied, Place};
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::{self, Applied, Place};
 use cairn_sim::fixture;
 use cairn_storage::{LogStore, SimDisk};
 
@@ -107,7 +107,10 @@ fn a_checkpoint_is_signed_before_it_is_written_and_certified_after() {
     // The cosignature is being sent, and the guard still has the header after a crash.
     let notice = cosigner.notice().borrow().clone().unwrap();
     assert_eq!(notice.height, 1);
-    assert_eq!(apply::tip(&*case.store).unwrap().unwrap().header.height, 0);
+    assert_eq!(
+        records::tip(&*case.store).unwrap().unwrap().header.height,
+        0
+    );
     let guarded = SignGuard::open(case.log.clone()).unwrap().held().unwrap();
     assert_eq!((guarded.height, guarded.hash), (1, case.block.header_hash));
 

@@ -4,7 +4,7 @@
 //! is a certificate with such a time. Otherwise the ledger would seem current until that time, even
 //! if members are missing. The time that members use is in `peers::members_clock`.
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 
 use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 

@@ -1,7 +1,7 @@
 //! Verifies a cosignature that another member sent, before it is stored or counted.
 
+use cairn_ledger::data::{checkpoint, header};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{checkpoint, header};
 use cairn_proto::v1;
 
 use super::Cosigner;

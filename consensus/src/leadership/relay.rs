@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use prost::Message as _;

@@ -6,8 +6,10 @@
 
 use std::sync::Arc;
 
-use cairn_ledger::admission::Admitted;
-use cairn_ledger::{members, policy, signers};
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::policy;
+use cairn_ledger::governance::members;
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
 use prost::Message as _;

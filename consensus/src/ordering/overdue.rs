@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::admission;
+use cairn_ledger::data::admission;
 use prost::Message as _;
 use tokio::time::Instant;
 

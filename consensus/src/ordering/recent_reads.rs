@@ -8,8 +8,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use cairn_ledger::keyspace;
-use cairn_ledger::state::{StateError, StateRead};
+use cairn_ledger::data::keyspace;
+use cairn_ledger::data::state::{StateError, StateRead};
 use cairn_storage::StateStore;
 
 use crate::locked;

@@ -20,9 +20,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::edition;
+use cairn_ledger::engine::apply;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt};

@@ -10,10 +10,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::admission::{self, Admitted};
-use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::admission::{self, Admitted};
+use cairn_ledger::data::records;
+use cairn_ledger::engine::apply;
 use cairn_proto::v1::{self, RejectReason};
+use cairn_storage::StateStore;
 use prost::Message as _;
 use tokio::sync::watch;
 use tokio::task::JoinError;
@@ -34,7 +36,6 @@ use crate::pending::tracker::Tracker;
 use crate::raft::handle::Leadership;
 use crate::raft::presence::Presence;
 use crate::threads::Io;
-use cairn_storage::StateStore;
 
 /// Passes entries to the leader.
 pub(crate) struct Submitter {
@@ -240,7 +241,7 @@ impl Submitter {
         let Ok(state) = self.reads.state() else {
             return Ok(true);
         };
-        if matches!(apply::entry_outcome(&*state, &entry.id), Ok(Some(_))) {
+        if matches!(records::entry_outcome(&*state, &entry.id), Ok(Some(_))) {
             return Ok(false);
         }
         let reason = apply::drop_reason(&self.chain, &*state, entry, self.clock.now_ms());

@@ -5,7 +5,7 @@
 //! with its cosigning key, and sends this proof with its answers to cosignatures.
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::NodeKeys;
+use cairn_ledger::governance::epochs::NodeKeys;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use ed25519_dalek::{Signer as _, SigningKey};

@@ -121,7 +121,7 @@ mod tests {
                 let counted = Cosigners::count(&set, cosigns);
                 assert_ne!(
                     counted.is_lost(),
-                    cairn_ledger::policy::satisfies(&set, &signers),
+                    cairn_ledger::data::policy::satisfies(&set, &signers),
                     "{counted}"
                 );
             }

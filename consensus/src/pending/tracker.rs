@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use cairn_ledger::apply::EntryOutcome;
+use cairn_ledger::data::records::EntryOutcome;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tokio::sync::oneshot;

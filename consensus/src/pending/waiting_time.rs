@@ -8,8 +8,8 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use cairn_ledger::apply::Applied;
-use cairn_ledger::keyspace;
+use cairn_ledger::data::keyspace;
+use cairn_ledger::engine::apply::Applied;
 use cairn_proto::v1;
 use tokio::time::Instant;
 

@@ -20,7 +20,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::code::erasures::Sweep;
+use cairn_ledger::apps::health_codes::code::erasures::Sweep;
 use cairn_storage::{LogStore, StateStore, erased};
 
 use crate::cosign::Cosigner;

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::erasures;
+use cairn_ledger::apps::health_codes::code::erasures;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use openraft::EntryPayload;

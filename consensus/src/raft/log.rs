@@ -12,7 +12,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
-use cairn_ledger::apply::Place;
+use cairn_ledger::engine::apply::Place;
 use cairn_storage::seal::Unsealed;
 use cairn_storage::{Durability, LogError, LogStore, Slot};
 use futures::Stream;

@@ -16,7 +16,7 @@
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
-use cairn_ledger::apply::Proposal;
+use cairn_ledger::engine::apply::Proposal;
 use cairn_ledger::hash::{self, Hash};
 use openraft::EntryPayload;
 
@@ -109,7 +109,7 @@ impl LogHashes {
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::canonical;
+    use cairn_ledger::encoding::canonical;
     use cairn_proto::v1;
     use openraft::type_config::alias::CommittedLeaderIdOf;
 

@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::members;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use openraft::async_runtime::watch::WatchReceiver as _;

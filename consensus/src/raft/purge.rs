@@ -25,7 +25,9 @@ pub(crate) async fn run(
     snapshots: Arc<Snapshots>,
     log: Arc<LogStore>,
     raft: RaftHandle,
-    mut certified: watch::Receiver<Option<Arc<cairn_ledger::checkpoint::CertifiedCheckpoint>>>,
+    mut certified: watch::Receiver<
+        Option<Arc<cairn_ledger::data::checkpoint::CertifiedCheckpoint>>,
+    >,
     io: Io,
     failed: StopSignal,
 ) {

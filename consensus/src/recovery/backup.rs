@@ -11,13 +11,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::{self, Epochs};
-use cairn_ledger::equivocation;
-use cairn_ledger::foreign::Checked;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::records;
+use cairn_ledger::engine::apply;
+use cairn_ledger::governance::epochs::{self, Epochs};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::equivocation;
+use cairn_ledger::verify::foreign::Checked;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, StateStore};
 use tokio::time::Instant;
@@ -117,7 +118,7 @@ pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoin
 /// Stages the current state as a backup if its last block is a checkpoint. Returns the block's height.
 fn stage_tip(snapshots: &Snapshots, store: &StateStore) -> Result<Option<u64>, DataError> {
     let _state_lock = snapshots.lock_state();
-    let tip = apply::tip(store)?;
+    let tip = records::tip(store)?;
     let Some(header) = tip.map(|tip| tip.header).filter(|header| header.checkpoint) else {
         return Ok(None);
     };
@@ -148,7 +149,7 @@ pub fn check_staged(
 ) -> Result<Epochs, DataError> {
     let epochs = cosign::stored_epochs(chain, state)?;
     let certified = epochs.certify(certificate).map_err(invalid_data)?;
-    match apply::tip(state)? {
+    match records::tip(state)? {
         Some(tip) if tip.header_hash == certified.header_hash() => Ok(epochs),
         _ => Err(invalid_data(
             "the state does not end with its certified block",

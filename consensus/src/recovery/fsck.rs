@@ -9,8 +9,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::foreign::Checked;
-use cairn_ledger::{apply, checkpoint, header};
+use cairn_ledger::data::{checkpoint, header, records};
+use cairn_ledger::verify::foreign::Checked;
 use cairn_storage::{Disk, LastSigned, LogStore, SignGuard, Slot, StateStore};
 
 use crate::cosign::{CosignError, GuardState, stored_epochs};
@@ -121,7 +121,7 @@ pub fn ledger(
 ) -> Result<LedgerReport, DataError> {
     let (checked, _) = check_all(chain, state, None, meter)?;
     check_consistent(raft, state)?;
-    let tip = apply::tip(state)?;
+    let tip = records::tip(state)?;
     let certified = state.latest_checkpoint()?;
     Ok(LedgerReport {
         checked,
@@ -152,7 +152,7 @@ pub fn check_continues(
     let Some(signed) = signed else {
         return Ok(());
     };
-    let ours = apply::header_at(state, signed.height)?;
+    let ours = records::header_at(state, signed.height)?;
     let ours = ours.map(|header| checkpoint::header_hash(&header));
     if ours.is_some_and(|ours| ours != signed.hash) {
         return Err(invalid_data(format!(

@@ -9,9 +9,9 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::apply::Place;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::header;
+use cairn_ledger::data::header;
+use cairn_ledger::engine::apply::Place;
 use cairn_proto::v1;
 use cairn_storage::{DamagedLog, Disk, DiskError, Slot, StateStore};
 use prost::Message as _;

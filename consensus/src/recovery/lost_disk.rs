@@ -14,9 +14,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::apply::Place;
-use cairn_ledger::epochs::{Epochs, NodeKeys};
-use cairn_ledger::{members, policy};
+use cairn_ledger::data::policy;
+use cairn_ledger::engine::apply::Place;
+use cairn_ledger::governance::epochs::{Epochs, NodeKeys};
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::{Disk, LogError, LogStore, Slot};
 use openraft::async_runtime::watch::WatchReceiver as _;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use cairn_ledger::apply::Place;
+use cairn_ledger::engine::apply::Place;
 
 use crate::types::{LogId, log_id};
 

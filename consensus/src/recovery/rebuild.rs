@@ -5,7 +5,7 @@
 //! nothing until it is needed, and then at most the blocks between two snapshots.
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::{apply, checkpoint};
+use cairn_ledger::data::{checkpoint, records};
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
@@ -67,7 +67,7 @@ impl Rebuild<'_> {
         let disk = self.versions.temporary(base)?;
         let made = StateStore::open(disk, &self.chain.id)?;
         ensure_genesis(self.chain, &made)?;
-        let from = apply::tip(&made)?;
+        let from = records::tip(&made)?;
         let from = from.map_or(0, |tip| tip.header.height);
         if from < height {
             self.replay(&made, from, height, certificate)?;

@@ -7,12 +7,13 @@ use std::ops::RangeInclusive;
 use std::sync::mpsc;
 use std::{io, thread};
 
-use cairn_ledger::apply::{self, Bodies, Place, Proposal, RuleCaches};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::header;
+use cairn_ledger::data::map::MapCache;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::engine::apply::{self, Place, Proposal, RuleCaches};
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::header;
-use cairn_ledger::map::MapCache;
 use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
 use openraft::{EntryPayload, LogIdOptionExt as _};
@@ -209,7 +210,7 @@ impl<'a> Replay<'a> {
         let (chain, membership) = (self.chain, position_of(from)?.membership);
         let epochs = cosign::stored_epochs(chain, from)?;
         let work = |header: &v1::Header| header.height * BLOCK_COST + header.tree_size;
-        let work_of = |state| apply::tip(state).map(|tip| tip.map_or(0, |tip| work(&tip.header)));
+        let work_of = |state| records::tip(state).map(|tip| tip.map_or(0, |tip| work(&tip.header)));
         let mut done = work_of(self.into)?;
         meter.begin("computing the state again", done, work_of(from)?.max(done));
         // The rules need one block after another. Another thread reads ahead, and verifies the certificates.
@@ -248,7 +249,7 @@ fn read(
     state: &StateStore,
     height: u64,
 ) -> Result<Option<(v1::Header, Hash, Proposal)>, DataError> {
-    let block = apply::read_block(state, height, Bodies::All)?;
+    let block = records::read_block(state, height, Bodies::All)?;
     let block = block.ok_or_else(|| invalid_data(format!("block {height} is missing")))?;
     let header = header::read(&chain.id, &block.header).map_err(invalid_data)?;
     let proposal = block.proposal.unwrap_or_default();
@@ -260,7 +261,7 @@ fn read(
         .certificate
         .as_ref()
         .map(|it| epochs.certify_once(chain, it));
-    let hash = cairn_ledger::checkpoint::header_hash(&block.header);
+    let hash = cairn_ledger::data::checkpoint::header_hash(&block.header);
     Ok(Some((
         header,
         hash,

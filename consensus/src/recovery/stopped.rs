@@ -9,9 +9,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use cairn_ledger::apply::{self, Bodies, Proposal};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::{canonical, hash, header};
+use cairn_ledger::data::header;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::Proposal;
+use cairn_ledger::hash;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
 use openraft::EntryPayload;
@@ -89,7 +92,7 @@ impl<'a> Stopped<'a> {
             state: &self.state,
             cancelled: CancellationToken::new(),
         };
-        let state = match apply::tip(&self.state)?.map(|tip| tip.header.height) {
+        let state = match records::tip(&self.state)?.map(|tip| tip.header.height) {
             Some(tip) if tip == height => self.state.clone(),
             Some(tip) if tip < height => rebuild.state_after(tip, height, &certificate)?,
             _ => rebuild.state_at(height, &certificate)?,
@@ -106,14 +109,14 @@ impl<'a> Stopped<'a> {
         let mut known = BTreeSet::new();
         let mut take = |entry: v1::SignedEntry| {
             let id = hash::plain(&entry.envelope);
-            let outcome = apply::entry_outcome(&self.state, &id)?;
+            let outcome = records::entry_outcome(&self.state, &id)?;
             let is_left = outcome.is_none_or(|o| o.rejected == 0 && o.height > height);
             if is_left && known.insert(id) {
                 found.push(entry);
             }
             Ok::<_, DataError>(())
         };
-        let base = apply::header_at(&self.state, height)?;
+        let base = records::header_at(&self.state, height)?;
         let base = base.map(|bytes| header::read(&self.chain.id, &bytes));
         let base = base.transpose().map_err(invalid_data)?;
         let next = base.map_or(0, |header| header.raft_index + 1);
@@ -128,9 +131,9 @@ impl<'a> Stopped<'a> {
             })?;
             return Ok(found);
         }
-        let tip = apply::tip(&self.state)?;
+        let tip = records::tip(&self.state)?;
         for height in height + 1..=tip.map_or(0, |tip| tip.header.height) {
-            let block = apply::read_block(&self.state, height, Bodies::All);
+            let block = records::read_block(&self.state, height, Bodies::All);
             let block = block?.unwrap_or_default();
             let entries = block.proposal.unwrap_or_default().entries;
             entries.into_iter().try_for_each(&mut take)?;

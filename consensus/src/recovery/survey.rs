@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use futures::future::BoxFuture;
 use futures::stream::{FuturesUnordered, StreamExt as _};

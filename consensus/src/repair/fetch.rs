@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::apply::Place;
-use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
-use cairn_ledger::foreign::indexes;
+use cairn_ledger::data::checkpoint::{CertifiedCheckpoint, CertifyError};
+use cairn_ledger::engine::apply::Place;
+use cairn_ledger::verify::foreign::indexes;
 use cairn_proto::v1;
 use cairn_storage::erased::Purged;
 use cairn_storage::{Disk, StateStore};

@@ -29,7 +29,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
 use tokio::sync::OwnedMutexGuard;
 

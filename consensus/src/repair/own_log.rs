@@ -2,7 +2,7 @@
 //!
 //! The index and the term are in its certified header. The voters are not, so they come from this node's own log.
 
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_storage::LogStore;
 use openraft::{EntryPayload, LogIdOptionExt as _};
 

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::state::Writes;
-use cairn_ledger::{apply, checkpoint};
+use cairn_ledger::data::state::Writes;
+use cairn_ledger::data::{checkpoint, records};
 use cairn_storage::{SignGuard, StateStore};
 use openraft::LogIdOptionExt as _;
 use tokio::time::Instant;
@@ -87,12 +87,12 @@ impl Attempt {
 
     /// Fails if `new` contradicts the newest block that this node has computed, or the newest that it has signed.
     fn check_same_blocks(&self, new: &StateStore) -> Result<(), Obstacle> {
-        let tip = self.old.as_ref().and_then(|old| apply::tip(old).ok()?);
+        let tip = self.old.as_ref().and_then(|old| records::tip(old).ok()?);
         let computed = tip.map(|tip| (tip.header.height, tip.header_hash));
         let guard = SignGuard::open(self.log.clone()).map_err(DataError::from)?;
         let signed = guard.held().map(|held| (held.height, held.hash));
         for (height, hash) in computed.into_iter().chain(signed) {
-            let header = apply::header_at(new, height).map_err(DataError::from)?;
+            let header = records::header_at(new, height).map_err(DataError::from)?;
             if header.is_some_and(|header| checkpoint::header_hash(&header) != hash) {
                 return Err(Obstacle::Diverged { height });
             }
@@ -118,7 +118,7 @@ impl Attempt {
         new: &StateStore,
         first: u64,
     ) -> Result<u64, DataError> {
-        let (last, mut newest) = (apply::tip(new)?.map_or(0, |tip| tip.header.height), first);
+        let (last, mut newest) = (records::tip(new)?.map_or(0, |tip| tip.header.height), first);
         let mut epochs = self.epochs.clone();
         // A record can be wrong under a valid checksum, and would then replace one that was verified.
         let mut is_valid = |height, certificate: &_| {

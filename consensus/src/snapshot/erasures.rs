@@ -8,8 +8,8 @@ use std::io;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use cairn_ledger::code::erasures::{self, Erasure};
-use cairn_ledger::state::Writes;
+use cairn_ledger::apps::health_codes::code::erasures::{self, Erasure};
+use cairn_ledger::data::state::Writes;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use cairn_storage::erased::{self, Purged};

@@ -8,8 +8,9 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
-use cairn_ledger::apply::{self, Place};
-use cairn_ledger::state::Writes;
+use cairn_ledger::data::records;
+use cairn_ledger::data::state::Writes;
+use cairn_ledger::engine::apply::Place;
 use tokio::time::Instant;
 
 use super::{Inner, Snapshots, StoredSnapshot};
@@ -136,7 +137,7 @@ impl Snapshots {
     /// snapshot is older, is suspect, or has erased bodies that the state's files no longer have.
     pub(crate) fn snapshot_idle_tip(&self) -> Result<(), DataError> {
         let _state_lock = self.lock_state();
-        let tip = apply::tip(&*self.store)?;
+        let tip = records::tip(&*self.store)?;
         let Some(header) = tip.map(|tip| tip.header) else {
             return Ok(());
         };

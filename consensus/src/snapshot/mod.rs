@@ -23,7 +23,8 @@ use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use cairn_ledger::apply::{self, Place};
+use cairn_ledger::data::records;
+use cairn_ledger::engine::apply::Place;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, StateStore};
 use openraft::storage::Snapshot;
@@ -213,7 +214,7 @@ impl Snapshots {
                 snapshots.push(Arc::new(snapshot));
             }
         }
-        let tip = apply::tip(&*store)?;
+        let tip = records::tip(&*store)?;
         let height = tip.map_or(0, |tip| tip.header.height);
         let newest = snapshots.last().map_or(0, |snapshot| snapshot.height);
         let snapshots = Self {

@@ -5,11 +5,11 @@
 
 use std::sync::{Arc, Mutex};
 
-use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::foreign::{Checked, Plan, Tally};
+use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint};
+use cairn_ledger::data::records;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::foreign::{Checked, Plan, Tally};
 use cairn_proto::v1;
 use cairn_storage::erased::Purged;
 use cairn_storage::{Disk, StateStore};
@@ -142,7 +142,7 @@ pub(crate) fn check_certificate(
 ) -> Result<(), DataError> {
     let certified = epochs.certify_once(chain, certificate);
     let hash = certified.map_err(invalid_data)?.header_hash();
-    let ours = apply::header_at(state, height)?;
+    let ours = records::header_at(state, height)?;
     match ours.map(|ours| checkpoint::header_hash(&ours)) == Some(hash) {
         true => Ok(()),
         false => Err(other_block(height)),

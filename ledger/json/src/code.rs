@@ -1,6 +1,6 @@
 //! A health code's status as JSON.
 
-use cairn_ledger::facts::{CodeFacts, SetBy};
+use cairn_ledger::verify::facts::{CodeFacts, SetBy};
 use serde_json::{Value, json};
 
 use crate::words;

@@ -6,7 +6,7 @@ use std::fmt::Display;
 use std::marker::PhantomData;
 
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::gate::{GatePolicy, PaperRule, Recognised};
+use cairn_ledger::verify::health_codes::pass::gate::{GatePolicy, PaperRule, Recognised};
 use cairn_proto::v1::CodeStatus;
 use serde::Deserialize;
 use serde::de::{self, Deserializer};

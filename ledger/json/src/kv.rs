@@ -1,8 +1,8 @@
 //! Registers: the verified versions under a name, an author's present values, and the value in an entry.
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
-use cairn_ledger::facts::{Listing, ValueStanding};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::facts::{Listing, ValueStanding};
 use cairn_ledger::verify::{Content, VerifiedName, Version};
 use cairn_proto::v1;
 use serde_json::{Value, json};

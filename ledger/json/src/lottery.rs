@@ -3,13 +3,13 @@
 //! Ranks, batches and tiers are counted from 0, as in the messages. Attempts, rounds and positions are
 //! counted from 1, as people do.
 
-use cairn_ledger::facts::PrizeFacts;
-use cairn_ledger::lottery::caveat::Caveat;
-use cairn_ledger::lottery::check::{Checked, Verdict};
-use cairn_ledger::lottery::choices::{ChoiceHistory, Replacement, Source};
-use cairn_ledger::lottery::facts::{ApplicantFacts, LotteryFacts, Voided};
-use cairn_ledger::lottery::influence::Party;
-use cairn_ledger::lottery::others::OtherDraw;
+use cairn_ledger::apps::lottery::caveat::Caveat;
+use cairn_ledger::apps::lottery::check::{Checked, Verdict};
+use cairn_ledger::apps::lottery::choices::{ChoiceHistory, Replacement, Source};
+use cairn_ledger::apps::lottery::facts::{ApplicantFacts, LotteryFacts, Voided};
+use cairn_ledger::apps::lottery::influence::Party;
+use cairn_ledger::apps::lottery::others::OtherDraw;
+use cairn_ledger::verify::facts::PrizeFacts;
 use serde_json::{Value, json};
 
 use crate::joined;

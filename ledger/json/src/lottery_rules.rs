@@ -7,10 +7,11 @@
 use std::iter;
 
 use bytes::Bytes;
+use cairn_ledger::apps::lottery::beacon::chain_hash;
+use cairn_ledger::apps::lottery::rules;
 use cairn_ledger::edition::FIRST_NUMBER;
-use cairn_ledger::lottery::beacon::chain_hash;
-use cairn_ledger::lottery::rules;
-use cairn_ledger::{canonical, kinds};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde::{Deserialize, Deserializer, de};

@@ -1,6 +1,9 @@
 //! Which message the map holds under a key.
 
-use cairn_ledger::{allowance, code, evidence, kv, lottery, members, signers, upgrade};
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::apps::{evidence, kv, lottery};
+use cairn_ledger::governance::{members, upgrade};
+use cairn_ledger::runtime::{allowance, signers};
 use cairn_proto::schema::{Described as _, Schema};
 use cairn_proto::v1;
 

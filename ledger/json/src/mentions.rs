@@ -1,7 +1,7 @@
 //! The authors that an entry's body names, so that whoever signs it can read their names.
 
 use bytes::Bytes;
-use cairn_ledger::kinds::Kind;
+use cairn_ledger::engine::kinds::Kind;
 use serde_json::Value;
 
 use crate::write;
@@ -47,7 +47,8 @@ fn collect(field: Option<&'static str>, value: &Value, found: &mut Vec<(&'static
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::{canonical, kinds};
+    use cairn_ledger::encoding::canonical;
+    use cairn_ledger::engine::kinds;
     use cairn_proto::schema::{self, Schema};
     use cairn_proto::v1;
 

@@ -4,14 +4,14 @@
 //! verify them, which is no sign of a dishonest node. Damage can look the same, so nothing is accepted
 //! because it is newer.
 
-use cairn_ledger::admission::AdmissionError;
-use cairn_ledger::canonical::{CanonicalError, Problem};
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::checkpoint::CertifyError;
-use cairn_ledger::epochs::{EpochError, RestartError};
-use cairn_ledger::file::FileError;
-use cairn_ledger::genesis::GenesisError;
-use cairn_ledger::header::HeaderError;
+use cairn_ledger::data::admission::AdmissionError;
+use cairn_ledger::data::checkpoint::CertifyError;
+use cairn_ledger::data::header::HeaderError;
+use cairn_ledger::encoding::canonical::{CanonicalError, Problem};
+use cairn_ledger::encoding::file::FileError;
+use cairn_ledger::engine::genesis::GenesisError;
+use cairn_ledger::governance::epochs::{EpochError, RestartError};
 use cairn_ledger::verify::{ProofFileError, VerifyError};
 
 /// Whether a proof file may be of a later version.

@@ -1,20 +1,20 @@
 //! Passes and a gate's verdicts as JSON, for the command and the client packages.
 //!
-//! The format of passes and the rules of gates are in `cairn_ledger::pass`.
+//! The format of passes and the rules of gates are in `cairn_ledger::verify::health_codes::pass`.
 
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
+use cairn_ledger::apps::spelling::entered;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::DAY_MS;
-use cairn_ledger::facts::{CodeFacts, EffectiveStatus};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::gate::{Gate, Proven, Verdict};
-use cairn_ledger::pass::rejection::{Rejection, name};
-use cairn_ledger::pass::{PackError, Pass, has_other_layout};
-use cairn_ledger::spelling::entered;
-use cairn_ledger::trust::{MAX_LIFETIME_MS, NextTrust, Source, Trust};
+use cairn_ledger::verify::facts::{CodeFacts, EffectiveStatus};
+use cairn_ledger::verify::health_codes::pass::gate::{Gate, Proven, Verdict};
+use cairn_ledger::verify::health_codes::pass::rejection::{Rejection, name};
+use cairn_ledger::verify::health_codes::pass::{PackError, Pass, has_other_layout};
+use cairn_ledger::verify::health_codes::trust::{MAX_LIFETIME_MS, NextTrust, Source, Trust};
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_proto::v1;
 use serde::Serialize;

@@ -1,19 +1,19 @@
 //! Verifies proof files, and shows what they prove as JSON.
 //!
-//! The packages, the HTTP interface and the command all show these objects. `cairn_ledger::facts` works
+//! The packages, the HTTP interface and the command all show these objects. `cairn_ledger::verify::facts` works
 //! out what is in them.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
+use cairn_ledger::apps::lottery::check::{Checked, Opening};
+use cairn_ledger::apps::lottery::facts::ApplicantFacts;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::facts::{
     self, CodeFacts, NotShown, PrizeFacts, ReadingTime, ValueStanding, not_shown,
 };
-use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::{Checked, Opening};
-use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::verify::{
     self, ProofFileError, VerifiedEntry, VerifiedName, VerifiedValue, VerifyError,
 };
@@ -164,7 +164,7 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
         json!({ "public_key": hex::encode(key), "purpose": purpose })
     };
     let signers: Vec<Value> = entry.signers.iter().map(signer).collect();
-    let kind = cairn_ledger::kinds::of(entry.envelope.kind());
+    let kind = cairn_ledger::engine::kinds::of(entry.envelope.kind());
     let kind = kind.filter(|_| body.len() as u64 == entry.envelope.body_len);
     let mut shown = json!({
         "kind": "entry",
@@ -223,7 +223,7 @@ pub fn map_facts(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
         let limits = limits(&not_shown::of_lottery(&facts));
         return joined(joined(shown, lottery::facts(&facts)), limits);
     }
-    if value.namespace == cairn_ledger::code::NAMESPACE {
+    if value.namespace == cairn_ledger::apps::health_codes::code::NAMESPACE {
         let status = match CodeFacts::of(value, now_ms) {
             Ok(facts) => code::status(&value.key, facts.as_ref()),
             Err(_) => code::unknown(&value.key),

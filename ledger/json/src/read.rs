@@ -1,7 +1,7 @@
 //! Encodes messages from JSON. An invalid value is rejected with the name of its field.
 
-use cairn_ledger::canonical;
-use cairn_ledger::kinds;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::encoding::{decode_varint, encode_varint};

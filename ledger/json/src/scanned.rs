@@ -1,8 +1,8 @@
 //! Texts as a scanner types them, or as a person pastes them.
 
-use cairn_ledger::pass::{PREFIX, Pass};
-use cairn_ledger::spelling::narrow;
-use cairn_ledger::visible::is_hidden;
+use cairn_ledger::apps::spelling::narrow;
+use cairn_ledger::encoding::visible::is_hidden;
+use cairn_ledger::verify::health_codes::pass::{PREFIX, Pass};
 
 /// Extracts the text from a scanned line. Full-width characters come from an active input method;
 /// control characters and `]Q1` (ISO/IEC 15424) from the scanner's settings. Blanks stay, because a

@@ -1,6 +1,7 @@
 //! What is written is read again as the same bytes, whatever the message contains.
 
-use cairn_ledger::{canonical, kinds};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_proto::http::ROUTES;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
@@ -9,8 +10,8 @@ use prost::Message as _;
 use prost::encoding::encode_varint;
 use serde_json::{Value, json};
 
-use crate::write::Unshown;
-use crate::{DELIMITED, VARINT, read, write};
+use crate::write::{self, Unshown};
+use crate::{DELIMITED, VARINT, read};
 
 /// Makes messages from a seed.
 struct Made(u64);

@@ -1,6 +1,6 @@
 //! The spelling of enum values and of entry kinds.
 
-use cairn_ledger::kinds::{self, Kind};
+use cairn_ledger::engine::kinds::{self, Kind};
 use cairn_proto::schema::{Enum, REJECT_REASON, Value};
 use cairn_proto::v1::{EntryKind, Role};
 

@@ -2,7 +2,8 @@
 
 use std::cell::Cell;
 
-use cairn_ledger::{canonical, kinds};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::encoding::decode_varint;

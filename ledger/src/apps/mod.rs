@@ -7,7 +7,7 @@
 //! - `spelling`: normalises names and document numbers, for lotteries and health codes.
 
 pub mod evidence;
-pub(crate) mod health_codes;
+pub mod health_codes;
 pub mod kv;
 pub mod lottery;
 pub mod spelling;

@@ -2,13 +2,13 @@
 //!
 //! An accepted header is canonical, of the pinned ledger and of known rules, and each of its hashes
 //! has 32 bytes. So it has about 300 bytes, and a malicious member cannot hide data in it or use it
-//! to fill memory or disks. Whether the header is certified is checked in [`crate::checkpoint`].
+//! to fill memory or disks. Whether the header is certified is checked in [`crate::data::checkpoint`].
 
 use cairn_proto::v1;
 
-use crate::crypto::hash::Hash;
-use crate::data::chain::NEWEST_RULES;
+use crate::chain::NEWEST_RULES;
 use crate::encoding::canonical::{self, CanonicalError};
+use crate::hash::Hash;
 
 /// Why bytes are no header of this ledger.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -7,9 +7,9 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, DraftAction};
 
 use crate::crypto::ed25519;
-use crate::crypto::hash::{self, Hash};
-use crate::data::entry::{NotSigned, Signer};
 use crate::encoding::canonical;
+use crate::entry::{NotSigned, Signer};
+use crate::hash::{self, Hash};
 
 /// The largest message, in bytes.
 pub const MAX_MESSAGE_BYTES: usize = 2 << 20;

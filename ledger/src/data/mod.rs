@@ -1,10 +1,9 @@
 //! The ledger's data structures. They know no rules and no applications.
 //!
-//! - Entries: `entry` signs them, `admission` checks them without the state. `inbox` signs the
-//!   messages in which drafts travel. `disclosure` says what becomes public of a restricted body.
-//! - Blocks: `chain` has the immutable facts of a ledger, `header` parses headers, `checkpoint`
-//!   cosigns and certifies them, and `policy` defines the quorums. `address` parses where members'
-//!   nodes listen. `edition` names what each edition of the rules changed.
+//! - Entries: `admission` checks them without the state. `inbox` signs the messages in which drafts travel.
+//!   `disclosure` says what becomes public of a restricted body.
+//! - Blocks: `header` parses headers, `checkpoint` cosigns and certifies them, and `policy` defines the quorums.
+//!   `address` parses where members' nodes listen.
 //! - Merkle trees and their proofs: `log` is append-only, `map` has the current values, and `tlog`
 //!   presents the log in the formats of C2SP.
 //! - Storage: `state` is the key-value interface, `keyspace` divides its keys, and `records` reads
@@ -12,19 +11,15 @@
 
 pub mod address;
 pub mod admission;
-pub mod chain;
 pub mod checkpoint;
 #[doc(hidden)]
 pub mod disclosure;
-#[doc(hidden)]
-pub mod edition;
-pub mod entry;
 pub mod header;
 pub mod inbox;
 pub mod keyspace;
 pub mod log;
 pub mod map;
 pub mod policy;
-pub(crate) mod records;
+pub mod records;
 pub mod state;
 pub mod tlog;

@@ -9,13 +9,13 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, DraftAction, Role};
 
 use crate::apps::lottery;
-use crate::crypto::hash::Hash;
+use crate::chain::Chain;
 use crate::data::admission::{self, AdmissionError};
-use crate::data::chain::Chain;
 use crate::data::inbox::{self, CLOCK_TOLERANCE_MS, Content, InboxError, Message};
 use crate::data::map;
 use crate::data::state::{StateError, StateRead};
 use crate::engine::apply;
+use crate::hash::Hash;
 use crate::runtime::signers;
 
 /// Why a message or a query is not accepted.

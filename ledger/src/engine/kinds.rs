@@ -8,8 +8,8 @@ use cairn_proto::v1::{EntryKind, RejectReason, Visibility};
 
 use crate::apps::health_codes::code;
 use crate::apps::{evidence, kv, lottery};
-use crate::data::edition::Edition;
 use crate::data::state::StateError;
+use crate::edition::Edition;
 use crate::governance::{authors, members, upgrade};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, split_outcome};

@@ -12,12 +12,12 @@ use prost::Message as _;
 use super::inbox_access::Denied;
 use crate::apps::kv::prove::PAGE_BYTES;
 use crate::crypto::ed25519;
-use crate::crypto::hash::Hash;
-use crate::data::entry::{NotSigned, Signer};
 use crate::data::inbox::{CLOCK_TOLERANCE_MS, InboxError};
 use crate::data::map;
 use crate::data::records::{self, Bodies};
 use crate::data::state::StateRead;
+use crate::entry::{NotSigned, Signer};
+use crate::hash::Hash;
 use crate::runtime::signers;
 
 const TAG: &[u8] = b"cairn v1 kv own bodies";

@@ -9,11 +9,11 @@ use bytes::Bytes;
 use cairn_proto::v1::{EntryKind, RejectReason, Role};
 use prost::Message;
 
-use crate::crypto::hash::Hash;
-use crate::data::chain::Chain;
-use crate::data::edition::{Edition, Feature};
+use crate::chain::Chain;
 use crate::data::map::{self, MapCache};
 use crate::data::state::{Overlay, StateError, put_all};
+use crate::edition::{Edition, Feature};
+use crate::hash::Hash;
 use crate::runtime::rejection::{Decided, Rejection, RuleError};
 use crate::runtime::roster_tags::RosterTagCache;
 
@@ -78,7 +78,7 @@ pub struct Ctx<'a, 's> {
     pub timestamp_ms: u64,
     /// The block's height.
     pub height: u64,
-    /// The edition of the rules for this block ([`crate::upgrade`]).
+    /// The edition of the rules for this block ([`crate::governance::upgrade`]).
     pub edition: Edition,
     /// The leaf index that the current entry gets if it is accepted.
     pub leaf_index: u64,
@@ -112,7 +112,7 @@ pub struct Awaited {
 #[derive(Debug)]
 enum Purpose {
     /// A real block. `work` counts the cost of computing beyond reading the entry, as in
-    /// [`crate::allowance`]. `tolerated` says why a later edition would reject the current entry.
+    /// [`crate::runtime::allowance`]. `tolerated` says why a later edition would reject the current entry.
     Block { work: u64, tolerated: String },
     /// A dry run before the entry is submitted. It avoids expensive work and collects missing
     /// approvals. `is_early` says that a rule has rejected it which blocks do not apply.

@@ -9,10 +9,10 @@ use cairn_proto::v1::{self, RejectReason};
 use super::ctx::Ctx;
 use super::rejection::{Decided, Rejection};
 use super::rule::AuthenticatedEntry;
-use crate::crypto::hash::{self, Hash};
-use crate::data::edition::IDEMPOTENCY_KEYS;
-use crate::data::entry::{Draft, NotSigned, Signer};
 use crate::data::state::StateError;
+use crate::edition::IDEMPOTENCY_KEYS;
+use crate::entry::{Draft, NotSigned, Signer};
+use crate::hash::{self, Hash};
 
 /// The map's namespace: the id of an entry, under its [`raw_key`].
 pub const NAMESPACE: &str = "idempotency key";
@@ -118,7 +118,7 @@ mod tests {
     use bytes::Bytes;
 
     use super::*;
-    use crate::data::chain::Chain;
+    use crate::chain::Chain;
     use crate::data::map;
     use crate::encoding::canonical;
     use crate::testing::{self, LIFETIME, Ledger, NOTARY, REGISTRAR, id, key};

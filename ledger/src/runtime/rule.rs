@@ -8,12 +8,12 @@ use cairn_proto::schema::{Described, Schema};
 use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message;
 
-use crate::crypto::hash::Hash;
-use crate::data::chain::NEWEST_RULES;
+use crate::chain::NEWEST_RULES;
 use crate::data::disclosure::{Disclosure, is_in_lottery_record};
-use crate::data::edition::{Feature, PUBLIC_LOTTERY_RECORDS};
 use crate::data::state::{StateError, StateRead};
+use crate::edition::{Feature, PUBLIC_LOTTERY_RECORDS};
 use crate::encoding::canonical::{self, CanonicalError};
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, Rejection, RuleError, require, require_with};
 
@@ -150,7 +150,7 @@ macro_rules! kind {
             visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
             erasable: false,
-            erasable_since: $crate::data::edition::Feature::ORIGINAL,
+            erasable_since: $crate::edition::Feature::ORIGINAL,
             explainer: None,
             later_rules: None,
             field_checks: |_| Ok(()),

@@ -11,8 +11,8 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use cairn_ledger::apply::Bodies;
-use cairn_ledger::visible;
+use cairn_ledger::data::records::Bodies;
+use cairn_ledger::encoding::visible;
 use tonic::{Code, Request, Status};
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::{FormatTime as _, SystemTime};

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use axum::response::IntoResponse as _;
-use cairn_ledger::inbox::MEMBER_HEADER;
+use cairn_ledger::data::inbox::MEMBER_HEADER;
 use http_body::Body as HttpBody;
 use http_body_util::{BodyExt as _, Full};
 use tokio_util::task::AbortOnDropHandle;

@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use cairn_ledger::state::StateError;
+use cairn_ledger::data::state::StateError;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt};
 

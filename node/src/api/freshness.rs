@@ -7,8 +7,8 @@
 
 use std::time::Duration;
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::Standing;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::governance::epochs::Standing;
 use tonic::codegen::http::HeaderMap;
 use tonic::{Code, Request, Status};
 

@@ -33,7 +33,7 @@ mod services;
 use std::sync::Arc;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::inbox::MAX_MESSAGE_BYTES;
+use cairn_ledger::data::inbox::MAX_MESSAGE_BYTES;
 use cairn_proto::v1::admin_service_server::AdminServiceServer;
 use cairn_proto::v1::audit_service_server::AuditServiceServer;
 use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use cairn_consensus::{Core, Lag};
-use cairn_ledger::epochs::Standing;
+use cairn_ledger::governance::epochs::Standing;
 use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
 use tonic_health::pb::health_server::{Health, HealthServer};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use anyhow::bail;
-use cairn_consensus::fsck::{self, RaftReport};
+use cairn_consensus::recovery::fsck::{self, RaftReport};
 use cairn_consensus::repair::Refusal;
 use cairn_consensus::{DataError, LogRepair, is_damage};
 use cairn_ledger::chain::Chain;

@@ -13,7 +13,7 @@ use crate::monitoring::faults;
 pub async fn transfer_leadership(config: &Config, to: Option<u64>) -> anyhow::Result<()> {
     let node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
     let now = node.transfer_leadership(to.unwrap_or(0)).await?;
-    let name = cairn_ledger::visible::escape(&now.institution);
+    let name = cairn_ledger::encoding::visible::escape(&now.institution);
     log::print(format_args!("leader     member {} ({name})", now.leader));
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 use serde_json::Value;
 
 use crate::log;

@@ -124,8 +124,8 @@ async fn ask(config: &Config, alive: bool, output: Output) -> anyhow::Result<Ans
     status.faults = faults::all(&status, disk::free(&config.data).ok());
     let mut lines = lines(&status);
     let newest = disk::data_folder::recorded_epochs(&config.data).pop();
-    if let Some(restart) =
-        newest.and_then(|change| cairn_ledger::epochs::restart_of(&change.restart?).ok())
+    if let Some(restart) = newest
+        .and_then(|change| cairn_ledger::governance::epochs::restart_of(&change.restart?).ok())
     {
         lines.insert(
             1,

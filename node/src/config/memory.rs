@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use cairn_ledger::map::MapCache;
+use cairn_ledger::data::map::MapCache;
 
 use super::ConfigError;
 

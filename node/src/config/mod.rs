@@ -39,7 +39,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use cairn_ledger::tlog::NamedKey;
+use cairn_ledger::data::tlog::NamedKey;
 use cairn_platform::text_file;
 use clap::builder::BoolishValueParser;
 use ipnet::IpNet;

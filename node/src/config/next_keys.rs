@@ -8,7 +8,7 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use cairn_ledger::epochs::{Epochs, NodeKeys};
+use cairn_ledger::governance::epochs::{Epochs, NodeKeys};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::identity;

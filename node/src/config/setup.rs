@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use anyhow::Context as _;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::{Epochs, NodeKeys, Standing};
+use cairn_ledger::governance::epochs::{Epochs, NodeKeys, Standing};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::{PeerId, identity};

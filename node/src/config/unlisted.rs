@@ -9,8 +9,9 @@ use std::io::ErrorKind;
 use std::os::unix::net::UnixStream;
 
 use anyhow::bail;
-use cairn_ledger::epochs::Standing;
-use cairn_ledger::{checkpoint, header, members};
+use cairn_ledger::data::{checkpoint, header};
+use cairn_ledger::governance::epochs::Standing;
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
 

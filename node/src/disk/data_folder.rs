@@ -9,8 +9,8 @@ use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt as _, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::file;
+use cairn_ledger::encoding::file;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_platform::atomic_file::{self, Mode};
 use cairn_platform::folder_format::{self, FormatError};

@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use cairn_consensus::is_damage;
-use cairn_ledger::apply;
+use cairn_ledger::data::records;
 use cairn_storage::StateStore;
 
 use crate::cause::Cause;
@@ -21,12 +21,12 @@ const SAMPLE_SIZE: u64 = 512;
 /// Fails if a sampled block is missing. One with a wrong checksum is passed over: unlike a missing one, it cannot make a
 /// node sign something wrong, and the disk remembers the failed read.
 pub fn check(state: &StateStore) -> anyhow::Result<()> {
-    let Some(tip) = apply::tip(state)? else {
+    let Some(tip) = records::tip(state)? else {
         return Ok(());
     };
     let newest = tip.header.height;
     for height in sample(newest) {
-        let header = apply::header_at(state, height);
+        let header = records::header_at(state, height);
         let is_damaged = header.as_ref().is_err_and(|error| is_damage(error));
         if is_damaged && state.disk().damage().is_some() {
             continue;

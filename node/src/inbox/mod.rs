@@ -1,6 +1,6 @@
 //! The inbox: messages between institutions, which nodes keep for some days outside of the ledger.
 //!
-//! Who may send and read a message is decided in `cairn_ledger::inbox_access`, by the node that receives it
+//! Who may send and read a message is decided in `cairn_ledger::engine::inbox_access`, by the node that receives it
 //! from the sender. The other nodes trust its list of readers, because its operator can read the message
 //! anyway.
 //!
@@ -17,10 +17,11 @@ use std::time::Duration;
 
 use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::inbox::{self, CLOCK_TOLERANCE_MS, LIFETIME_MS};
+use cairn_ledger::data::records;
+use cairn_ledger::engine::inbox_access::{self, Caller, Denied};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox::{self, CLOCK_TOLERANCE_MS, LIFETIME_MS};
-use cairn_ledger::inbox_access::{self, Caller, Denied};
-use cairn_ledger::{apply, signers};
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
 use cairn_storage::View;
 use tokio::task::spawn_blocking;
@@ -176,7 +177,7 @@ impl Inbox {
 
     /// Whether a message is too old, its key was replaced or revoked, or the ledger has decided its draft.
     fn is_obsolete(&self, view: &View, summary: &Summary) -> bool {
-        let is_decided = || matches!(apply::entry_outcome(view, &summary.subject), Ok(Some(_)));
+        let is_decided = || matches!(records::entry_outcome(view, &summary.subject), Ok(Some(_)));
         summary.is_expired(self.core.now_ms())
             || matches!(signers::signer(view, &summary.sender_key), Ok(None))
             || (summary.kind == Kind::Draft && is_decided())

@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
+use cairn_ledger::data::inbox::{self, Content, LIFETIME_MS, Message};
+use cairn_ledger::engine::inbox_access::{Caller, Readers};
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::inbox::{self, Content, LIFETIME_MS, Message};
-use cairn_ledger::inbox_access::{Caller, Readers};
 use cairn_platform::{create_private_folder, own_file, private_file, sync_folder};
 use cairn_proto::v1::StoredInboxMessage;
 use prost::Message as _;
@@ -302,7 +302,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::inbox::Credential;
+    use cairn_ledger::data::inbox::Credential;
     use cairn_proto::v1::{Role, TagsMessage};
     use ed25519_dalek::SigningKey;
 

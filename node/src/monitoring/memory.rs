@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use cairn_ledger::map;
+use cairn_ledger::data::map;
 use cairn_proto::v1::Fault;
 use indicatif::HumanCount;
 

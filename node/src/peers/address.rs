@@ -1,11 +1,11 @@
-//! Where a peer is (`cairn_ledger::address`), in the forms that settings and libp2p need. Names are
+//! Where a peer is (`cairn_ledger::data::address`), in the forms that settings and libp2p need. Names are
 //! looked up at every dial, so that a peer that moves is found again without a restart.
 
 use std::fmt;
 use std::net::SocketAddr;
 use std::str::FromStr;
 
-use cairn_ledger::address::{Address, BadAddress};
+use cairn_ledger::data::address::{Address, BadAddress};
 use cairn_proto::v1;
 use libp2p::Multiaddr;
 use libp2p::multiaddr::Protocol;

@@ -8,8 +8,9 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use anyhow::anyhow;
-use cairn_consensus::{Network as _, enquiry};
-use cairn_ledger::epochs::Epochs;
+use cairn_consensus::Network as _;
+use cairn_consensus::recovery::enquiry;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
@@ -79,7 +80,7 @@ async fn collect(
     answers: &mut Answers,
     is_enough: &impl Fn(&Answers) -> bool,
 ) -> anyhow::Result<()> {
-    let (notify, mut notices) = mpsc::channel(cairn_ledger::policy::MAX_MEMBERS);
+    let (notify, mut notices) = mpsc::channel(cairn_ledger::data::policy::MAX_MEMBERS);
     peers.receive_notices(move |_, changes| drop(notify.try_send(changes.to_vec())));
     while !is_enough(answers) {
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -20,7 +20,7 @@ use super::handshakes;
 const MAX_CONNECTIONS_PER_PEER: u32 = 2;
 
 /// The maximum number of peers: current, joining and leaving members, and former ones that get a notice.
-const MAX_PEERS: u32 = 4 * cairn_ledger::policy::MAX_MEMBERS as u32;
+const MAX_PEERS: u32 = 4 * cairn_ledger::data::policy::MAX_MEMBERS as u32;
 
 /// Why a member set cannot be used as a gate.
 #[derive(Debug, thiserror::Error)]

@@ -28,7 +28,7 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGua
 use async_trait::async_trait;
 use bytes::Bytes;
 use cairn_consensus::network::{Inbound, Lane, Network, NetworkError};
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::StreamExt;

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::policy::MAX_MEMBERS;
+use cairn_ledger::data::policy::MAX_MEMBERS;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use futures::{AsyncReadExt as _, AsyncWriteExt as _};
 use libp2p::{PeerId, Stream, StreamProtocol};

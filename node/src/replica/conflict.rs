@@ -7,10 +7,11 @@
 use std::path::Path;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::rollback::Rollback;
-use cairn_ledger::{equivocation, file};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::file;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::equivocation;
+use cairn_ledger::verify::rollback::Rollback;
 use cairn_proto::v1;
 
 use crate::disk::data_folder::write_durably;

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_consensus::StopCause;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::{Overlay, StateError, Writes};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::map::{self, MapCache};
-use cairn_ledger::state::{Overlay, StateError, Writes};
 use cairn_proto::v1;
 use cairn_storage::{DiskError, StateStore, StoreError};
 

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::mem;
 
 use bytes::Bytes;
-use cairn_ledger::keyspace::MAP_VALUE;
-use cairn_ledger::state::{StateError, StateRead, Writes};
+use cairn_ledger::data::keyspace::MAP_VALUE;
+use cairn_ledger::data::state::{StateError, StateRead, Writes};
 use cairn_storage::{Batch, Durability, StateStore, StoreError};
 
 /// The memory of a page, which is the largest record that waits.

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use cairn_consensus::{Clock as _, MapChanges, StopCause, StopSignal, SystemClock};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use cairn_storage::View;
 use tokio::sync::watch;

@@ -8,12 +8,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use cairn_consensus::MapChanges;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::keyspace::MAP_VALUE;
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::map;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::keyspace::MAP_VALUE;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::map;
-use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use cairn_storage::{Limit, View};
 

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use cairn_consensus::Core;
-use cairn_ledger::epochs::Standing;
+use cairn_ledger::governance::epochs::Standing;
 
 use super::restart;
 use crate::backend::Backend;

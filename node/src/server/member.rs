@@ -8,8 +8,8 @@ use std::thread::JoinHandle;
 use anyhow::{Context as _, anyhow, ensure};
 use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::{Epochs, Standing};
-use cairn_ledger::members;
+use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::members;
 use cairn_storage::{
     DatabaseVersions, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
 };

@@ -25,7 +25,7 @@ pub fn status(state: &str) {
 
 fn send(assignments: &str, state: &str) {
     // systemd drops a message of more than 4 KiB, and a line break would begin another assignment.
-    let state = cairn_ledger::visible::escape(&state.replace('\n', " ")).to_string();
+    let state = cairn_ledger::encoding::visible::escape(&state.replace('\n', " ")).to_string();
     let state = &state[..state.floor_char_boundary(MAX_STATUS_BYTES)];
     if let Err(error) = notify(&format!("{assignments}STATUS={state}")) {
         tracing::warn!(%error, "cannot notify systemd");

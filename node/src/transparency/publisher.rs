@@ -4,7 +4,7 @@
 //! A published checkpoint is certified, and its tiles can be read from the current view. Its size
 //! never decreases, not even after a restart. Before it is published, the witnesses sign it: the next
 //! one would otherwise replace it before a witness has answered. A witness that does not answer delays
-//! it by some seconds. Formats are in `cairn_ledger::tlog`, the requests to a witness in `witness`, and
+//! it by some seconds. Formats are in `cairn_ledger::data::tlog`, the requests to a witness in `witness`, and
 //! the HTTP interface is in `api::http::tiles`.
 
 use std::io::Write as _;
@@ -15,8 +15,8 @@ use std::time::Duration;
 use anyhow::{Context as _, bail};
 use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::policy;
-use cairn_ledger::tlog::{self, TreeHead};
+use cairn_ledger::data::policy;
+use cairn_ledger::data::tlog::{self, TreeHead};
 use cairn_platform::atomic_file::{self, Mode};
 use cairn_platform::own_file;
 use cairn_storage::View;

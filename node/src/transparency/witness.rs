@@ -6,8 +6,8 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::tlog::{self, TreeHead};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::tlog::{self, TreeHead};
 use cairn_net::http;
 use cairn_storage::View;
 

@@ -1,7 +1,7 @@
 //! What `CheckEntry` answers while a node has no certificate, or an old one.
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use tonic::{Code, Status};
 use tonic_types::StatusExt;

@@ -1,7 +1,7 @@
 //! What a client gets that sets no option, and looks only at the status code.
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::submission::attached_status;
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::{self, EntryState, WaitFor};

@@ -1,9 +1,9 @@
 //! A client that waits only for the commit gets a rejection with its details before the block is certified.
 
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::submission::reported_status;
-use cairn_proto::v1;
-use cairn_proto::v1::{EntryKind, EntryState};
+use cairn_proto::v1::{self, EntryKind, EntryState};
 
 use crate::fixture::{Cluster, REGION, authority, eventually, order_to_yellow};
 

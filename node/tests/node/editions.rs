@@ -1,8 +1,10 @@
 //! A ledger changes to edition 5: nodes withhold old values until empty blocks have rewritten them.
 
 use bytes::Bytes;
-use cairn_ledger::code::{ORDER_NAMESPACE, rewrite};
-use cairn_ledger::{canonical, kinds, verify};
+use cairn_ledger::apps::health_codes::code::{ORDER_NAMESPACE, rewrite};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
+use cairn_ledger::verify;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::{self, EntryKind};
 use ed25519_dalek::SigningKey;

@@ -9,8 +9,8 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use cairn_ledger::data::inbox::{Content, Credential};
 use cairn_ledger::hash;
-use cairn_ledger::inbox::{Content, Credential};
 use cairn_proto::v1::audit_service_client::AuditServiceClient;
 use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
@@ -448,7 +448,7 @@ mod by_hand {
         let writes = ticks.take_until(stopped).zip(futures::stream::iter(all..));
         let writes = writes.map(|(_, number)| {
             let (entry, mut ledger) = (
-                cairn_ledger::canonical::encode(&cluster.evidence(number)),
+                cairn_ledger::encoding::canonical::encode(&cluster.evidence(number)),
                 ledger.clone(),
             );
             async move {

@@ -1,7 +1,8 @@
 //! What a program without a package gets over HTTP: effective statuses, and the rules of RFC 9110.
 
 use bytes::Bytes;
-use cairn_ledger::{hash, kinds};
+use cairn_ledger::engine::kinds;
+use cairn_ledger::hash;
 use cairn_proto::v1::{self, EntryKind};
 use http_body_util::{BodyExt as _, Full};
 use serde_json::{Value, json};

@@ -3,9 +3,9 @@
 use std::fs;
 
 use bytes::Bytes;
+use cairn_ledger::data::inbox::{self, Content, Credential, MAX_DELEGATION_MS};
 use cairn_ledger::entry::Signer as _;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox::{self, Content, Credential, MAX_DELEGATION_MS};
 use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::{self, DraftAction};
 use ed25519_dalek::SigningKey;

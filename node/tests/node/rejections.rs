@@ -6,7 +6,9 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use cairn_ledger::{allowance, canonical, entry, hash};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::runtime::allowance;
+use cairn_ledger::{entry, hash};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use futures::future::join_all;

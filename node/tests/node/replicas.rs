@@ -5,7 +5,8 @@ use std::io::{Read as _, Write as _};
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_ledger::{hash, kinds, verify};
+use cairn_ledger::engine::kinds;
+use cairn_ledger::{hash, verify};
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::lottery_service_client::LotteryServiceClient;
 use cairn_proto::v1::replica_service_client::ReplicaServiceClient;

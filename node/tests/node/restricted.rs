@@ -2,8 +2,9 @@
 //! valid, also on a node that receives a snapshot later.
 
 use bytes::Bytes;
-use cairn_ledger::code::{self, history};
-use cairn_ledger::{canonical, hash, verify};
+use cairn_ledger::apps::health_codes::code::{self, history};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::{hash, verify};
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::{self, EntryKind, Visibility};

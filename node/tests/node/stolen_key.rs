@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use cairn_sim::raft_frames::Payload;
 use cairn_sim::tampering;

@@ -1,6 +1,6 @@
 //! What clients learn from a node that stops, is cut off, or gets an invalid request.
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;

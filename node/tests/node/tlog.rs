@@ -4,9 +4,9 @@ use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 
 use bytes::Bytes;
+use cairn_ledger::data::log::TreeId;
+use cairn_ledger::data::tlog::{self, TreeHead};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeId;
-use cairn_ledger::tlog::{self, TreeHead};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 

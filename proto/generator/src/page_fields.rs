@@ -1,6 +1,6 @@
 //! The fields of entries' bodies with their labels, as TypeScript: the page for browsers shows any entry with them.
 //!
-//! The page cannot take them from `cairn_ledger::kinds`, which would put all rules into its WebAssembly.
+//! The page cannot take them from `cairn_ledger::engine::kinds`, which would put all rules into its WebAssembly.
 
 use std::collections::BTreeSet;
 use std::error::Error;

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use bytes::{Buf as _, BufMut as _};
+use cairn_ledger::data::map::UpperPage;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::map::UpperPage;
 
 use crate::disk::{Batch, DiskError, DiskRead, Limit};
 use crate::state_store::OWN;

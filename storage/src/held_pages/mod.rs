@@ -23,9 +23,9 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
-use cairn_ledger::keyspace::MAP_PAGE;
-use cairn_ledger::map::UpperPage;
-use cairn_ledger::state::Writes;
+use cairn_ledger::data::keyspace::MAP_PAGE;
+use cairn_ledger::data::map::UpperPage;
+use cairn_ledger::data::state::Writes;
 
 use self::journal::Journal;
 use self::reader::Reader;

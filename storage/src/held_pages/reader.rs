@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::map::UpperPage;
+use cairn_ledger::data::map::UpperPage;
 
 use super::tree::Tree;
 use crate::disk::{DiskError, DiskRead, Limit};

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::thread;
 
 use bytes::Bytes;
-use cairn_ledger::keyspace::MAP_PAGE;
-use cairn_ledger::map::UpperPage;
-use cairn_ledger::state::{StateError, StateRead};
+use cairn_ledger::data::keyspace::MAP_PAGE;
+use cairn_ledger::data::map::UpperPage;
+use cairn_ledger::data::state::{StateError, StateRead};
 
 use super::journal::Subtrees;
 use super::reader::Reader;

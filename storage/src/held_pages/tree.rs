@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::map::UpperPage;
+use cairn_ledger::data::map::UpperPage;
 
 /// The memory of a page and its node.
 pub(super) const PAGE_BYTES: usize = 1_250;

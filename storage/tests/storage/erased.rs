@@ -1,14 +1,13 @@
 //! Erased bodies leave the files of the state, whichever tables and snapshots have them.
 
-use std::fs;
 use std::path::Path;
 use std::sync::Arc;
-use std::thread;
+use std::{fs, thread};
 
 use bytes::Bytes;
+use cairn_ledger::data::keyspace::{self, BODY};
+use cairn_ledger::data::state::{StateRead as _, Writes};
 use cairn_ledger::hash::plain;
-use cairn_ledger::keyspace::{self, BODY};
-use cairn_ledger::state::{StateRead as _, Writes};
 use cairn_storage::{
     Batch, DatabaseVersions, Disk as _, DiskRead as _, Durability, Memory, Purpose,
     RocksDatabaseVersions, RocksDisk, StateStore, erased,

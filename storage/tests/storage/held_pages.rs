@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::MemoryState;
 use cairn_ledger::hash::{Hash, plain};
-use cairn_ledger::map::{self, MapCache};
-use cairn_ledger::state::MemoryState;
 use cairn_storage::{
     Disk as _, DiskRead, HeldPages, Limit, Memory, Purpose, RocksDisk, SimDisk, StateStore,
     StoreError,

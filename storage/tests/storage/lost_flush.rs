@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use cairn_ledger::data::state::{StateRead, Writes};
 use cairn_ledger::hash::plain;
-use cairn_ledger::state::{StateRead, Writes};
 use cairn_storage::seal::Unsealed;
 use cairn_storage::{
     Batch, Disk, DiskError, DiskRead, Durability, Limit, LogError, LogStore, Memory, Purpose,

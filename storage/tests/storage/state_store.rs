@@ -6,15 +6,15 @@ use std::path::Path;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use cairn_ledger::data::state::{MemoryState, StateError, StateRead, Writes};
 use cairn_ledger::hash::{Hash, plain};
-use cairn_ledger::state::{MemoryState, StateError, StateRead, Writes};
 use cairn_proto::v1;
 use cairn_storage::evidence::MAX_EQUIVOCATIONS_OF_A_MEMBER;
 use cairn_storage::{
-    Batch, Disk, DiskError, DiskRead, Durability, EquivocationKey, Memory, Purpose, RocksDisk,
-    SimDisk, StateStore, StoreError,
+    Batch, DatabaseVersions, Disk, DiskError, DiskRead, Durability, EquivocationKey, Memory,
+    Purpose, RocksDatabaseVersions, RocksDisk, SimDatabaseVersions, SimDisk, StateStore,
+    StoreError,
 };
-use cairn_storage::{DatabaseVersions, RocksDatabaseVersions, SimDatabaseVersions};
 
 fn chain() -> Hash {
     plain(b"chain")

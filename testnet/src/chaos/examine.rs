@@ -3,9 +3,9 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint;
+use cairn_ledger::data::checkpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify;
 use cairn_proto::v1;

@@ -4,13 +4,12 @@
 //! answers must be true, and it must accept no entries, while the others continue. Started
 //! without space, it must wait or answer correctly. With space, it must recover without a command.
 
-use std::fmt;
-use std::fs;
 use std::process::ExitStatus;
 use std::time::{Duration, Instant};
+use std::{fmt, fs};
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use tokio::task::JoinSet;
 use tokio::time::sleep;

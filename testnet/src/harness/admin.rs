@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use cairn_ledger::lottery::UNCONFIRMED_NAMESPACE;
+use cairn_ledger::apps::lottery::UNCONFIRMED_NAMESPACE;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;

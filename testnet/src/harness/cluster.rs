@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use cairn_proto::v1;
 use rustix::process::Signal;
 use tokio::time::sleep;

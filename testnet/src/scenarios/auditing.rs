@@ -9,7 +9,10 @@ use std::time::Instant;
 
 use anyhow::Context as _;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::{apply, canonical, checkpoint, equivocation};
+use cairn_ledger::data::checkpoint;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply;
+use cairn_ledger::verify::equivocation;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 

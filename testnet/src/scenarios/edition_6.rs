@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::{Instant, UNIX_EPOCH};
 
 use anyhow::ensure;
-use cairn_ledger::code::changes_root;
+use cairn_ledger::apps::health_codes::code::changes_root;
 
 use crate::harness::cairn::{Field, args};
 use crate::harness::genesis::{REASONS, REGION};

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use serde_json::Value;
 
 use super::{edition_6, edition_7, edition_9};

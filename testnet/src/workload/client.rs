@@ -9,11 +9,11 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use cairn_keys::Purpose;
+use cairn_ledger::apps::kv::Put;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{self, Draft};
-use cairn_ledger::hash::Hash;
-use cairn_ledger::kv::Put;
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::hash::{self, Hash};
 use cairn_proto::submission::reported_status;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;

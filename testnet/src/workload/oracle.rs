@@ -10,13 +10,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::entry;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeId;
-use cairn_ledger::{canonical, entry, log};
 use cairn_proto::v1;
-
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use tonic::transport::Channel;
 use tonic::{Code, Status};

@@ -1,7 +1,7 @@
 //! Says which fields of an entry become public, before somebody signs it.
 
-use cairn_ledger::disclosure::Disclosure;
-use cairn_ledger::kinds;
+use cairn_ledger::data::disclosure::Disclosure;
+use cairn_ledger::engine::kinds;
 use cairn_proto::schema::Field;
 use cairn_proto::v1::{EntryKind, Visibility};
 

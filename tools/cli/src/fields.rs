@@ -5,7 +5,8 @@
 use std::fmt::Write as _;
 
 use cairn_client::form;
-use cairn_ledger::{canonical, kinds};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 

@@ -12,7 +12,7 @@
 use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
 
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 use cairn_office::qr::Qr;
 use console::Term;
 use serde::Serialize;

@@ -3,7 +3,7 @@
 use cairn_client::failure::FailureKind;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::text::date;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_office::code::days::Days;
 use clap::Args;
 

@@ -3,9 +3,9 @@
 use cairn_client::age::is_old;
 use cairn_client::kv::{Content, VerifiedName, Version};
 use cairn_client::system;
-use cairn_ledger::facts::{AUTHOR_REVOKED, ValueStanding};
+use cairn_ledger::encoding::visible;
 use cairn_ledger::verify::VerifiedEntry;
-use cairn_ledger::visible;
+use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStanding};
 use cairn_office::audit::values::ValueNow;
 
 use crate::age;

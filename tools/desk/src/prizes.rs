@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::pending::Ranked;
 use cairn_ledger::edition;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::pending::Ranked;
 use cairn_office::lottery::choices::{Choosers, order_of_choice};
 use cairn_office::lottery::pending::{self, MAX_ROWS_UNASKED};
 use cairn_office::lottery::state::Proven;

@@ -7,7 +7,7 @@ use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::ids::parse_hash;
 use cairn_client::{file, text};
 use cairn_json::duration;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::audit::spikes::Unusual;
 use cairn_proto::v1::CodeStatus;

@@ -3,8 +3,8 @@
 use cairn_client::system::now_ms;
 use cairn_client::text::timestamp;
 use cairn_json::words;
+use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::visible;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use cairn_client::failure::Failure;
 use cairn_client::system::now_ms;
 use cairn_client::text::timestamp;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use serde_json::json;
 
 use crate::config::Output;

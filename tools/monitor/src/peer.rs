@@ -8,9 +8,9 @@ use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::nodes::Nodes;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::inbox::MEMBER_HEADER;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox::MEMBER_HEADER;
 use cairn_proto::v1;
 
 use crate::feed::Dispute;

@@ -9,7 +9,7 @@ use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_client::streams::Blocks;
 use cairn_client::text::{count, many};
-use cairn_ledger::checkpoint::header_hash;
+use cairn_ledger::data::checkpoint::header_hash;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::replay::{Replayer, verified_proposal};
 use prost::Message as _;

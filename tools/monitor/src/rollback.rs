@@ -1,11 +1,12 @@
 //! Reports a node whose block was cosigned as the latest after a higher one was certified.
 //!
 //! Such a node has a prefix of the copy's history, like one that is only behind. The times in the two
-//! certificates tell them apart (`cairn_ledger::rollback`).
+//! certificates tell them apart (`cairn_ledger::verify::rollback`).
 
 use cairn_client::failure::Failure;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::{canonical, rollback};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::rollback;
 use serde_json::json;
 
 use crate::context::Context;

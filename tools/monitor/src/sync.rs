@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use serde_json::json;
 
 use crate::context::Context;

@@ -11,9 +11,9 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::roster::TagKey;
 use cairn_office::lottery::cohort::{Cohort, ColumnNames, RowRules};
 use cairn_office::problems::Problems;
 use cairn_office::table::{MAX_ROWS, Table, TableError};

@@ -12,12 +12,11 @@ use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked};
 use cairn_client::{clock, drafts, file, form};
-use cairn_ledger::canonical;
-use cairn_ledger::entry;
-use cairn_ledger::entry::Signer;
-use cairn_ledger::file::FileError;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::encoding::file::FileError;
+use cairn_ledger::engine::kinds::{self, Kind};
+use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kinds::{self, Kind};
 use cairn_proto::v1;
 
 use crate::admin::members::review;
@@ -44,12 +43,12 @@ pub async fn complete_form(
     author_key: &[u8],
 ) -> Result<Bytes, Failure> {
     if kind == v1::EntryKind::NamedValue
-        && let Ok(mut put) = cairn_ledger::canonical::decode::<v1::NamedValue>(&body)
+        && let Ok(mut put) = cairn_ledger::encoding::canonical::decode::<v1::NamedValue>(&body)
         && put.name_hash.is_empty()
         && let Some(author) = authors::of_key(session, author_key).await?
     {
-        put.name_hash = cairn_ledger::kv::name_hash(&author.id, &put.name).to_bytes();
-        return Ok(cairn_ledger::canonical::encode(&put));
+        put.name_hash = cairn_ledger::apps::kv::name_hash(&author.id, &put.name).to_bytes();
+        return Ok(cairn_ledger::encoding::canonical::encode(&put));
     }
     Ok(body)
 }

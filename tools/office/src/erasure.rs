@@ -11,10 +11,10 @@ use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{drafts, system};
-use cairn_ledger::canonical;
-use cairn_ledger::code::ORDER_NAMESPACE;
-use cairn_ledger::code::erasures::{self, ERASED_KINDS_NAMESPACE};
+use cairn_ledger::apps::health_codes::code::ORDER_NAMESPACE;
+use cairn_ledger::apps::health_codes::code::erasures::{self, ERASED_KINDS_NAMESPACE};
 use cairn_ledger::edition::ERASURE_OF_KINDS;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 

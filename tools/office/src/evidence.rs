@@ -7,19 +7,18 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_client::sign::new_draft;
-use cairn_client::single;
 use cairn_client::submit::{entry_id, reject_reason};
 use cairn_client::text::ledger_time;
-use cairn_ledger::canonical;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_client::{authors, single};
+use cairn_ledger::apps::evidence::NAMESPACE;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
-use cairn_ledger::evidence::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_platform::own_file;
 use cairn_proto::v1;

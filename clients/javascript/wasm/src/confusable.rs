@@ -1,9 +1,9 @@
 //! Verifies the responses with which a writer finds new names that look like existing ones.
 
 use cairn_json::newer;
+use cairn_ledger::apps::kv::confusable::Search;
+use cairn_ledger::apps::kv::name_hash;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kv::confusable::Search;
-use cairn_ledger::kv::name_hash;
 use cairn_ledger::verify;
 use cairn_proto::v1;
 use serde_json::{Value, json};

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_json::write;
+use cairn_ledger::apps::kv::decide::{Latest, Outcome, Seen, Write, Writer};
+use cairn_ledger::apps::kv::{self, Put};
+use cairn_ledger::engine::own_values;
 use cairn_ledger::entry::{self, Draft, again};
-use cairn_ledger::kv::decide::{Latest, Outcome, Seen, Write, Writer};
-use cairn_ledger::kv::{self, Put};
-use cairn_ledger::{own_values, verify};
+use cairn_ledger::verify;
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
 use prost::Message as _;

@@ -4,11 +4,13 @@ use std::sync::Arc;
 
 use cairn_json::{lottery_rules, newer, proof, read, words};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::entry::{self, Draft, again};
-use cairn_ledger::kinds::chosen_visibility;
-use cairn_ledger::pinned::Pinned;
-use cairn_ledger::{canonical, hash, idempotency, verify};
+use cairn_ledger::runtime::idempotency;
+use cairn_ledger::verify::pinned::Pinned;
+use cairn_ledger::{hash, verify};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;

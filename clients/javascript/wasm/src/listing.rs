@@ -1,9 +1,10 @@
 //! Verifies the answers from which an author's present values are listed.
 
 use cairn_json::newer;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{Listing, RestsOn};
-use cairn_ledger::{index, own_values, verify};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::engine::{index, own_values};
+use cairn_ledger::verify;
+use cairn_ledger::verify::facts::{Listing, RestsOn};
 use cairn_proto::v1::{self, EntryKind};
 use wasm_bindgen::prelude::*;
 

@@ -1,9 +1,10 @@
 //! What needs no node: hashes, signed entries as files, and proofs.
 
 use cairn_json::{proof, write};
-use cairn_ledger::facts::ReadingTime;
-use cairn_ledger::lottery::check::Opening;
-use cairn_ledger::{canonical, entry, hash};
+use cairn_ledger::apps::lottery::check::Opening;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::facts::ReadingTime;
+use cairn_ledger::{entry, hash};
 use cairn_proto::v1::{self, SignaturePurpose};
 use wasm_bindgen::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Makes passes, and verifies them as a gate does.
 
 use cairn_json::pass::{self, Judged, PassError};
-use cairn_ledger::pass::gate;
+use cairn_ledger::verify::health_codes::pass::gate;
 use serde_json::json;
 use wasm_bindgen::prelude::*;
 

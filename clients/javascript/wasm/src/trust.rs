@@ -1,9 +1,9 @@
 //! The next trust file of a gate. `trust.ts` fetches the proofs.
 
 use cairn_json::pass;
-use cairn_ledger::pinned::Pinned;
-use cairn_ledger::trust::{self, STATEMENT_KINDS};
 use cairn_ledger::verify;
+use cairn_ledger::verify::health_codes::trust::{self, STATEMENT_KINDS};
+use cairn_ledger::verify::pinned::Pinned;
 use cairn_proto::v1;
 use serde_json::json;
 use wasm_bindgen::prelude::*;

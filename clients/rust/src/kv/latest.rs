@@ -1,9 +1,9 @@
 //! Proves the latest versions of many names, by their hashes.
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::apps::kv::name_hash;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kv::name_hash;
 use cairn_ledger::verify::{self, Version};
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_client::KvServiceClient;

@@ -5,12 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
-use cairn_ledger::facts::{Listing, RestsOn};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::signers::{KEY_NAMESPACE, NAMESPACE};
+use cairn_ledger::runtime::signers::{KEY_NAMESPACE, NAMESPACE};
 use cairn_ledger::verify::VerifiedEntry;
+use cairn_ledger::verify::facts::{Listing, RestsOn};
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{id_of, latest, refusals};

@@ -1,6 +1,6 @@
 //! An author's own register: values under names, with proofs of the latest one and of all versions.
 //!
-//! [`get`] and [`history`] trust no node, and [`list`] says what it relies on. The rule is in `cairn_ledger::kv`.
+//! [`get`] and [`history`] trust no node, and [`list`] says what it relies on. The rule is in `cairn_ledger::apps::kv`.
 
 mod latest;
 mod link;
@@ -10,21 +10,21 @@ mod put;
 mod refusals;
 
 use cairn_json::proof;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::apps::kv::check_name;
+use cairn_ledger::apps::kv::prove::next_version;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kv::check_name;
-use cairn_ledger::kv::prove::next_version;
-use cairn_ledger::signers::KEY_NAMESPACE;
+use cairn_ledger::runtime::signers::KEY_NAMESPACE;
 use cairn_ledger::verify;
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_client::KvServiceClient;
 use serde_json::Value;
 use tonic::{Code, Status};
 
-pub use cairn_ledger::facts::{Listing, RestsOn};
-pub use cairn_ledger::kv::Put;
-pub use cairn_ledger::kv::decide::{Basis, Decision, Outcome, Write};
+pub use cairn_ledger::apps::kv::Put;
+pub use cairn_ledger::apps::kv::decide::{Basis, Decision, Outcome, Write};
+pub use cairn_ledger::verify::facts::{Listing, RestsOn};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
 pub use latest::latest;
 pub use link::link;

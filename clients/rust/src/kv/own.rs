@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use cairn_ledger::engine::own_values;
 use cairn_ledger::entry::Signer;
-use cairn_ledger::own_values;
 use cairn_net::address::is_loopback;
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_client::KvServiceClient;

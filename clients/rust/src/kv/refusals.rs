@@ -1,7 +1,8 @@
 //! The failures with which a client refuses to put or to read values. `cairn-ledger` decides and words them.
 
+use cairn_ledger::apps::kv;
+use cairn_ledger::apps::kv::decide::Outcome;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::kv::{self, decide::Outcome};
 
 use super::Row;
 use crate::cause::{Cause, Intent};

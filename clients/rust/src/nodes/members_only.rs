@@ -10,8 +10,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use cairn_ledger::data::inbox::MEMBER_HEADER;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox::MEMBER_HEADER;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use tonic::transport::Channel;

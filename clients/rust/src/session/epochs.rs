@@ -2,8 +2,8 @@
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use cairn_ledger::canonical;
-use cairn_ledger::pinned::Pinned;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::pinned::Pinned;
 use cairn_proto::v1;
 use tonic::Status;
 

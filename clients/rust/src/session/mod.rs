@@ -16,12 +16,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
-use cairn_ledger::epochs::EpochError;
-use cairn_ledger::equivocation::{self, Proven};
+use cairn_ledger::data::checkpoint::{CertifiedCheckpoint, CertifyError};
+use cairn_ledger::governance::epochs::EpochError;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pinned::Pinned;
 use cairn_ledger::verify::VerifyError;
+use cairn_ledger::verify::equivocation::{self, Proven};
+use cairn_ledger::verify::pinned::Pinned;
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;

@@ -1,8 +1,8 @@
 //! Fetches and verifies the proofs of values in the map, and of entries in the log.
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::verify::{self, VerifiedEntry, VerifiedValue};
 use cairn_proto::schema::Described;
 use cairn_proto::v1;

@@ -1,6 +1,6 @@
 //! Asks nodes what the rules would decide about an entry, before the entry is submitted.
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use tonic::{Response, Status};
 

@@ -8,7 +8,7 @@ use std::iter::Fuse;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::submission::awaited;
 use cairn_proto::v1::{self, EntryState, WaitFor};
 use tokio::sync::mpsc;

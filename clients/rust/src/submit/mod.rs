@@ -23,12 +23,11 @@ mod one_entry;
 pub mod outbox;
 mod prove_outcome;
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::kinds;
 use cairn_proto::schema;
-use cairn_proto::v1;
-use cairn_proto::v1::{EntryState, WaitFor};
+use cairn_proto::v1::{self, EntryState, WaitFor};
 
 use crate::failure::Failure;
 use crate::session::Session;

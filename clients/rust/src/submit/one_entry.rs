@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::submission::{awaited, reported_status};
 use cairn_proto::v1::{self, EntryState, WaitFor};

@@ -4,9 +4,9 @@
 //! proof, so a second node is asked.
 
 use bytes::Bytes;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{blocks, verify};
+use cairn_ledger::verify::{self, blocks};
 use cairn_proto::v1::{self, EntryState};
 use futures::FutureExt as _;
 use tonic::Status;

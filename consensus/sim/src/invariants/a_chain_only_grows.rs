@@ -1,7 +1,7 @@
 //! On every node, each header contains the hash of the previous one, heights are consecutive, and
 //! neither the number of entries nor the time decreases. (Bugs 10 and 20 in `planted`.)
 
-use cairn_ledger::{apply, checkpoint};
+use cairn_ledger::data::{checkpoint, records};
 use cairn_proto::v1;
 use prost::Message as _;
 
@@ -17,7 +17,7 @@ pub fn check(world: &World) -> Result<(), Violation> {
         };
         let mut before: Option<(v1::Header, cairn_ledger::hash::Hash)> = None;
         for height in 0.. {
-            let Some(bytes) = apply::header_at(&store, height).unwrap_or(None) else {
+            let Some(bytes) = records::header_at(&store, height).unwrap_or(None) else {
                 break;
             };
             let hash = checkpoint::header_hash(&bytes);

@@ -4,9 +4,12 @@
 
 use bytes::Bytes;
 use cairn_consensus::Core;
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::state::StateRead as _;
-use cairn_ledger::{canonical, keyspace, members, verify};
+use cairn_ledger::data::keyspace;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::data::state::StateRead as _;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::members;
+use cairn_ledger::verify;
 use cairn_proto::v1;
 use cairn_storage::View;
 use prost::Message as _;
@@ -73,10 +76,10 @@ pub fn check(world: &World, acknowledged: &[Acknowledged]) -> Result<(), Violati
 /// The encoded receipt that a node returns for an entry.
 pub fn receipt(view: &View, leaf_index: u64) -> Result<Bytes, String> {
     let header = view.checkpoint().header();
-    let inclusion = apply::prove_entry(view, leaf_index, header.tree_size);
+    let inclusion = records::prove_entry(view, leaf_index, header.tree_size);
     let inclusion = inclusion.map_err(|error| error.to_string())?;
     let entry =
-        apply::read_entry(view, leaf_index, Bodies::None).map_err(|error| error.to_string())?;
+        records::read_entry(view, leaf_index, Bodies::None).map_err(|error| error.to_string())?;
     let entry = entry.and_then(|entry| entry.entry);
     let entry = entry.ok_or("there is no such entry")?;
     let changes = members::changes_up_to(view, header.epoch);

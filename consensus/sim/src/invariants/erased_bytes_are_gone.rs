@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::code::erasures;
-use cairn_ledger::state::StateRead;
+use cairn_ledger::apps::health_codes::code::erasures;
+use cairn_ledger::data::state::StateRead;
 use cairn_storage::{SimDisk, StateStore};
 
 use crate::fixture::Ledger;

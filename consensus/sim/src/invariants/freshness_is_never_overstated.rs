@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 
 use crate::notes::Notes;
 

@@ -3,8 +3,9 @@
 //! receipts, also across membership changes. (Bug 19 in `planted`.)
 
 use cairn_consensus::Core;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1;
 
 use super::{Violation, acknowledged_is_never_lost};

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::admission::Admitted;
-use cairn_ledger::apply;
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::records;
 use cairn_proto::v1;
 use tokio::time::Instant;
 
@@ -129,7 +129,7 @@ fn no_block_is_ahead(world: &World, case: Case) -> Result<(), Violation> {
     for (id, _) in world.running() {
         let tip = world
             .readable_store(id)
-            .and_then(|store| apply::tip(&store).ok()?);
+            .and_then(|store| records::tip(&store).ok()?);
         let stamp = tip.map_or(0, |tip| tip.header.timestamp_ms);
         if stamp > now + MOST_AHEAD_MS {
             let ahead = stamp - now;

@@ -8,10 +8,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_consensus::{Inbound as _, Lane, StopCause};
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use tokio::time::Instant;
 
+use super::catch_up::follower;
 use crate::frames::{self, Ballot, Frame};
 use crate::invariants::Violation;
 use crate::network::{Delivery, MessageTamper};
@@ -21,8 +22,6 @@ use crate::raft_frames::Payload;
 use crate::storm::{begin, check};
 use crate::tampering;
 use crate::world::World;
-
-use super::catch_up::follower;
 
 const NAME: &str = "a_forged_frame_ends_nothing";
 

@@ -11,11 +11,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_consensus::{Lane, StopCause};
-use cairn_ledger::{canonical, checkpoint};
+use cairn_ledger::data::checkpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use prost::Message as _;
 use tokio::time::Instant;
 
+use super::catch_up::{follower, write_beyond};
 use crate::fixture::CHECKPOINT_EVERY;
 use crate::invariants::{Violation, no_two_certified_headers_conflict, same_log_same_roots};
 use crate::network::{Delivery, Lie, MessageTamper};
@@ -25,8 +27,6 @@ use crate::planted::Planted;
 use crate::raft_frames::Kind;
 use crate::storm::{begin, check, check_ledger};
 use crate::world::World;
-
-use super::catch_up::{follower, write_beyond};
 
 const NAME: &str = "a_lie_gets_nothing";
 
@@ -278,7 +278,7 @@ pub async fn leader_ahead(world: Arc<World>) -> Result<(), Violation> {
         tokio::time::sleep(Duration::from_secs(5)).await;
         let mut tips = world.running().into_iter().filter_map(|(id, _)| {
             let store = world.readable_store(id)?;
-            let tip = cairn_ledger::apply::tip(&store).ok()??;
+            let tip = cairn_ledger::data::records::tip(&store).ok()??;
             Some((id, tip.header.timestamp_ms))
         });
         let now = world.now_ms();
@@ -310,7 +310,7 @@ pub async fn leader_behind(world: Arc<World>) -> Result<(), Violation> {
         let entry = world.ledger.evidence(3, number);
         while !world.record(&entry).await {}
         let tips = world.running().into_iter().filter_map(|(id, _)| {
-            let tip = cairn_ledger::apply::tip(&world.readable_store(id)?).ok()??;
+            let tip = cairn_ledger::data::records::tip(&world.readable_store(id)?).ok()??;
             Some(tip.header.timestamp_ms)
         });
         let behind = world.now_ms() - tips.max().unwrap();

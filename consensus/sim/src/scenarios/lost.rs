@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::backup;
-use cairn_consensus::stopped::Stopped;
+use cairn_consensus::recovery::backup;
+use cairn_consensus::recovery::stopped::Stopped;
 use cairn_proto::v1;
 use cairn_storage::SimDisk;
 use tokio::time::Instant;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_consensus::{Lane, StopCause};
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use tokio::time::sleep;
 
 use super::outage::write;

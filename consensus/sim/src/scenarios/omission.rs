@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_consensus::{Inbound as _, Lane};
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::data::admission::Admitted;
 use cairn_proto::v1;
 use prost::Message as _;
 use tokio::time::{Instant, sleep};

@@ -4,8 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::{Core, backup};
-use cairn_ledger::{canonical, policy, verify};
+use cairn_consensus::Core;
+use cairn_consensus::recovery::backup;
+use cairn_ledger::data::policy;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify;
 use cairn_proto::v1;
 use tokio::time::{Instant, sleep};
 

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_consensus::SubmitRejected;
-use cairn_ledger::admission::Admitted;
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::{canonical, policy};
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::policy;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryKind};
 use tokio::time::{Instant, sleep};
 

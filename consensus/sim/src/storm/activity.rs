@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use cairn_consensus::{Core, CoreStatus};
-use cairn_ledger::{members, policy};
+use cairn_ledger::data::policy;
+use cairn_ledger::governance::members;
 use tokio::time::Instant;
 
 use super::Storm;

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::data::admission::Admitted;
 use cairn_proto::v1;
 use tokio::time::{Instant, sleep};
 

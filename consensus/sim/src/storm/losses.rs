@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use cairn_consensus::StopCause;
-use cairn_ledger::{keyspace, policy};
+use cairn_ledger::data::{keyspace, policy};
 use cairn_proto::v1;
 use tokio::time::Instant;
 

@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use cairn_consensus::Core;
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::code::DAY_MS;
-use cairn_ledger::{canonical, members};
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::members;
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 use tokio::time::Instant;

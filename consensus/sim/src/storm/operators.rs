@@ -3,11 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::backup::{self, StageError};
-use cairn_consensus::stopped::Stopped;
-use cairn_consensus::{Core, DataError, Meter, StartError, StopCause, fsck};
-use cairn_ledger::epochs::{NodeKeys, Standing};
-use cairn_ledger::members;
+use cairn_consensus::recovery::backup::{self, StageError};
+use cairn_consensus::recovery::fsck;
+use cairn_consensus::recovery::stopped::Stopped;
+use cairn_consensus::{Core, DataError, Meter, StartError, StopCause};
+use cairn_ledger::governance::epochs::{NodeKeys, Standing};
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions as _, Disk as _, SimDatabaseVersions, StateStore};
 use tokio::time::{Instant, timeout};

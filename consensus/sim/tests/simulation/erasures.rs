@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_consensus::{Core, DataError, ErasureStep, SnapshotRules, is_disk_full};
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryKind};
 use cairn_sim::fixture::GRANTERS;
 use cairn_sim::storm::begin;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use cairn_consensus::StopCause;
-use cairn_consensus::lost_disk::{self, Absence, Recovery};
+use cairn_consensus::recovery::lost_disk::{self, Absence, Recovery};
 use cairn_proto::v1;
 use cairn_sim::network::Delivery;
 use cairn_sim::raft_frames::Kind;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::apps::lottery::{CONTRIBUTING_NAMESPACE, prove};
+use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::map;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::{CONTRIBUTING_NAMESPACE, prove};
-use cairn_ledger::map;
 use cairn_proto::v1;
 use cairn_sim::logs;
 use cairn_sim::lottery::{MARGIN_MS, WINDOW_MS};

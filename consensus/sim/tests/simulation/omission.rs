@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_consensus::{Core, Inbound as _, Lane, SubmitRejected};
-use cairn_ledger::admission::Admitted;
+use cairn_ledger::data::admission::Admitted;
 use cairn_proto::v1;
 use cairn_sim::frames::{self, Frame};
 use cairn_sim::lottery::REGISTRAR;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use cairn_consensus::backup;
-use cairn_consensus::stopped::Stopped;
+use cairn_consensus::recovery::backup;
+use cairn_consensus::recovery::stopped::Stopped;
 use cairn_proto::v1;
 use cairn_sim::folders::state_from;
 use cairn_sim::storm::begin;
@@ -56,7 +56,7 @@ fn it_is_backed_up_before_its_next_start() {
             .unwrap();
         restored(&world, &certificate, &ledger.take_backup().unwrap());
         assert_eq!(
-            cairn_ledger::header::read(&chain.id, &certificate.header)
+            cairn_ledger::data::header::read(&chain.id, &certificate.header)
                 .unwrap()
                 .height,
             height

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_consensus::{Lane, StopCause};
-use cairn_ledger::checkpoint;
+use cairn_ledger::data::checkpoint;
 use cairn_proto::v1;
 use cairn_sim::folders::Folders;
 use cairn_sim::logs;

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::backup::StageError;
+use cairn_consensus::recovery::backup::StageError;
 use cairn_consensus::repair::{Obstacle, Repair, Repaired};
 use cairn_consensus::{
     CompactError, ErasureStep, Inbound as _, Lane, SnapshotRules, StartError, StopCause,
 };
-use cairn_ledger::keyspace::{self, BODY, LOTTERY_INDEX, TIP};
+use cairn_ledger::data::keyspace::{self, BODY, LOTTERY_INDEX, TIP};
 use cairn_proto::v1;
 use cairn_sim::mechanisms::Mechanism;
 use cairn_sim::storm::begin;

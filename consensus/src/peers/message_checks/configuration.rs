@@ -8,8 +8,8 @@
 
 use std::collections::BTreeSet;
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::policy::MAX_MEMBERS;
+use cairn_ledger::data::policy::MAX_MEMBERS;
+use cairn_ledger::governance::epochs::Epochs;
 
 use crate::types::Membership;
 

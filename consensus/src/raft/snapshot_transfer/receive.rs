@@ -14,9 +14,9 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::apply::Place;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
+use cairn_ledger::data::checkpoint::{CertifiedCheckpoint, CertifyError};
+use cairn_ledger::engine::apply::Place;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, DiskError, SnapshotFile, StateStore};
 use openraft::storage::Snapshot;

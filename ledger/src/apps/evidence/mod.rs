@@ -5,13 +5,12 @@
 
 use cairn_proto::v1::{self, RejectReason};
 
-use crate::data::{edition, map};
-use crate::encoding::canonical;
-use crate::encoding::visible;
+use crate::data::map;
+use crate::edition;
+use crate::encoding::{canonical, visible};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, RuleError, require, require_field};
-use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, decoded, kind, no_approvals};
+use crate::runtime::rule::{AuthenticatedEntry, Kind, decoded, kind, no_approvals};
 
 /// The map's namespace of evidence; the key is the document's hash.
 pub const NAMESPACE: &str = "evidence";

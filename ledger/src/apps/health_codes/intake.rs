@@ -13,8 +13,8 @@ use cairn_proto::v1;
 use ed25519_dalek::{Signer as _, SigningKey};
 
 use crate::crypto::ed25519;
-use crate::crypto::hash::{self, Hash};
 use crate::encoding::canonical;
+use crate::hash::{self, Hash};
 
 /// The prefix of the signed bytes.
 const TAG: &[u8] = b"cairn v1 intake";

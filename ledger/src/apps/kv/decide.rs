@@ -5,9 +5,9 @@ use std::cmp::Ordering;
 use bytes::Bytes;
 
 use super::Put;
-use crate::crypto::hash::{self, Hash};
-use crate::data::entry::{NotSigned, Signer};
 use crate::encoding::visible;
+use crate::entry::{NotSigned, Signer};
+use crate::hash::{self, Hash};
 
 /// The most rows that an error names.
 const MAX_NAMED: usize = 10;

@@ -22,9 +22,9 @@ use cairn_proto::v1::{self, RejectReason, Visibility};
 
 pub use put::Put;
 
-use crate::crypto::hash::{Domain, Hash};
 use crate::data::map;
 use crate::encoding::{canonical, visible};
+use crate::hash::{Domain, Hash};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, RuleError, require, require_field, require_with};
 use crate::runtime::rule::{AuthenticatedEntry, Kind, decoded, kind, no_approvals};

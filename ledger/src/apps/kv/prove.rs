@@ -5,11 +5,11 @@ use cairn_proto::v1;
 use prost::Message as _;
 
 use super::{NAMESPACE, earlier_key, latest_key, name_hash};
-use crate::crypto::hash::Hash;
 use crate::data::map::{self, map_key};
 use crate::data::records::erased::{ERASED_KINDS_NAMESPACE, ERASED_NAMESPACE};
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 use crate::runtime::signers;
 
 /// The most versions of a page.

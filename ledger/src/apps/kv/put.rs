@@ -11,10 +11,10 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message as _;
 
 use super::{check, name_hash};
-use crate::crypto::hash::{self, Hash};
-use crate::data::edition::NAMED_VALUES;
-use crate::data::entry::{Draft, NotSigned, Signer};
+use crate::edition::NAMED_VALUES;
 use crate::encoding::canonical;
+use crate::entry::{Draft, NotSigned, Signer};
+use crate::hash::{self, Hash};
 
 /// The prefix of the bytes that the author signs to derive a salt.
 const SIGNATURE_TAG: &[u8] = b"cairn v1 kv salt";

@@ -1,6 +1,7 @@
 //! The rule and the proofs of values under names, and `ledger/vectors/kv-8.json`.
 #![allow(clippy::unwrap_used)]
 
+use RejectReason::{FieldOutOfRange, SubjectMismatch, VersionConflict};
 use bytes::Bytes;
 use cairn_proto::v1::EntryKind;
 use prost::Message as _;
@@ -8,13 +9,12 @@ use serde_json::{Value, json};
 
 use super::prove::{PAGE_VERSIONS, Source, next_version};
 use super::*;
-use crate::data::chain::Chain;
-use crate::data::entry::Draft;
+use crate::chain::Chain;
 use crate::data::records::Bodies;
 use crate::engine::own_values;
+use crate::entry::Draft;
 use crate::testing::*;
-use crate::verifier::verify::{self, VerifiedName};
-use RejectReason::{FieldOutOfRange, SubjectMismatch, VersionConflict};
+use crate::verify::{self, VerifiedName};
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/kv-8.json");
 const LICENCE: &str = "licence/17";

@@ -11,8 +11,8 @@ use bytes::Bytes;
 use cairn_proto::v1;
 use sha2::{Digest, Sha256};
 
+use crate::chain::Chain;
 use crate::crypto::bls::{self, BlsError, SeedSecret};
-use crate::data::chain::Chain;
 
 /// The only scheme of drand whose rounds can be verified here, as drand names it. The older
 /// `bls-unchained-on-g1` has keys of the same form, but signs in another domain.

@@ -11,14 +11,14 @@ use prost::Message;
 use super::identity::{IdentityError, IdentityRule};
 use super::places::{list_end, reached, response_deadline};
 use super::roster::{self, Row};
-use super::rounds;
-use super::{BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE, place_key, row_key};
-use super::{Missing, UNCERTIFIED_NAMESPACE, others, recompute};
-use crate::crypto::hash::Hash;
-use crate::data::edition;
-use crate::data::log;
-use crate::data::log::TreeHash;
+use super::{
+    BRIEF_NAMESPACE, Missing, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE, UNCERTIFIED_NAMESPACE,
+    others, place_key, recompute, rounds, row_key,
+};
+use crate::data::log::{self, TreeHash};
 use crate::data::map;
+use crate::edition;
+use crate::hash::Hash;
 
 /// An applicant's private data, which open the commitment in the row.
 #[derive(Debug, Clone, Copy)]

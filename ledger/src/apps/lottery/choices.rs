@@ -12,8 +12,8 @@ use cairn_proto::v1::{self, ChoiceResult, PlaceStatus, RulingDecision};
 use super::places::response_deadline;
 use super::recorded::{Act, Recorded};
 use super::unit::plain_name;
-use crate::crypto::hash::Hash;
-use crate::data::edition;
+use crate::edition;
+use crate::hash::Hash;
 
 /// The entry by which two institutions recorded something. What is not known is absent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -7,7 +7,7 @@
 //! Note: the chance to be drawn first is exactly proportional to weight; the chance to be among the
 //! first n is not.
 
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// A ticket. Tickets are compared as bytes, and the lowest wins.
 pub type Ticket = [u8; 32];
@@ -192,7 +192,7 @@ mod tests {
         // Of 4,000 draws between weight 3 and weight 1, about 3,000 go to weight 3.
         let wins = (0u32..4_000)
             .filter(|n| {
-                let seed = crate::crypto::hash::plain(&n.to_be_bytes());
+                let seed = crate::hash::plain(&n.to_be_bytes());
                 rank(&seed, 0, [(0, 3), (1, 1)]).serials().next() == Some(0)
             })
             .count();

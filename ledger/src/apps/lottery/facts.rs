@@ -13,9 +13,9 @@ use super::journey::{self, Journey};
 use super::others::{OtherDraws, omits_concurrent};
 use super::recorded::Recorded;
 use super::{rounds, rows};
-use crate::crypto::hash::Hash;
-use crate::data::chain::Chain;
-use crate::data::edition;
+use crate::chain::Chain;
+use crate::edition;
+use crate::hash::Hash;
 
 /// An attempt that members voided.
 #[derive(Debug, Clone, PartialEq, Eq)]

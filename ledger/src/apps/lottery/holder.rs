@@ -10,7 +10,7 @@ use ed25519_dalek::{Signer, SigningKey};
 
 use super::roster::{MAX_WEIGHT, Row, commitment_of};
 use crate::crypto::ed25519;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// The prefix of the signed bytes.
 const REDEMPTION_TAG: &[u8] = b"cairn v1 redemption";

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use crate::apps::spelling::document::{self, DocumentError};
 use crate::apps::spelling::resident_id::{self, ResidentIdError};
 use crate::apps::spelling::{self, name};
-use crate::data::edition::{self, Feature};
+use crate::edition::{self, Feature};
 
 /// A rule for normalising identities.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

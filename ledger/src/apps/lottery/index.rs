@@ -10,9 +10,9 @@ use bytes::Bytes;
 
 use super::draw::Ranking;
 use super::roster::{Columns, MAX_CHUNK_ROWS};
-use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{Overlay, StateError, StateRead};
+use crate::hash::Hash;
 
 /// Numbers in one segment of a ranking: 16 KiB a record.
 pub const SEGMENT: u32 = 4_096;

@@ -10,7 +10,7 @@ use std::fmt::{self, Display};
 use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 
 use super::{beacon, close};
-use crate::data::chain::Chain;
+use crate::chain::Chain;
 
 pub use super::rules::check_closed;
 

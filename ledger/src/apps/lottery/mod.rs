@@ -79,10 +79,9 @@ pub(crate) mod tests;
 
 use cairn_proto::v1;
 
-pub use crate::apps::spelling::resident_id;
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::state::StateError;
+use crate::edition;
+use crate::hash::Hash;
 pub use crate::runtime::roster_tags::RosterTagCache;
 
 /// The map's namespace of lottery states.

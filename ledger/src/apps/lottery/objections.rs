@@ -2,7 +2,7 @@
 
 use cairn_proto::v1::{self, RulingDecision};
 
-use crate::data::edition::OBJECTIONS_OUTLIVE_VOID;
+use crate::edition::OBJECTIONS_OUTLIVE_VOID;
 
 /// What an objection is to the current attempt of its lottery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -12,8 +12,8 @@ use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 use prost::Message as _;
 
 use super::close;
-use crate::crypto::hash::Hash;
-use crate::data::edition::{CONCURRENT_DRAWS, NAMED_EXPOSED_DRAWS};
+use crate::edition::{CONCURRENT_DRAWS, NAMED_EXPOSED_DRAWS};
+use crate::hash::Hash;
 
 /// The most lotteries that a list names.
 pub(super) const MAX_NAMED: usize = 8;

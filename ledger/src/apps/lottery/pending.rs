@@ -14,7 +14,7 @@ use super::places::{is_contestable, is_free, list_end, reached};
 use super::recompute::RecomputeError;
 use super::rounds::{choice_tier, list_of};
 use super::schedule::{self, Moment, Wait};
-use crate::data::chain::Chain;
+use crate::chain::Chain;
 
 /// A row among the winners of a tier, or on its waiting list.
 #[derive(Debug, Clone, PartialEq)]

@@ -8,7 +8,7 @@
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 
 use super::periods;
-use crate::data::edition;
+use crate::edition;
 
 /// The number of ranks that have received a prize, by the draw or by a promotion.
 pub fn reached(result: &v1::TierResult) -> u64 {

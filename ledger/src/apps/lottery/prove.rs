@@ -13,12 +13,12 @@ use super::{
     ATTEMPT_NAMESPACE, BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE,
     UNCERTIFIED_NAMESPACE, attempt_key, index, others, place_key, recompute, rounds, row_key,
 };
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::log::{self, LogError, TreeId};
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead};
 use crate::data::{keyspace, map};
+use crate::edition;
+use crate::hash::Hash;
 
 /// Why no proof could be made although lottery and serial exist.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

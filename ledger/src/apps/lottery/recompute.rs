@@ -16,10 +16,10 @@ use super::index::Entrants;
 use super::roster::{self, Row};
 use super::rounds::{self, Round};
 use super::seed::{self, Frozen};
+use crate::chain::Chain;
 use crate::crypto::bls::BlsError;
-use crate::crypto::hash::Hash;
-use crate::data::chain::Chain;
 use crate::data::log::TreeHash;
+use crate::hash::Hash;
 
 /// A difference between the published draw and the recomputed one.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

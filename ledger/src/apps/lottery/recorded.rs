@@ -8,9 +8,9 @@ use cairn_proto::schema::Described;
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 
-use crate::crypto::hash::Hash;
 use crate::data::admission::Admitted;
 use crate::encoding::canonical::{self, CanonicalError};
+use crate::hash::Hash;
 
 /// An entry of a lottery.
 #[derive(Debug, Clone)]

@@ -21,8 +21,8 @@
 use ed25519_dalek::SigningKey;
 
 use super::holder::Presented;
-use crate::crypto::hash::Hash;
 use crate::encoding::base45;
+use crate::hash::Hash;
 
 /// The version of the layout, in the first byte.
 pub const VERSION: u8 = 1;

@@ -7,8 +7,8 @@
 use cairn_proto::v1;
 use zeroize::Zeroizing;
 
-use crate::crypto::hash::{Domain, Hash};
 use crate::data::log::TreeHash;
+use crate::hash::{Domain, Hash};
 
 /// Rows in one chunk: at 64 bytes a row, an entry of 256 KiB.
 pub const MAX_CHUNK_ROWS: usize = 4_096;
@@ -245,7 +245,7 @@ mod tests {
         assert_eq!(row.leaf_data().as_slice(), expected);
         assert_eq!(
             row.leaf_hash(),
-            crate::crypto::hash::plain(&[&[0][..], &expected].concat())
+            crate::hash::plain(&[&[0][..], &expected].concat())
         );
     }
 

@@ -5,14 +5,12 @@
 
 use cairn_proto::v1::{self, LotteryStage};
 
-use super::Missing;
-use super::close;
 use super::places::objections_until;
 use super::publication::{public_ranks, published_ranks};
 use super::recompute::{RecomputeError, seed_beacon};
-use super::rounds;
 use super::rules::UNDER_WAY;
-use crate::data::chain::Chain;
+use super::{Missing, close, rounds};
+use crate::chain::Chain;
 use crate::data::checkpoint::CertifiedCheckpoint;
 
 pub use super::notice::{is_correctable, notice_until};

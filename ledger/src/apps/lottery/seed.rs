@@ -6,7 +6,7 @@
 //! is defined in `rules`.
 
 use crate::crypto::bls::{self, BlsError, SeedSecret};
-use crate::crypto::hash::{Domain, Hash};
+use crate::hash::{Domain, Hash};
 
 /// BLS domain of contributions.
 pub const CONTRIBUTION_DST: &[u8] = b"CAIRN-V1-SEED-CONTRIBUTION_BLS12381G1_XMD:SHA-256_SSWU_RO_";

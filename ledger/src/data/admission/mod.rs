@@ -9,10 +9,10 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, SignaturePurpose, Visibility};
 use prost::Message;
 
-use crate::crypto::hash::{self, Hash};
-use crate::data::chain::Chain;
-use crate::data::entry;
+use crate::chain::Chain;
 use crate::encoding::canonical::{self, CanonicalError};
+use crate::entry;
+use crate::hash::{self, Hash};
 
 /// The most signatures of one entry: the author's and all approvals. A membership change that all
 /// members sign needs the most.

@@ -8,14 +8,13 @@ use std::collections::BTreeMap;
 
 use bytes::{BufMut, Bytes};
 use cairn_proto::v1;
-use ed25519_dalek::{PUBLIC_KEY_LENGTH, SIGNATURE_LENGTH};
-use ed25519_dalek::{Signer, SigningKey};
+use ed25519_dalek::{PUBLIC_KEY_LENGTH, SIGNATURE_LENGTH, Signer, SigningKey};
 
+use crate::chain::{self, Chain};
 use crate::crypto::ed25519;
-use crate::crypto::hash::{Domain, Hash};
-use crate::data::chain::{self, Chain};
 use crate::data::header::{self, HeaderError};
 use crate::data::policy;
+use crate::hash::{Domain, Hash};
 
 static HEADER: Domain = Domain::new("cairn v1 header");
 /// The prefix of the cosigned bytes.
@@ -265,7 +264,7 @@ impl CertifiedCheckpoint {
 
     /// Whether the policy of an earlier epoch only detected forks. One institution could then have
     /// chosen all later members, who certified this checkpoint. Only known if the checkpoint was
-    /// verified with the changes of members ([`crate::epochs`]).
+    /// verified with the changes of members ([`crate::governance::epochs`]).
     pub fn members_detect_only(&self) -> bool {
         self.members_detect_only
     }

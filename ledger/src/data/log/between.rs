@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::TreeHash;
 use super::proof::ProofError;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 impl TreeHash {
     /// Checks that `leaves` are the leaves from index `first` on, in the tree of `size` leaves with

@@ -28,7 +28,7 @@ use std::fmt;
 
 use sha2::{Digest, Sha256};
 
-use crate::crypto::hash::{Domain, Hash, plain};
+use crate::hash::{Domain, Hash, plain};
 
 /// The number of leaves in one tile. A proof reads whole tiles.
 pub const TILE_LEAVES: u64 = tile::WIDTH as u64;

@@ -10,8 +10,8 @@ use bytes::{Bytes, BytesMut};
 use super::proof::{LogError, inclusion_ranges};
 use super::tree::{HashSource, roots_of_ranges};
 use super::{TileCache, TreeId};
-use crate::crypto::hash::Hash;
 use crate::data::state::StateRead;
+use crate::hash::Hash;
 
 /// The inclusion paths of these leaves in the first `size` leaves of the ledger's own log, each from
 /// the leaf up. `kept` is the cache of the log's tiles.

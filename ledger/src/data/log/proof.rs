@@ -12,8 +12,8 @@ use bytes::Bytes;
 use super::tile_cache::TileCache;
 use super::tree::{HashSource, roots_of_ranges};
 use super::{TreeHash, TreeId};
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// The longest path that a proof can need: one hash a level, and sizes have 64 bits. A consistency
 /// proof has one hash more, the subtree that it starts from.

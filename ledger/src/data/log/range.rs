@@ -8,8 +8,8 @@ use std::ops::Range;
 use super::proof::{LogError, ProofError};
 use super::tree::{HashSource, roots_of_ranges};
 use super::{TreeHash, TreeId};
-use crate::crypto::hash::Hash;
 use crate::data::state::StateRead;
+use crate::hash::Hash;
 
 /// The complete subtrees that make up `range`, from the left, each as large as possible.
 fn subtrees(range: Range<u64>) -> impl Iterator<Item = Range<u64>> {

@@ -7,7 +7,7 @@
 use bytes::Bytes;
 
 use super::TreeHash;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// Hashes in a full tile: one read for four levels. With 256, as in tlog-tiles, each append would write up to
 /// 8 KiB again.

@@ -16,9 +16,9 @@ use bytes::Bytes;
 
 use super::tile::{self, ReadTile, SPAN, Tile, WIDTH};
 use super::{TileCache, TreeHash, TreeId};
-use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{Overlay, StateError, StateRead, Writes};
+use crate::hash::Hash;
 
 /// Tile levels that a tree of up to 2^64 - 1 leaves has.
 const LEVELS: usize = 16;

@@ -6,7 +6,7 @@
 
 use super::leaf::{Leaf, PREFIX, Value, make_lean, prefix_of, root_of_leaves};
 use super::patterns::Patterns;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// Longer values are not cached; they are read from the state each time.
 pub(super) const MAX_VALUE: usize = 1 << 10;

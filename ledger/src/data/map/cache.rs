@@ -20,8 +20,8 @@ use super::patterns::Patterns;
 use super::progress::Progress;
 use super::read_ahead::ReadAhead;
 use super::shard::{self, Page, Shard};
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;

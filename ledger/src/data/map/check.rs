@@ -8,9 +8,9 @@ use bytes::Bytes;
 
 use super::leaf::{Leaf, Value, root_of_leaves};
 use super::page::{Branch, Place, WIDTH};
-use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// Values read at a time: some ten kilobytes.
 const READ_BATCH: usize = 256;

@@ -6,8 +6,8 @@ use super::cache::MapCache;
 use super::page::{Place, WIDTH};
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 impl MapCache {
     /// Whether it holds the whole map, so that nothing is gained by reading ahead.

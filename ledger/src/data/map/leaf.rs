@@ -4,8 +4,8 @@ use bytes::Bytes;
 
 use super::patterns::Patterns;
 use super::{bit, leaf_hash, node_hash, value_hash, value_key};
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// The bytes of its key that a lean leaf has. Among 13 million keys, two rarely begin alike. Anybody
 /// can find such keys, so an equal prefix is never taken for an equal key.

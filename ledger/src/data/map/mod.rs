@@ -37,8 +37,8 @@ pub use trie::update;
 #[doc(hidden)]
 pub use {read::approximate_len, upper::UpperPage};
 
-use crate::crypto::hash::{Domain, Hash};
 use crate::data::keyspace;
+use crate::hash::{Domain, Hash};
 
 static KEY: Domain = Domain::new("cairn v1 map key");
 static VALUE: Domain = Domain::new("cairn v1 map value");

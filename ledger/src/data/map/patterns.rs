@@ -11,7 +11,7 @@ use std::sync::{PoisonError, RwLock};
 use prost::encoding::{WireType, decode_key, decode_varint, encode_varint};
 
 use super::HAS_CACHE;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// Longer patterns have texts in them, and are rarely shared.
 const MAX_BYTES: usize = 128;

@@ -16,8 +16,8 @@ use super::page::{Branch, Place, SPAN, WIDTH};
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::{KEY_BITS, bit, is_leaf, leaf_hash, node_hash, shared_bits, value_hash};
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// Why a proof is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

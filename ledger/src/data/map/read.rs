@@ -11,8 +11,8 @@ use super::page::Place;
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::{map_key, value_key};
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// The value of `key`.
 pub fn get(state: &dyn StateRead, key: &Hash) -> Result<Option<Bytes>, StateError> {

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use bytes::Bytes;
 
 use super::page::{MAX_LEAVES, Place, WIDTH};
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// One scan for all sixteen buckets costs about as much as a scan for each of so many.
 const MIN_KEYS: usize = 5;

@@ -10,7 +10,7 @@ use std::mem;
 use super::bucket::{Bucket, Details};
 use super::page::{Branch, MAX_LEAVES, WIDTH};
 use super::siblings::{PIECE, Siblings};
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// The memory of a cached branch.
 const BRANCH_BYTES: usize = 1_024;

@@ -15,8 +15,8 @@ use super::page::{Branch, MAX_LEAVES, Place, SPAN, WIDTH};
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::value_key;
-use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead, Writes};
+use crate::hash::Hash;
 
 /// Inserts or replaces the values of `changes` in the map with `old_root`. Returns the new root and
 /// the changes of the state. Values must not be empty: they could not be proven.

@@ -4,9 +4,9 @@ use bytes::Bytes;
 
 use super::leaf::{leaves_of, root_of_leaves};
 use super::page::{self, Branch, MAX_LEAVES, Place, SPAN, WIDTH};
-use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
+use crate::hash::Hash;
 
 /// The position of a page down to depth 16. There are 69,905 of them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -14,9 +14,9 @@ use cairn_proto::v1::{self, EntryKind, Visibility};
 use prost::Message;
 
 use super::{corrupt, entry_at, entry_outcome};
-use crate::crypto::hash::{self, Hash};
 use crate::data::state::{StateError, StateRead};
 use crate::data::{keyspace, map};
+use crate::hash::{self, Hash};
 
 /// The map's namespace of entries that an erasure has named; the key is the entry id.
 pub const ERASED_NAMESPACE: &str = "erased";

@@ -16,11 +16,12 @@ use bytes::Bytes;
 use cairn_proto::v1;
 use prost::{DecodeError, Message};
 
-use crate::crypto::hash::{self, Hash};
-use crate::data::chain::Chain;
+use crate::chain::Chain;
 use crate::data::state::{Overlay, StateError, StateRead};
-use crate::data::{checkpoint, disclosure, entry, keyspace};
+use crate::data::{checkpoint, disclosure, keyspace};
 use crate::encoding::canonical;
+use crate::entry;
+use crate::hash::{self, Hash};
 
 /// The newest block, and the newest checkpoint before or at it.
 #[derive(Debug, Clone, PartialEq)]

@@ -21,12 +21,11 @@ use bytes::Bytes;
 use cairn_proto::v1;
 use ed25519_dalek::{Signer, SigningKey};
 
-use crate::crypto::hash::Hash;
-use crate::data::checkpoint::CertifiedCheckpoint;
-use crate::data::log::TreeId;
-
 use self::key::KeyType;
 pub use self::key::NamedKey;
+use crate::data::checkpoint::CertifiedCheckpoint;
+use crate::data::log::TreeId;
+use crate::hash::Hash;
 
 /// Hashes in a full tile of the specification.
 pub const TILE_WIDTH: u64 = 256;

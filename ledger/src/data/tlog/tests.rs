@@ -244,7 +244,7 @@ fn leaves_and_tiles_of_a_state_make_the_certified_root() {
         ledger.run(&proposal);
     }
     let header = ledger.tip().header;
-    let data = crate::engine::apply::leaf_data(&ledger.state, 0..header.tree_size).unwrap();
+    let data = crate::data::records::leaf_data(&ledger.state, 0..header.tree_size).unwrap();
     let with = TreeId::LEDGER.hash();
     let leaves: Vec<Hash> = data.iter().map(|leaf| with.leaf(leaf)).collect();
     assert_eq!(with.root_of(&leaves).to_bytes(), header.log_root);

@@ -18,29 +18,23 @@ use cairn_proto::v1::{self, RejectReason};
 
 use crate::apps::health_codes::code;
 use crate::apps::lottery;
-use crate::crypto::hash::Hash;
+use crate::chain::{self, Chain, NEWEST_RULES};
 use crate::data::admission::Admitted;
-use crate::data::chain::{self, Chain, NEWEST_RULES};
 use crate::data::checkpoint::{self, CertifiedCheckpoint};
 use crate::data::log::{self, TreeHash, TreeId};
-use crate::data::records;
+use crate::data::records::{self, Tip, header_at, tip};
 use crate::data::state::{MemoryState, Overlay, StateError, StateRead, Writes};
-use crate::data::{entry, header, keyspace, map};
-use crate::encoding::canonical;
-use crate::encoding::canonical::Problem;
+use crate::data::{header, keyspace, map};
+use crate::encoding::canonical::{self, Problem};
 use crate::engine::kinds;
+use crate::entry;
 use crate::governance::{members, upgrade};
-use crate::runtime::allowance;
+use crate::hash::Hash;
 use crate::runtime::ctx::{Ctx, EmptyCaches};
-use crate::runtime::idempotency;
 use crate::runtime::rejection::Decided;
 use crate::runtime::rule::{self, AuthenticatedEntry};
-use crate::runtime::signers;
+use crate::runtime::{allowance, idempotency, signers};
 
-pub use crate::data::records::{
-    Bodies, EntryOutcome, Tip, entry_outcome, header_at, leaf_data, prove_entries, prove_entry,
-    read_block, read_entry, read_signed, tip,
-};
 #[doc(hidden)]
 pub use crate::runtime::ctx::RuleCaches;
 pub use crate::runtime::ctx::{Awaited, Caches};

@@ -10,12 +10,12 @@ use bytes::Bytes;
 use cairn_proto::v1;
 use prost::Message as _;
 
-use crate::crypto::hash::Hash;
+use crate::chain::Chain;
 use crate::data::admission::{self, Admitted};
-use crate::data::chain::Chain;
-use crate::data::entry;
 use crate::encoding::canonical;
 use crate::engine::kinds;
+use crate::entry;
+use crate::hash::Hash;
 
 /// The field number of `Proposal.certificate`.
 const CERTIFICATE: u32 = 3;
@@ -187,7 +187,9 @@ mod tests {
         garbled.body = Bytes::from_static(b"another body");
         let entries = vec![ledger.evidence(1), garbled, ledger.evidence(2)];
         let mut fields = ledger.proposal(entries.clone());
-        let header = super::super::header_at(&ledger.state, 0).unwrap().unwrap();
+        let header = crate::data::records::header_at(&ledger.state, 0)
+            .unwrap()
+            .unwrap();
         fields.certificate = Some(ledger.certificate(header, &[0, 1, 2]));
         fields.checkpoint = true;
         let payload = canonical::encode(&fields);

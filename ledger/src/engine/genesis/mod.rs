@@ -5,7 +5,6 @@
 //! that passed every check.
 
 use std::collections::BTreeSet;
-
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -13,10 +12,9 @@ use cairn_proto::v1::{self, Role};
 
 use crate::apps::health_codes::code::rules::mandate_problem;
 use crate::apps::lottery::beacon;
+use crate::chain::{self, Chain, NEWEST_RULES};
 use crate::crypto::bls;
 use crate::data::admission::MAX_SIGNATURES;
-use crate::data::chain;
-use crate::data::chain::{Chain, NEWEST_RULES};
 use crate::data::policy::{self, InvalidField, PolicyError, check_field, is_name, place};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::signers;

@@ -250,7 +250,7 @@ fn a_genesis_that_no_client_could_ask_for_is_rejected() {
 
 #[test]
 fn a_newer_edition_of_the_rules_is_named() {
-    let newer = crate::data::chain::NEWEST_RULES + 1;
+    let newer = crate::chain::NEWEST_RULES + 1;
     let error = rejected(|g| g.rules_version = newer);
     assert_eq!(error, GenesisError::RulesVersion(newer));
     assert!(error.to_string().ends_with("upgrade it"), "{error}");

@@ -14,11 +14,10 @@ use prost::Message as _;
 
 use super::kinds;
 use crate::crypto::ed25519;
-use crate::crypto::hash::{self, Hash};
 use crate::data::log::{self, TreeId};
-use crate::data::map;
-use crate::data::records;
 use crate::data::state::{Overlay, StateError, StateRead, Writes};
+use crate::data::{map, records};
+use crate::hash::{self, Hash};
 use crate::runtime::signers::KEY_NAMESPACE;
 
 /// The leaves of one record.

@@ -7,9 +7,9 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, RejectReason};
 
 use crate::crypto::{bls, ed25519};
-use crate::data::edition::NO_FORMER_KEYS;
 use crate::data::policy;
 use crate::data::state::StateError;
+use crate::edition::NO_FORMER_KEYS;
 use crate::encoding::canonical;
 use crate::governance::members;
 use crate::runtime::ctx::Ctx;

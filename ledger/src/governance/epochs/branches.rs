@@ -5,7 +5,7 @@
 use cairn_proto::v1;
 
 use super::{Epochs, restart_of};
-use crate::data::chain;
+use crate::chain;
 
 impl Epochs {
     /// Whether this header, or one of these changes, has other members for a known epoch.

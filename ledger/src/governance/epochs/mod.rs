@@ -4,7 +4,7 @@
 //! previous set contains its hash, or if a valid restart introduces it ([`RestartError`]). Epochs
 //! are verified one by one. Nodes, clients and offline verifiers all verify certificates with this
 //! module, so none of them needs the ledger's state to know the members. How membership changes are
-//! decided is in [`crate::members`].
+//! decided is in [`crate::governance::members`].
 //!
 //! Limit: if enough keys of members of an earlier epoch leak *later*, they can sign another history
 //! from their epoch on. Verifiers that have seen a later checkpoint detect this; verifiers that
@@ -16,13 +16,12 @@ mod standing;
 
 use cairn_proto::v1;
 
+use crate::chain::{self, Chain};
 use crate::crypto::ed25519;
-use crate::crypto::hash::Hash;
-use crate::data::chain;
-use crate::data::chain::Chain;
 use crate::data::checkpoint::{self, CertifiedCheckpoint, CertifyError, VerifySignature};
 use crate::data::header;
 use crate::data::policy::{self, PolicyError};
+use crate::hash::Hash;
 
 #[doc(hidden)]
 pub use restart::RestartBase;

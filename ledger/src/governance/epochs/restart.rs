@@ -11,11 +11,12 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::Epochs;
-use crate::crypto::hash::{self, Hash};
+use crate::chain;
 use crate::data::admission::{self, AdmissionError};
-use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
-use crate::data::{chain, checkpoint, header, map, policy};
+use crate::data::checkpoint::{self, CertifiedCheckpoint, CertifyError};
+use crate::data::{header, map, policy};
 use crate::encoding::canonical;
+use crate::hash::{self, Hash};
 use crate::runtime::signers;
 
 /// Why a restart is rejected.

@@ -8,7 +8,7 @@ use super::*;
 use crate::encoding::canonical;
 use crate::governance::members;
 use crate::testing::{Ledger, MEMBERS, OFFICES, certificate, public, with_offices};
-use crate::verifier::verify;
+use crate::verify;
 
 /// The keys that cosign, by epoch: the first member's key is rotated twice, then a member leaves.
 const KEYS: [[u8; 3]; 4] = [

@@ -5,7 +5,7 @@
 //! cosigning key always belongs to one node. The change's block is the last of its epoch, and no
 //! later block is a checkpoint before the chain contains that block's certificate by the *old* set.
 //! So no epoch has a certificate before its beginning is certified, and every certificate can be
-//! traced back to the genesis ([`crate::epochs`]). If too few members are left to certify anything,
+//! traced back to the genesis ([`crate::governance::epochs`]). If too few members are left to certify anything,
 //! the ledger continues with a restart. Raft's own configuration follows when the change is
 //! certified.
 //!
@@ -26,15 +26,13 @@ use prost::Message;
 
 use self::prepare::prepare_or_withdraw;
 use crate::data::checkpoint::CertifiedCheckpoint;
-use crate::data::edition;
-use crate::data::policy;
 use crate::data::state::{StateError, StateRead};
-use crate::data::{address, keyspace, map};
+use crate::data::{address, keyspace, map, policy};
+use crate::edition;
 use crate::encoding::canonical;
 use crate::runtime::ctx::{Awaited, Ctx};
 use crate::runtime::rejection::{Rejection, RuleError, require};
-use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, kind};
+use crate::runtime::rule::{AuthenticatedEntry, Kind, kind};
 use crate::runtime::signers;
 
 /// The map's namespace of membership: the `MembershipState` under the empty key, and each

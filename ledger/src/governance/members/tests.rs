@@ -5,18 +5,17 @@ use cairn_proto::v1::{EntryKind, Role};
 use proptest::prelude::*;
 
 use super::*;
-use crate::crypto::bls;
-use crate::crypto::bls::SeedSecret;
-use crate::data::chain;
-use crate::data::chain::Chain;
+use crate::chain::{self, Chain};
+use crate::crypto::bls::{self, SeedSecret};
 use crate::data::checkpoint;
-use crate::engine::apply::{Applied, Bodies};
+use crate::data::records::Bodies;
+use crate::engine::apply::Applied;
 use crate::governance::epochs::{EpochError, Epochs};
 use crate::testing::{
     CHECKPOINT_EVERY_BLOCKS, Ledger, MEMBERS, NOTARY, OFFICES, certificate, has_document, id,
     public, with_offices,
 };
-use crate::verifier::verify;
+use crate::verify;
 
 fn ledger() -> Ledger {
     Ledger::of(with_offices())
@@ -610,7 +609,7 @@ fn replaying_the_blocks_of_a_change_gives_them_again() {
     carry(&mut ledger, &block, &[MEMBERS[0], MEMBERS[1], MEMBERS[2]]);
     let mut other = Ledger::of(ledger.chain.clone());
     for height in 1..=ledger.tip().header.height {
-        let kept = crate::engine::apply::read_block(&ledger.state, height, Bodies::All)
+        let kept = crate::data::records::read_block(&ledger.state, height, Bodies::All)
             .unwrap()
             .unwrap();
         let replayed = other.run(&kept.proposal.unwrap());

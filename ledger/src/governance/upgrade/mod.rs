@@ -7,11 +7,11 @@
 //! program that does not know a version stops before it. Until that height, the change can be
 //! replaced by another one.
 //!
-//! `data/edition.rs` lists what each version, or *edition*, changed.
+//! `edition.rs` lists what each version, or *edition*, changed.
 
 use cairn_proto::v1::{self, RejectReason};
 
-use crate::data::chain::NEWEST_RULES;
+use crate::chain::NEWEST_RULES;
 use crate::data::map;
 use crate::data::records::tip;
 use crate::data::state::{StateError, StateRead};
@@ -19,8 +19,7 @@ use crate::encoding::canonical;
 use crate::governance::members;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{RuleError, require};
-use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, kind};
+use crate::runtime::rule::{AuthenticatedEntry, Kind, kind};
 
 /// The map's namespace of the newest change, a `RulesChange` under the empty key.
 pub const NAMESPACE: &str = "rules";

@@ -4,9 +4,10 @@
 use cairn_proto::v1::EntryKind;
 
 use super::*;
-use crate::data::chain::NEWEST_RULES;
+use crate::chain::NEWEST_RULES;
+use crate::data::records::{Bodies, read_block};
 use crate::data::state::MemoryState;
-use crate::engine::apply::{ApplyError, Bodies, Place, read_block, replay};
+use crate::engine::apply::{ApplyError, Place, replay};
 use crate::testing::{Ledger, NOTARY, OFFICES, with_offices};
 
 fn agreed(ledger: &Ledger, rules_version: u32, from_height: u64, by: &[u8]) -> v1::SignedEntry {
@@ -89,7 +90,7 @@ fn members_alone_change_rules_one_after_another_and_ahead_of_time() {
 fn who_does_not_know_the_rules_stops_in_front_of_them_and_until_then_they_may_be_put_off() {
     let mut genesis = crate::testing::with_offices().genesis;
     genesis.rules_version = NEWEST_RULES;
-    let chain = crate::data::chain::Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
+    let chain = crate::chain::Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
     let mut ledger = Ledger::of(chain);
     let enough = [OFFICES[0], OFFICES[1], OFFICES[3]];
     let unknown = NEWEST_RULES + 1;
@@ -112,7 +113,7 @@ fn who_does_not_know_the_rules_stops_in_front_of_them_and_until_then_they_may_be
 fn a_field_of_a_later_edition_is_unknown_to_an_earlier_one() {
     let mut genesis = crate::testing::with_offices().genesis;
     genesis.rules_version = 2;
-    let chain = crate::data::chain::Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
+    let chain = crate::chain::Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
     let mut ledger = Ledger::of(chain);
     let body = v1::LotteryOpen {
         title: "Masks".to_owned(),

@@ -15,9 +15,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 
-use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{Overlay, StateError, StateRead};
+use crate::hash::Hash;
 pub(crate) use table::Tags;
 use table::{PREFIX_LEN, Prefix, Seeds, slots_for};
 
@@ -190,7 +190,7 @@ mod tests {
     use crate::data::state::MemoryState;
 
     fn tag(number: u64) -> [u8; 32] {
-        crate::crypto::hash::plain(&number.to_be_bytes()).0
+        crate::hash::plain(&number.to_be_bytes()).0
     }
 
     /// A roster in a state; its root is made up of its rows' number.
@@ -222,8 +222,7 @@ mod tests {
                 self.roster.put(&mut overlay, chunk).unwrap();
                 self.roster.rows += numbers.len() as u64;
                 let what = [self.roster.open_leaf_index, self.roster.rows];
-                self.roster.root =
-                    crate::crypto::hash::plain(what.map(u64::to_be_bytes).as_flattened());
+                self.roster.root = crate::hash::plain(what.map(u64::to_be_bytes).as_flattened());
             }
             rosters.keep(self.roster.root, tags);
             let writes = overlay.into_writes();

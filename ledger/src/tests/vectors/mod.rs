@@ -19,16 +19,16 @@ use crate::apps::lottery::redemption_code::RedemptionCode;
 use crate::apps::lottery::roster::{self, Columns};
 use crate::apps::lottery::tests::end_to_end::{self, Lottery};
 use crate::apps::lottery::{self, ATTEMPT_NAMESPACE, attempt_key, prove, recompute};
-use crate::crypto::hash::Hash;
-use crate::data::chain::Chain;
+use crate::chain::Chain;
 use crate::data::checkpoint::{self, CertifiedCheckpoint};
 use crate::data::records::{self, Bodies};
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::testing::{self, Ledger, NOTARY, key, public, with_offices};
-use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
-use crate::verifier::health_codes::pass::testing::{City, HOUR, ID_CARD, NOW, SALT, code_of};
-use crate::verifier::health_codes::trust::Trust;
-use crate::verifier::{equivocation, verify};
+use crate::verify::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use crate::verify::health_codes::pass::testing::{City, HOUR, ID_CARD, NOW, SALT, code_of};
+use crate::verify::health_codes::trust::Trust;
+use crate::verify::{self, equivocation};
 
 const LOTTERY_MAGIC: &[u8] = b"cairn-lottery-v1\n";
 

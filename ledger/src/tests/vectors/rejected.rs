@@ -12,13 +12,12 @@ use serde_json::{Value, json};
 
 use super::{number, read_lottery, text};
 use crate::apps::health_codes::intake::Journal;
-use crate::crypto::hash::Domain;
-use crate::data::chain;
-use crate::encoding::base45;
-use crate::encoding::canonical;
-use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
-use crate::verifier::health_codes::pass::{PREFIX, Pass};
-use crate::verifier::health_codes::trust::{MAX_LIFETIME_MS, Trust};
+use crate::chain;
+use crate::encoding::{base45, canonical};
+use crate::hash::Domain;
+use crate::verify::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use crate::verify::health_codes::pass::{PREFIX, Pass};
+use crate::verify::health_codes::trust::{MAX_LIFETIME_MS, Trust};
 
 /// What is wrong, and the changed file.
 type Change = (&'static str, Vec<u8>);

@@ -3,15 +3,15 @@
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::{Value, json};
 
-use crate::crypto::hash::Hash;
 use crate::encoding::{canonical, file};
 use crate::engine::index;
 use crate::governance::epochs::Epochs;
+use crate::hash::Hash;
 use crate::testing::{MEMBERS, STRANGER, key};
-use crate::verifier::health_codes::pass::change;
-use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
-use crate::verifier::health_codes::pass::testing::{City, DAY, HOUR, NOW, code_of, green};
-use crate::verifier::rollback::{self, TOLERANCE_MS};
+use crate::verify::health_codes::pass::change;
+use crate::verify::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use crate::verify::health_codes::pass::testing::{City, DAY, HOUR, NOW, code_of, green};
+use crate::verify::rollback::{self, TOLERANCE_MS};
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/verdicts.json");
 /// The block time of the first scanned change.

@@ -7,13 +7,15 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_ledger::code::{self, history};
+use cairn_ledger::apps::health_codes::code::{self, history};
+use cairn_ledger::apps::lottery::{beacon, draw};
+use cairn_ledger::data::checkpoint;
+use cairn_ledger::data::log::{self, TreeHash, TreeId};
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::{MemoryState, Overlay};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Domain, Hash};
-use cairn_ledger::log::{self, TreeHash, TreeId};
-use cairn_ledger::lottery::{beacon, draw};
-use cairn_ledger::map::{self, MapCache};
-use cairn_ledger::state::{MemoryState, Overlay};
-use cairn_ledger::{canonical, chain, checkpoint, entry};
+use cairn_ledger::{chain, entry};
 use cairn_proto::v1::{self, CodeStatus, RejectReason, SignaturePurpose};
 use prost::Message as _;
 use serde_json::{Value, json};

@@ -1,14 +1,17 @@
 //! The ledger whose bytes the vectors show: its genesis, three entries, a change of members and a restart.
 
 use bytes::Bytes;
-use cairn_ledger::apply::{self, Applied, Place};
-use cairn_ledger::bls::{self, SeedSecret};
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::apps::lottery::beacon;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::crypto::bls::{self, SeedSecret};
+use cairn_ledger::data::state::MemoryState;
+use cairn_ledger::data::{checkpoint, map, records};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::{self, Applied, Place};
 use cairn_ledger::entry::{self, Draft};
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::lottery::beacon;
-use cairn_ledger::state::MemoryState;
-use cairn_ledger::{canonical, checkpoint, code, map, members};
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role, Visibility};
 use ed25519_dalek::SigningKey;
 
@@ -220,7 +223,7 @@ impl Ledger {
 
     pub fn receipt(&self, leaf_index: u64) -> v1::Receipt {
         let size = self.block.header.tree_size;
-        let inclusion = apply::prove_entry(&self.state, leaf_index, size).unwrap();
+        let inclusion = records::prove_entry(&self.state, leaf_index, size).unwrap();
         let signed = &self.entries[leaf_index as usize];
         v1::Receipt {
             envelope: signed.envelope.clone(),

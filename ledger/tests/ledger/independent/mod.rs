@@ -431,8 +431,8 @@ fn ledger(json: &Value) -> Ledger {
 
 mod first {
     //! The same questions to `cairn_ledger`.
-    use cairn_ledger::canonical;
     use cairn_ledger::chain::Chain;
+    use cairn_ledger::encoding::canonical;
     use cairn_ledger::verify;
 
     pub fn receipt(chain: &Chain, bytes: &[u8]) -> Option<([u8; 32], u64)> {

@@ -13,10 +13,10 @@ use axum::http::{HeaderName, StatusCode};
 use axum::routing::get;
 use bytes::Bytes;
 use cairn_consensus::Core;
-use cairn_ledger::apply;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::state::StateError;
-use cairn_ledger::tlog::{self, TILE_WIDTH, Tile};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::records;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::data::tlog::{self, TILE_WIDTH, Tile};
 
 use crate::transparency::publisher::Newest;
 
@@ -84,7 +84,7 @@ impl Tiles {
             return None;
         }
         Some(match tile.level {
-            None => apply::leaf_data(&*view, range).and_then(|leaves| {
+            None => records::leaf_data(&*view, range).and_then(|leaves| {
                 // A leaf is an envelope with at most 16 signatures, about a tenth of the format's limit.
                 let bundle = tlog::bundle(&leaves).map(Bytes::from);
                 bundle.ok_or_else(|| StateError::Corrupt {

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::backup::StageError;
+use cairn_consensus::recovery::backup::StageError;
 use cairn_consensus::{CompactError, Core, ErasureStep, InitError, Lag, Quorum, SelfRepair};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
-use cairn_ledger::epochs::Standing;
+use cairn_ledger::governance::epochs::Standing;
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
 use cairn_proto::v1::maintenance_service_server::MaintenanceService;
@@ -19,11 +19,9 @@ use crate::config::Config;
 use crate::disk::scrubber::Scrubber;
 use crate::disk::usage::Usage;
 use crate::inbox::Inbox;
-use crate::log;
-use crate::member_sets;
 use crate::monitoring::{failure, machine, standing};
 use crate::peers::{Peers, is_other_ledger};
-use crate::self_repair;
+use crate::{log, member_sets, self_repair};
 
 /// Implements `AdminService`, `MaintenanceService` and `RecoveryService`.
 #[derive(Clone)]

@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use cairn_ledger::code::erasures;
-use cairn_ledger::state::{StateError, StateRead as _};
+use cairn_ledger::apps::health_codes::code::erasures;
+use cairn_ledger::data::state::{StateError, StateRead as _};
 use cairn_proto::v1;
 use cairn_proto::v1::audit_service_server::AuditService;
 use cairn_storage::View;

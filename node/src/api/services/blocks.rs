@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_consensus::Core;
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::records::{self, Bodies};
 use cairn_proto::v1;
 use futures::{Stream, StreamExt, stream};
 use prost::Message as _;
@@ -60,7 +60,7 @@ impl Blocks {
         if height > reader.header().height {
             return Err(missing(&self.core, height));
         }
-        let block = apply::read_block(&*reader.view, height, self.bodies);
+        let block = records::read_block(&*reader.view, height, self.bodies);
         let block = block.map_err(errors::state)?;
         let checkpoint = self.core.checkpoint_at(height).map_err(errors::state)?;
         Ok(in_parts(
@@ -204,7 +204,7 @@ impl Watcher {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::genesis::MAX_ENTRY_BYTES;
+    use cairn_ledger::engine::genesis::MAX_ENTRY_BYTES;
 
     use super::*;
 

@@ -3,8 +3,8 @@
 //! The history of a code is shown only to callers that may read restricted bodies (`access`), and
 //! each read is logged.
 
-use cairn_ledger::code::{ACTS_OF_NAMESPACE, NAMESPACE, acts, history};
-use cairn_ledger::map::map_key;
+use cairn_ledger::apps::health_codes::code::{ACTS_OF_NAMESPACE, NAMESPACE, acts, history};
+use cairn_ledger::data::map::map_key;
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
 use tonic::{Request, Response, Status};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use cairn_ledger::engine::inbox_access::Denied;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox_access::Denied;
 use cairn_proto::v1;
 use cairn_proto::v1::inbox_service_server::InboxService;
 use tonic::{Code, Request, Response, Status};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use cairn_ledger::apply::Bodies;
-use cairn_ledger::index::{MAX_SIGNERS, PAGE};
+use cairn_ledger::data::records::Bodies;
+use cairn_ledger::engine::index::{MAX_SIGNERS, PAGE};
 use cairn_proto::v1;
 use cairn_proto::v1::index_service_server::IndexService;
 use tonic::{Code, Request, Response, Status};

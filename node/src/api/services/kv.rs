@@ -5,12 +5,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::apply::Bodies;
+use cairn_ledger::apps::kv::prove::{PAGE_VERSIONS, Source, next_version};
+use cairn_ledger::apps::kv::{check_name, latest_key, name_hash};
+use cairn_ledger::data::records::Bodies;
+use cairn_ledger::data::state::StateError;
+use cairn_ledger::engine::own_values;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kv::prove::{PAGE_VERSIONS, Source, next_version};
-use cairn_ledger::kv::{check_name, latest_key, name_hash};
-use cairn_ledger::own_values;
-use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_server::KvService;
 use tonic::{Code, Request, Response, Status};

@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_consensus::Core;
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::canonical;
+use cairn_ledger::apps::evidence;
+use cairn_ledger::apps::health_codes::code::rewrite;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::code::rewrite;
-use cairn_ledger::evidence;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::submission::awaited;
 use cairn_proto::v1;
@@ -141,7 +141,7 @@ pub(super) fn stream_permit(kind: &Arc<Semaphore>) -> Result<OwnedSemaphorePermi
 
 /// An entry that the view covers.
 fn entry(reader: &Reader, leaf: u64, bodies: Bodies) -> Result<v1::Entry, Status> {
-    let entry = apply::read_entry(&*reader.view, leaf, bodies).map_err(errors::state)?;
+    let entry = records::read_entry(&*reader.view, leaf, bodies).map_err(errors::state)?;
     entry.ok_or_else(|| missing_leaf(leaf))
 }
 
@@ -530,7 +530,7 @@ impl LedgerService for LedgerApi {
         let key = request.into_inner().key.map(Key::from);
         answer(move || {
             let leaf = leaf(&core, &reader, key.clone())?;
-            let found = apply::read_signed(&*reader.view, leaf).map_err(errors::state)?;
+            let found = records::read_signed(&*reader.view, leaf).map_err(errors::state)?;
             let (entry, height) = found.ok_or_else(|| missing_leaf(leaf))?;
             // The first certificate after the entry gives the earliest time by which it existed.
             let first = core.first_checkpoint_of(height);

@@ -1,7 +1,7 @@
 //! `LotteryService`: lotteries, rankings and applicants' results, from the certified view.
 
+use cairn_ledger::apps::lottery::{NAMESPACE, index, prove};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::{NAMESPACE, index, prove};
 use cairn_proto::v1;
 use cairn_proto::v1::lottery_service_server::LotteryService;
 use prost::Message as _;

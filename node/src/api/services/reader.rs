@@ -6,9 +6,10 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::map;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, map};
 use cairn_proto::v1;
 use cairn_storage::View;
 use prost::Message as _;

@@ -3,21 +3,21 @@
 //! A rejection by a rule is an error of a single call, and a status on a stream. An entry that is
 //! still pending at the deadline is a normal response. Entries of one stream are queued in
 //! order, with a limited number and size in progress. What makes an entry valid is defined in
-//! `cairn_ledger::admission` and `apply`.
+//! `cairn_ledger::data::admission` and `apply`.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_consensus::{Core, Quorum, SubmitRejected};
-use cairn_ledger::admission::{self, AdmissionError, Admitted};
-use cairn_ledger::allowance::HOUR_MS;
-use cairn_ledger::apply::{self, DryRun};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::disclosure::is_in_lottery_record;
+use cairn_ledger::data::admission::{self, AdmissionError, Admitted};
+use cairn_ledger::data::disclosure::is_in_lottery_record;
+use cairn_ledger::data::state::{StateError, StateRead};
+use cairn_ledger::engine::apply::{self, DryRun};
+use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kinds;
-use cairn_ledger::state::{StateError, StateRead};
+use cairn_ledger::runtime::allowance::HOUR_MS;
 use cairn_proto::submission::{attach_status, awaited};
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;

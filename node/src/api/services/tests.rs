@@ -6,15 +6,15 @@
 
 use std::collections::HashMap;
 
-use cairn_ledger::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
-use cairn_ledger::kv::prove::{PAGE_BYTES, PAGE_VERSIONS};
-use cairn_ledger::kv::{MAX_NAME, MAX_VALUE};
-use cairn_ledger::log::MAX_PATH;
-use cairn_ledger::lottery::periods::MAX_POSTPONEMENTS;
-use cairn_ledger::lottery::rules::{
+use cairn_ledger::apps::kv::prove::{PAGE_BYTES, PAGE_VERSIONS};
+use cairn_ledger::apps::kv::{MAX_NAME, MAX_VALUE};
+use cairn_ledger::apps::lottery::periods::MAX_POSTPONEMENTS;
+use cairn_ledger::apps::lottery::rules::{
     MAX_CONTRIBUTORS, MAX_CORRECTIONS, MAX_DICE, MAX_REMOVED, MAX_TIERS,
 };
-use cairn_ledger::policy::MAX_MEMBERS;
+use cairn_ledger::data::log::MAX_PATH;
+use cairn_ledger::data::policy::MAX_MEMBERS;
+use cairn_ledger::engine::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
@@ -225,7 +225,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("GetNodeStatusResponse.transfer", Bytes(200)),
     (
         "ListLeavesResponse.leaf_indexes",
-        Times(cairn_ledger::index::PAGE),
+        Times(cairn_ledger::engine::index::PAGE),
     ),
     ("BatchGetEntriesResponse.entries", Bytes(LIST)),
     ("PreparedNode.institution", Bytes(200)),
@@ -248,7 +248,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("ListMessagesResponse.ids", Bytes(50_000 * HASH)),
     (
         "SignedInboxMessage.message",
-        Bytes(cairn_ledger::inbox::MAX_MESSAGE_BYTES),
+        Bytes(cairn_ledger::data::inbox::MAX_MESSAGE_BYTES),
     ),
     // Some thousand.
     (

@@ -6,8 +6,8 @@
 use std::path::Path;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifyError;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::checkpoint::CertifyError;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 
 use super::manifest::Manifest;

@@ -35,11 +35,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_consensus::stopped::Stopped;
+use cairn_consensus::recovery::stopped::Stopped;
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::header;
+use cairn_ledger::data::header;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1;
 use cairn_storage::database_versions::BACKUP_FOLDER;
 use cairn_storage::{
@@ -210,7 +210,7 @@ fn open_staged(
         Arc::new(RocksDisk::open_read_only(folder, &Memory::new())?),
         &chain.id,
     )?;
-    Ok(cairn_consensus::backup::check_staged(
+    Ok(cairn_consensus::recovery::backup::check_staged(
         chain,
         &state,
         certificate,

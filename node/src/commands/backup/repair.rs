@@ -8,8 +8,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_consensus::backup::RestoredState;
-use cairn_consensus::fsck::check_continues;
+use cairn_consensus::recovery::backup::RestoredState;
+use cairn_consensus::recovery::fsck::check_continues;
 use cairn_consensus::repair::Refusal;
 use cairn_consensus::{DataError, LogRepair};
 use cairn_ledger::chain::Chain;

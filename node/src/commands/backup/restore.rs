@@ -9,9 +9,9 @@ use std::fs;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
-use cairn_consensus::backup::RestoredState;
-use cairn_ledger::apply;
+use cairn_consensus::recovery::backup::RestoredState;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::records;
 use cairn_platform::{sync_folder, volume};
 use cairn_proto::v1;
 use cairn_storage::database_versions::{BACKUP_FOLDER, RESTORE_FOLDER};
@@ -192,7 +192,7 @@ pub async fn restore_if_empty(
     let ledger = folder.path().join("ledger");
     let tip = {
         let versions = RocksDatabaseVersions::open(&ledger, &Memory::new())?;
-        apply::tip(&StateStore::open(versions.current()?, &chain.id)?)?
+        records::tip(&StateStore::open(versions.current()?, &chain.id)?)?
     };
     if tip.is_some_and(|tip| tip.header.height > 0) {
         log::print(

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use anyhow::{Context as _, anyhow, bail, ensure};
 use blake3::Hasher;
 use bytes::BytesMut;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::TryStreamExt as _;

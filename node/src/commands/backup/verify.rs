@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use anyhow::{bail, ensure};
-use cairn_consensus::backup::{self, Effort, RestoredState};
+use cairn_consensus::recovery::backup::{self, Effort, RestoredState};
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::foreign::Checked;
+use cairn_ledger::verify::foreign::Checked;
 use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::database_versions::RESTORE_FOLDER;

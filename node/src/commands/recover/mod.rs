@@ -1,7 +1,7 @@
 //! `cairn-node recover`: brings a member back after the loss of its disk.
 //!
 //! The command runs the member itself, because only the other members know whether the policy allows the
-//! return. So its success means that the member is back. The protocol is in `cairn_consensus::lost_disk`.
+//! return. So its success means that the member is back. The protocol is in `cairn_consensus::recovery::lost_disk`.
 //!
 //! - `public_node`: learns the present members from any node.
 //! - `old_data`: judges what is left in the data folder, and moves it aside.
@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{bail, ensure};
 use cairn_consensus::Core;
-use cairn_consensus::lost_disk::{self, Recovery};
-use cairn_ledger::epochs::{Epochs, Standing};
+use cairn_consensus::recovery::lost_disk::{self, Recovery};
+use cairn_ledger::governance::epochs::{Epochs, Standing};
 use cairn_storage::wait_until_closed;
 
 use super::backup;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_consensus::lost_disk::{self, RaftContent};
+use cairn_consensus::recovery::lost_disk::{self, RaftContent};
 use cairn_platform::{sync_folder, volume};
 use cairn_storage::{Disk, Memory, Purpose, RocksDisk, wait_until_closed};
 

@@ -7,7 +7,7 @@ use std::io;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_net::address::with_scheme;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;

@@ -2,8 +2,9 @@
 
 use std::fs;
 
+use cairn_ledger::encoding::file;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{file, rollback};
+use cairn_ledger::verify::rollback;
 
 use super::*;
 

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::{equivocation, map};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::map;
+use cairn_ledger::verify::equivocation;
 use cairn_proto::v1::{self, StreamMapResponse};
 use cairn_sim::rng::Rng;
 use cairn_storage::SimDatabaseVersions;

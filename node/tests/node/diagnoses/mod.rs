@@ -12,7 +12,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use cairn_keys::Purpose;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_node::Cause;
 use cairn_testnet::write_key;
 use ed25519_dalek::SigningKey;

@@ -4,9 +4,9 @@
 //! journal must be a prefix of that day.
 
 use bytes::Bytes;
+use cairn_ledger::apps::health_codes::intake::{Journal, Said};
 use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash;
-use cairn_ledger::intake::{Journal, Said};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use ed25519_dalek::SigningKey;
 

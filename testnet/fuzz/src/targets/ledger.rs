@@ -7,11 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use anyhow::Context as _;
+use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::log::{self, TreeHash};
+use cairn_ledger::data::{admission, checkpoint, map};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeHash;
-use cairn_ledger::lottery::redemption_code::RedemptionCode;
-use cairn_ledger::{admission, canonical, checkpoint, log, map, verify};
+use cairn_ledger::verify;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use prost::Message;

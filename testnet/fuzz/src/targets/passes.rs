@@ -7,16 +7,16 @@ use std::collections::BTreeMap;
 
 use anyhow::Context as _;
 use bytes::Bytes;
-use cairn_ledger::chain;
-use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::{cosign, header_hash};
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::chain::{self, Chain};
+use cairn_ledger::data::checkpoint::{cosign, header_hash};
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::MemoryState;
+use cairn_ledger::encoding::{base45, canonical};
 use cairn_ledger::hash::{self, Domain, Hash};
-use cairn_ledger::map::MapCache;
-use cairn_ledger::pass::gate::{Gate, GatePolicy, Scan, Verdict};
-use cairn_ledger::pass::{PREFIX, Pass};
-use cairn_ledger::state::MemoryState;
-use cairn_ledger::trust::Trust;
-use cairn_ledger::{base45, canonical, code, map};
+use cairn_ledger::verify::health_codes::pass::gate::{Gate, GatePolicy, Scan, Verdict};
+use cairn_ledger::verify::health_codes::pass::{PREFIX, Pass};
+use cairn_ledger::verify::health_codes::trust::Trust;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 

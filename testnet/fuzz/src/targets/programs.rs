@@ -6,9 +6,9 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::roster::TagKey;
 use cairn_node::fuzzing::{Config, Flags, cosign_key, network_key};
 use cairn_office::code::codes_file;
 use cairn_office::key_file;

@@ -5,8 +5,10 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context as _;
 use bytes::Bytes;
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::apps::kv;
+use cairn_ledger::engine::own_values;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{code, kv, own_values};
 use cairn_proto::http::Route;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;

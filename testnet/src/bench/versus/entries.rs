@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
 use bytes::Bytes;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use ed25519_dalek::SigningKey;

@@ -5,7 +5,7 @@ use std::fs;
 use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
-use cairn_ledger::policy::default_threshold;
+use cairn_ledger::data::policy::default_threshold;
 
 use super::resources::check_memory;
 use crate::chaos::TIMEOUT;

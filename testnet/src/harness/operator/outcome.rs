@@ -4,7 +4,7 @@ use std::fs;
 use std::time::Duration;
 
 use anyhow::ensure;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use tokio::task::JoinSet;

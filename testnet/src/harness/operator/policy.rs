@@ -1,6 +1,6 @@
 //! What the quorum policy allows, if the members keep the usual threshold for their number.
 
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use cairn_proto::v1;
 
 use super::Operator;

@@ -15,9 +15,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
+use cairn_ledger::apps::lottery::roster::{self, MAX_CHUNK_ROWS, Row, TagKey};
+use cairn_ledger::data::log::TreeHash;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeHash;
-use cairn_ledger::lottery::roster::{self, MAX_CHUNK_ROWS, Row, TagKey};
 
 use super::Options;
 

@@ -7,7 +7,7 @@ use anyhow::Context as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::link::HolderLink;
+use cairn_ledger::verify::health_codes::pass::link::HolderLink;
 
 use super::register;
 use super::report::Report;

@@ -341,7 +341,7 @@ fn names_and_examples_in_the_formats_are_those_of_messages_and_vectors() {
     let vectors = vectors.iter().map(|path| fs::read_to_string(path).unwrap());
     let vectors: String = vectors.collect();
     let protos: String = protos().into_values().collect();
-    let verdicts = read("ledger/src/verifier/health_codes/pass/rejection.rs");
+    let verdicts = read("ledger/src/verify/health_codes/pass/rejection.rs");
     let (mut names, mut values, mut examples) = (0, 0, 0);
     for page in [formats(), read("docs/verify-a-receipt.md")] {
         for token in quoted(&page) {

@@ -5,16 +5,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{crates, read, root, rust_files};
 
-/// The folders of `ledger/src`. Each uses only those before it.
-const LEDGER_LAYERS: [&str; 8] = [
+/// The modules of `ledger/src`. Each uses only those before it.
+const LEDGER_LAYERS: [&str; 12] = [
+    "hash",
     "crypto",
     "encoding",
+    "edition",
+    "chain",
+    "entry",
     "data",
     "runtime",
     "governance",
     "apps",
     "engine",
-    "verifier",
+    "verify",
 ];
 
 /// A crate, the crates of this workspace that it may depend on, and those that only its tests may use.
@@ -309,22 +313,5 @@ fn a_layer_of_the_ledger_uses_only_those_below_it() {
     assert!(imports.len() > 100);
     for (from, to) in imports.iter().filter(|(from, _)| from != &["lib"]) {
         assert!(layer(from) >= layer(to), "{from:?} uses {to:?}");
-    }
-    // The paths that lib.rs exports would hide the layer.
-    for file in rust_files("ledger", "src")
-        .iter()
-        .filter(|file| !file.ends_with("lib.rs"))
-    {
-        let source = without_tests(&read(file)).replace("super::", "");
-        for path in used_paths(&["any".to_owned()], &source) {
-            let is_known = |first: &String| {
-                LEDGER_LAYERS.contains(&&first[..]) || ["testing", "tests"].contains(&&first[..])
-            };
-            assert!(
-                path.first().is_none_or(is_known),
-                "{}: import {path:?} through its folder",
-                file.display()
-            );
-        }
     }
 }

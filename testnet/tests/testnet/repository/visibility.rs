@@ -1,6 +1,6 @@
 //! The table of kinds decides who may read a body, and the documents agree with it.
 
-use cairn_ledger::kinds::{self, Kind};
+use cairn_ledger::engine::kinds::{self, Kind};
 use cairn_proto::v1::Visibility;
 
 use super::read;

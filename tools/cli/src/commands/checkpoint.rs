@@ -15,20 +15,20 @@ use cairn_client::irreplaceable::Irreplaceable;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::{Settings, TIMEOUT};
 use cairn_client::streams::{Checkpoints, Event};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::{canonical, equivocation};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::verify::equivocation;
 use cairn_office::equivocations;
 use clap::Subcommand;
 use futures::future::join_all;
 use serde::Serialize;
 
-use crate::age;
 use crate::certificate::{Certificate, list};
 use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::held::{self, Held, WithHeld};
 use crate::output::{self, count, entries, line};
-use crate::result_file;
+use crate::{age, result_file};
 
 /// A node that has not answered after this time is left out of a comparison. A longer timeout than the
 /// default extends it in proportion.
@@ -105,7 +105,7 @@ async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Resul
         lines.extend(certificate.lines());
         lines.push(line(
             "it does not show",
-            list(&cairn_ledger::facts::not_shown::of_checkpoint()),
+            list(&cairn_ledger::verify::facts::not_shown::of_checkpoint()),
         ));
         lines
     });

@@ -1,6 +1,6 @@
 //! How all commands name the status of a health code.
 
-use cairn_ledger::facts::EffectiveStatus;
+use cairn_ledger::verify::facts::EffectiveStatus;
 use cairn_proto::v1::CodeStatus;
 
 pub fn label(status: CodeStatus) -> &'static str {

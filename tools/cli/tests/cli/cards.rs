@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use cairn_ledger::{bls, canonical};
+use cairn_ledger::crypto::bls;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryKind, Role};
 use serde_json::Value;
 

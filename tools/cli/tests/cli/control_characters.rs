@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 use cairn_proto::v1;
 use tonic::Status;
 

@@ -3,7 +3,7 @@
 use std::fs;
 
 use cairn_client::system::now_ms;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Proofs of equivocation: exported from nodes, created by comparing nodes, verified offline.
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::equivocation;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::equivocation;
 use cairn_proto::v1;
 
 use crate::command::{cairn, fails, json, stdout_of};

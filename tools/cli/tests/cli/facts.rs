@@ -1,7 +1,9 @@
 //! The facts in JSON: what a code shows, what an entry says, and an applicant's result.
 
 use cairn_client::json::proof::verify_at;
-use cairn_ledger::{code, evidence, verify};
+use cairn_ledger::apps::evidence;
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::verify;
 use cairn_proto::v1::{self, CodeStatus};
 use serde_json::{Value, json};
 

@@ -1,8 +1,9 @@
 //! What reviews say about the granters: who gains and loses, and when too few remain.
 
 use cairn_ledger::chain::Chain;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::write_draft;
-use cairn_ledger::{canonical, members};
+use cairn_ledger::governance::members;
 use cairn_proto::v1::{self, EntryKind, Role};
 use serde_json::{Value, json};
 

@@ -3,14 +3,14 @@
 use std::fs;
 use std::path::Path;
 
-use cairn_client::drafts;
 use cairn_client::inbox::{Credential, about_draft};
-use cairn_client::sign;
 use cairn_client::submit::entry_id;
 use cairn_client::system::now_ms;
+use cairn_client::{drafts, sign};
 use cairn_keys::{Purpose, Secret};
-use cairn_ledger::inbox::{self, Content};
-use cairn_ledger::{canonical, entry};
+use cairn_ledger::data::inbox::{self, Content};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::entry;
 use cairn_office::lottery::tag_files::{self, Of};
 use cairn_proto::v1::{self, DraftAction, EntryKind, Role};
 use serde_json::Value;

@@ -3,8 +3,9 @@
 
 use std::time::Duration;
 
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::v1::{self, EntryState};
 use futures::StreamExt as _;
 use tonic::transport::Identity;
@@ -29,7 +30,7 @@ fn a_certified_checkpoint_is_shown_and_a_node_that_is_down_is_skipped() {
 
 /// The chain as a node streams it, with each entry of block 1 in a part of its own.
 fn in_parts(ledger: &Ledger) -> Vec<v1::StreamBlocksResponse> {
-    let read = |height| apply::read_block(&ledger.state, height, Bodies::Public).unwrap();
+    let read = |height| records::read_block(&ledger.state, height, Bodies::Public).unwrap();
     let [genesis, mut first] = [0, 1].map(|height| read(height).unwrap());
     let mut second = first.clone();
     second.outcomes = first.outcomes.split_off(1);

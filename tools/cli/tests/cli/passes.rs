@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use cairn_ledger::pass::Pass;
+use cairn_ledger::verify::health_codes::pass::Pass;
 use serde_json::Value;
 
 use crate::command::{cairn, fails, json, stdout_of};

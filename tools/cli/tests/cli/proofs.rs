@@ -1,7 +1,7 @@
 //! Proof files, verified by a process that knows only the chain id.
 
 use cairn_client::text::timestamp;
-use cairn_ledger::evidence::NAMESPACE;
+use cairn_ledger::apps::evidence::NAMESPACE;
 use serde_json::Value;
 
 use crate::command::{cairn, json, stderr_of, stdout_of};

@@ -3,7 +3,7 @@
 use std::fs;
 
 use cairn_client::system::now_ms;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, CodeStatus};
 
 use crate::command::{cairn, fails, json, stdout_of};
@@ -54,7 +54,7 @@ fn the_monitor_reports_it_once_with_evidence_that_is_verified_offline() {
     assert_eq!(proven["cosigned_both"].as_array().unwrap().len(), 4);
     assert!(stdout_of(&cairn(&verify).assert().success()).contains(FINDING));
     // With the certificate that the lower block had at first, the file proves nothing.
-    let first = cairn_ledger::file::write("CAIRN ROLLBACK LOWER", &before.checkpoint());
+    let first = cairn_ledger::encoding::file::write("CAIRN ROLLBACK LOWER", &before.checkpoint());
     scene.write("case.evidence", [&first, text.as_bytes()].concat());
     assert!(fails(&verify, 10).contains("proves no rollback"));
 

@@ -4,8 +4,8 @@
 use std::fs;
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::{Put, name_hash};
 use cairn_ledger::entry::Draft;
-use cairn_ledger::kv::{Put, name_hash};
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::{Value, json};
 

@@ -12,7 +12,7 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_keys::{KeyFile, Purpose, Secret};
-use cairn_ledger::bls::SeedSecret;
+use cairn_ledger::crypto::bls::SeedSecret;
 use cairn_ledger::entry::Signer;
 use cairn_office::key_file;
 use cairn_office::public_part::PublicPart;

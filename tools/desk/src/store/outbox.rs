@@ -17,7 +17,7 @@ use cairn_client::ids::parse_hash;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked};
 use cairn_client::{drafts, system};
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_platform::own_file;
 use cairn_proto::v1::{self, EntryKind, EntryState, WaitFor};

@@ -8,7 +8,7 @@ use std::fmt::Display;
 use cairn_client::language::Language;
 use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::text;
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 use maud::{DOCTYPE, Markup, html};
 
 use crate::error::DeskError;

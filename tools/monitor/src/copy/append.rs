@@ -1,11 +1,11 @@
 //! Adds blocks to the copy. Their rows, the state after them and their events are one transaction.
 
 use cairn_client::failure::FailureKind;
-use cairn_ledger::apply;
-use cairn_ledger::blocks::Cursor;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::disclosure::is_served;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::disclosure::is_served;
+use cairn_ledger::engine::apply;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::blocks::Cursor;
 use cairn_office::audit::replay::{Replayer, Store as _};
 use rusqlite::{Connection, params};
 use serde_json::json;

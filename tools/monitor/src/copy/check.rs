@@ -3,10 +3,11 @@
 use bytes::Bytes;
 use cairn_client::text::timestamp;
 use cairn_json::words;
-use cairn_ledger::blocks::{BlockEntry, Cursor};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::{map, records};
+use cairn_ledger::engine::{apply, kinds};
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{apply, kinds, map};
+use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
 use cairn_proto::v1;
 use rusqlite::{Connection, Row};
 use serde_json::Value;
@@ -33,7 +34,7 @@ pub(super) fn end(db: &Connection, tip: &Tip) -> Result<()> {
     require(ends == (height, tip.cursor.header().tree_size), || {
         format!("its blocks and entries do not end with block {height}")
     })?;
-    let replayed = apply::tip(&DiskState::new(db))?.map(|tip| tip.header_hash);
+    let replayed = records::tip(&DiskState::new(db))?.map(|tip| tip.header_hash);
     let expected = tip
         .replay_stopped
         .is_none()
@@ -179,7 +180,7 @@ fn is_same_body(kind: v1::EntryKind, stored: &str, now: &str) -> bool {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::canonical;
+    use cairn_ledger::encoding::canonical;
 
     use super::*;
 

@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use cairn_json::words::kind_word;
-use cairn_ledger::code::erasures::{Position, covers};
+use cairn_ledger::apps::health_codes::code::erasures::{Position, covers};
 use cairn_proto::v1;
 use prost::Message as _;
 use rusqlite::{Connection, params};

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use cairn_client::failure::{Failure, FailureKind};
-use cairn_ledger::state::StateError;
+use cairn_ledger::data::state::StateError;
 use rusqlite::ErrorCode;
 
 pub(crate) type Result<T> = std::result::Result<T, CopyError>;

@@ -3,8 +3,8 @@
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::foreign::indexes;
-use cairn_ledger::state::{StateError, StateRead as _};
+use cairn_ledger::data::state::{StateError, StateRead as _};
+use cairn_ledger::verify::foreign::indexes;
 use cairn_office::audit::replay::Store as _;
 use cairn_proto::v1;
 use rusqlite::{Connection, OptionalExtension as _, params};

@@ -1,4 +1,4 @@
-//! Checks signers, approvals and mandates where the copy is not replayed, with `cairn_ledger::public_rules`.
+//! Checks signers, approvals and mandates where the copy is not replayed, with `cairn_ledger::verify::public_rules`.
 //!
 //! It reads the accepted entries from the copy, whose signatures the log covers, so a node cannot cause a finding. It
 //! begins at the genesis, because each entry depends on the authors and mandates before it. Its state and its position
@@ -8,12 +8,12 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use cairn_client::text::timestamp;
-use cairn_ledger::apply::{self, Rejection};
-use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::state::{StateError, StateRead, Writes};
 use cairn_ledger::edition::RECOGNITION_ACTS;
-use cairn_ledger::public_rules::{self, Verdict};
-use cairn_ledger::state::{StateError, StateRead, Writes};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::{self, Rejection};
+use cairn_ledger::verify::public_rules::{self, Verdict};
 use cairn_proto::v1;
 use rusqlite::{Connection, OptionalExtension as _, params};
 use serde_json::json;

@@ -2,11 +2,11 @@
 
 use bytes::Bytes;
 use cairn_client::text::timestamp;
-use cairn_ledger::blocks::Cursor;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::header_hash;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::checkpoint::header_hash;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::blocks::Cursor;
 use cairn_proto::v1;
 use prost::Message;
 use rusqlite::{Connection, OptionalExtension as _, params};

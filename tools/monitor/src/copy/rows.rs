@@ -2,9 +2,9 @@
 
 use cairn_client::text::timestamp;
 use cairn_json::words;
-use cairn_ledger::blocks::{BlockEntry, Cursor};
-use cairn_ledger::canonical;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
 use cairn_proto::v1::{self, SignaturePurpose};
 use rusqlite::{Connection, OptionalExtension as _, params};
 

@@ -9,8 +9,8 @@ use std::mem;
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
-use cairn_ledger::keyspace;
-use cairn_ledger::state::{StateError, StateRead, Writes};
+use cairn_ledger::data::keyspace;
+use cairn_ledger::data::state::{StateError, StateRead, Writes};
 use cairn_office::audit::replay::Store;
 use rusqlite::{Connection, OptionalExtension as _, params};
 
@@ -206,7 +206,7 @@ impl Store for TemporaryState {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::state::MemoryState;
+    use cairn_ledger::data::state::MemoryState;
     use proptest::collection::vec;
     use proptest::prelude::*;
     use proptest::sample::select;

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::signers::{KEY_NAMESPACE, NAMESPACE};
+use cairn_ledger::runtime::signers::{KEY_NAMESPACE, NAMESPACE};
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{Replay, Verified, lookup};

@@ -3,12 +3,14 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::session::uncertified;
-use cairn_ledger::apply::Proposal;
-use cairn_ledger::blocks::{BlockEntry, BlockError, Cursor};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::data::admission;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::Proposal;
+use cairn_ledger::engine::kinds;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{admission, canonical, kinds};
+use cairn_ledger::verify::blocks::{BlockEntry, BlockError, Cursor};
 use cairn_office::audit::replay::verified_proposal;
 use cairn_proto::v1::{self, EntryKind};
 

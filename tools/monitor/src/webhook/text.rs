@@ -3,7 +3,7 @@
 //! The audited offices write parts of a message, and can choose an entry's id by trying. So after a refusal, the
 //! text has less and less of theirs, until it has nothing.
 
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 
 use crate::event::Event;
 

@@ -3,7 +3,7 @@
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::upgrade;
+use cairn_ledger::governance::upgrade;
 use cairn_proto::v1;
 
 /// The rules as of a certified block.

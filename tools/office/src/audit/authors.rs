@@ -10,9 +10,10 @@ use cairn_client::failure::Failure;
 use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::signers::NAMESPACE;
-use cairn_ledger::{canonical, members};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::members;
+use cairn_ledger::runtime::signers::NAMESPACE;
 use cairn_proto::v1::{self, EntryKind};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 

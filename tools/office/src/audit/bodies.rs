@@ -10,8 +10,9 @@ use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::code::erasures::Position;
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::apps::health_codes::code::erasures::Position;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::v1;
 
 use crate::text::missing::Missing;

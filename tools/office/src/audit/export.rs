@@ -6,7 +6,8 @@
 use cairn_client::json::{words, write};
 use cairn_client::submit::reject_reason;
 use cairn_client::text::timestamp;
-use cairn_ledger::{kinds, visible};
+use cairn_ledger::encoding::visible;
+use cairn_ledger::engine::kinds;
 use serde_json::Value;
 
 use super::filter::{Found, Signer};

@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 use cairn_client::author_search::AuthorKey;
-use cairn_ledger::blocks::BlockEntry;
+use cairn_ledger::apps::spelling::name as spelling;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::spelling::name as spelling;
+use cairn_ledger::verify::blocks::BlockEntry;
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 /// Which entries are wanted. An entry must meet all conditions; an empty list sets none.

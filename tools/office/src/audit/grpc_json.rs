@@ -6,9 +6,9 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use bytes::Bytes;
+use cairn_ledger::data::log::{TreeId, read_path};
 use cairn_ledger::entry::leaf_hash;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{TreeId, read_path};
 use cairn_proto::schema::{Described, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::Message;

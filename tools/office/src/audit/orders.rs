@@ -7,7 +7,7 @@ use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
-use cairn_ledger::code::ORDER_NAMESPACE;
+use cairn_ledger::apps::health_codes::code::ORDER_NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, SignaturePurpose};
 

@@ -7,9 +7,9 @@ use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::canonical;
-use cairn_ledger::code::rules::Renewal;
+use cairn_ledger::apps::health_codes::code::rules::Renewal;
 use cairn_ledger::edition::RENEWALS;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, ActKind, Role};
 

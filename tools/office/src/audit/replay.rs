@@ -3,7 +3,7 @@
 //! Nodes are not trusted. All signatures are verified and all blocks are applied here. Headers,
 //! which contain all roots, outcomes and certificates must match those of the node. A certificate
 //! for another header than the computed one ends the audit. The rules are the ones that nodes run
-//! (`cairn_ledger::apply`).
+//! (`cairn_ledger::engine::apply`).
 //!
 //! The caller chooses where the state is kept ([`Store`]). [`Replayer`] is the step for one block,
 //! for programs that fetch blocks themselves.
@@ -18,15 +18,17 @@ use cairn_client::progress::Progress;
 use cairn_client::session::{Session, uncertified};
 use cairn_client::streams::Blocks;
 use cairn_client::system;
-use cairn_ledger::apply::{self, Applied, ApplyError, Caches, Place, Proposal};
+use cairn_ledger::apps::health_codes::code::erasures::{self, Sweep, Swept};
+use cairn_ledger::apps::lottery::RosterTagCache;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::erasures::{self, Sweep, Swept};
+use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint};
+use cairn_ledger::data::map::MapCache;
+use cairn_ledger::data::state::{MemoryState, StateError, StateRead, Writes};
+use cairn_ledger::data::{header, records};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::{self, Applied, ApplyError, Caches, Place, Proposal};
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::RosterTagCache;
-use cairn_ledger::map::MapCache;
-use cairn_ledger::state::{MemoryState, StateError, StateRead, Writes};
-use cairn_ledger::{canonical, checkpoint, header, members};
 use cairn_proto::v1;
 use prost::Message as _;
 use tokio::task::{JoinError, spawn_blocking};
@@ -224,7 +226,7 @@ impl Replayer {
             map: &self.map,
             rosters: &self.rosters,
         };
-        let applied = match apply::tip(state).map_err(unreadable)? {
+        let applied = match records::tip(state).map_err(unreadable)? {
             None => apply::genesis_block(&self.chain),
             Some(_) => {
                 let place = Place::of(&decode_header(block)?);
@@ -349,7 +351,7 @@ impl<S: Store> Replay<S> {
         let certified = checkpoint::certify(chain_id, &members, certificate);
         let certified = certified.map_err(uncertified)?;
         let height = certified.header().height;
-        let ours = apply::header_at(&self.state, height);
+        let ours = records::header_at(&self.state, height);
         let ours = ours.map_err(|error| Failure::failed(error.to_string()))?;
         let ours = ours.map(|bytes| checkpoint::header_hash(&bytes));
         if ours != Some(certified.header_hash()) {

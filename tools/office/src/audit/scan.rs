@@ -1,6 +1,6 @@
 //! Reads consecutive blocks, and returns the entries that pass a filter once a certificate proves them.
 //!
-//! All blocks of the period are read and verified (`cairn_ledger::blocks`), or only those around the leaves
+//! All blocks of the period are read and verified (`cairn_ledger::verify::blocks`), or only those around the leaves
 //! that indexes name. Only the entries between two certificates are kept in memory.
 
 use std::collections::VecDeque;
@@ -11,9 +11,9 @@ use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
-use cairn_ledger::blocks::{BlockEntry, Cursor};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::{admission, header};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::{admission, header};
+use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
 use cairn_proto::v1::{self, SignaturePurpose};
 
 use super::filter::{Filter, Found};

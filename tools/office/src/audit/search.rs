@@ -10,9 +10,9 @@ use cairn_client::index::RequiredAnswers;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::{nearest, timestamp};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::engine::index::MAX_SIGNERS;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::index::MAX_SIGNERS;
 use cairn_proto::v1;
 
 use super::authors;

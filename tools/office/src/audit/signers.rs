@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::signers::{KEY_NAMESPACE, NAMESPACE};
+use cairn_ledger::runtime::signers::{KEY_NAMESPACE, NAMESPACE};
 use cairn_proto::v1;
 
 use super::filter::Signer;

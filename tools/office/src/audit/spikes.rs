@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use cairn_ledger::code::acts::tally_by;
+use cairn_ledger::apps::health_codes::code::acts::tally_by;
 use cairn_proto::v1::OrderCounter;
 
 use crate::code::acts::Acts;

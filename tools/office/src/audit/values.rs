@@ -9,9 +9,9 @@ use cairn_client::kv::{self, Version};
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::timestamp;
-use cairn_ledger::facts::{AUTHOR_REVOKED, ValueStanding};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::signers::NAMESPACE;
+use cairn_ledger::runtime::signers::NAMESPACE;
+use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStanding};
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;
 

@@ -5,11 +5,13 @@ use cairn_client::failure::Failure;
 use cairn_client::session::{Session, code_client, rejected};
 use cairn_client::text::{ledger_time, timestamp};
 use cairn_client::{age, system};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::ACTS_OF_NAMESPACE;
-use cairn_ledger::code::acts::{self, WindowError};
+use cairn_ledger::apps::health_codes::code::ACTS_OF_NAMESPACE;
+use cairn_ledger::apps::health_codes::code::acts::{self, WindowError};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, signers, verify};
+use cairn_ledger::runtime::signers;
+use cairn_ledger::verify;
 use cairn_proto::v1;
 
 /// An authority and a period, in milliseconds since 1970.

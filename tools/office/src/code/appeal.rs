@@ -13,13 +13,15 @@ use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_client::sign::new_draft;
 use cairn_client::{authors, entries, single};
-use cairn_ledger::canonical;
-use cairn_ledger::code::rules::Filer;
-use cairn_ledger::code::{APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
+use cairn_ledger::apps::health_codes::code::rules::Filer;
+use cairn_ledger::apps::health_codes::code::{
+    APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE,
+};
 use cairn_ledger::edition::PROTECTED_APPEALS;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::signers::KEY_NAMESPACE;
+use cairn_ledger::runtime::signers::KEY_NAMESPACE;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, SignaturePurpose, Visibility};
 
 use super::edition;

@@ -16,10 +16,12 @@ use cairn_client::sign::new_draft;
 use cairn_client::single::{self, PreparedEntry};
 use cairn_client::system;
 use cairn_client::text::many;
-use cairn_ledger::canonical;
-use cairn_ledger::code::rules::{is_locked_out, keeps_lapse};
-use cairn_ledger::code::{Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day};
+use cairn_ledger::apps::health_codes::code::rules::{is_locked_out, keeps_lapse};
+use cairn_ledger::apps::health_codes::code::{
+    Cause, MAX_CHUNK_CODES, ORDER_NAMESPACE, check_in_day,
+};
 use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RELEASES_KEEP_LAPSES};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{Draft, Signer};
 use cairn_proto::v1::{self, EntryKind, Visibility, WaitFor};
 

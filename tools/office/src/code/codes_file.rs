@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
 use cairn_client::language::Bilingual;
+use cairn_ledger::apps::spelling::plain;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
 use crate::files::csv_writer::CsvWriter;

@@ -7,7 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_client::json::duration::Moment;
 use cairn_client::session::Session;
 use cairn_client::system;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_proto::v1;
 
 use super::mandate::region_rule;

@@ -14,7 +14,7 @@ use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::link::HolderLink;
+use cairn_ledger::verify::health_codes::pass::link::HolderLink;
 use cairn_proto::v1;
 use csv::StringRecord;
 use rayon::prelude::*;

@@ -14,27 +14,26 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use cairn_client::authors;
 use cairn_client::cause::Intent;
-use cairn_client::clock;
 use cairn_client::failure::Failure;
-use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::submit::in_order::{self, Sequence};
-use cairn_client::system;
 use cairn_client::text::many;
-use cairn_ledger::code::{DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment};
+use cairn_client::{authors, clock, file, system};
+use cairn_ledger::apps::health_codes::code::{
+    DAY_MS, MAX_CHUNK_CODES, NAMESPACE, holder_commitment,
+};
+use cairn_ledger::data::map;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, map};
 use cairn_proto::v1::{self, ActKind, EntryKind, Role, Visibility};
 
-use super::acts;
 use super::codes_file::{self, Holders, NewCode, Person};
 use super::people::{self, Held};
-use super::states;
+use super::{acts, states};
 
 /// Issuing codes to holders without checking whether the authority has issued codes to them before.
 pub const SECOND_CODES: Intent = Intent {

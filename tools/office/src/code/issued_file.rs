@@ -8,7 +8,7 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 use csv::StringRecord;
 
 use super::codes_file::{self, CODE, IDENTITY_CHECK, Person, SALT, hex_32, identity_check};

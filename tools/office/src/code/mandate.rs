@@ -3,8 +3,10 @@
 use cairn_client::authors;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::{MANDATE_NAMESPACE, REGION_RULE_NAMESPACE, mandate_key};
+use cairn_ledger::apps::health_codes::code::{
+    MANDATE_NAMESPACE, REGION_RULE_NAMESPACE, mandate_key,
+};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;

@@ -2,7 +2,7 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::code::APPEAL_OF_NAMESPACE;
+use cairn_ledger::apps::health_codes::code::APPEAL_OF_NAMESPACE;
 use cairn_ledger::hash::Hash;
 
 /// The id of the newest appeal for the code against the order.

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::text::many;
-use cairn_ledger::code::is_holder;
+use cairn_ledger::apps::health_codes::code::is_holder;
 use cairn_proto::v1;
 use csv::StringRecord;
 

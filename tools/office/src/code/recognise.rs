@@ -10,12 +10,12 @@ use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::sign::new_draft;
 use cairn_client::{single, system};
-use cairn_ledger::canonical;
-use cairn_ledger::code::rules::{Ended, end_problem};
-use cairn_ledger::code::{
+use cairn_ledger::apps::health_codes::code::rules::{Ended, end_problem};
+use cairn_ledger::apps::health_codes::code::{
     ORDER_REJECTION_NAMESPACE, RECOGNITION_NAMESPACE, order_rejection_key, recognition_key,
 };
 use cairn_ledger::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Role};
 

@@ -7,20 +7,19 @@
 use std::io::Read as _;
 use std::path::Path;
 
-use cairn_client::clock;
 use cairn_client::failure::Failure;
-use cairn_client::file;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::sign::{new_draft, sign_draft};
-use cairn_client::system;
 use cairn_client::text::many;
-use cairn_ledger::code::rules::Renewal;
-use cairn_ledger::code::{MAX_CHUNK_CODES, NAMESPACE};
+use cairn_client::{clock, file, system};
+use cairn_ledger::apps::health_codes::code::rules::Renewal;
+use cairn_ledger::apps::health_codes::code::{MAX_CHUNK_CODES, NAMESPACE};
+use cairn_ledger::data::map;
 use cairn_ledger::edition::{CHECK_INS_AFTER_EXPIRY, RENEWALS};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{Draft, Signer};
-use cairn_ledger::facts::EffectiveStatus;
-use cairn_ledger::{canonical, map};
+use cairn_ledger::verify::facts::EffectiveStatus;
 use cairn_platform::own_file;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility, WaitFor};
 

@@ -4,10 +4,11 @@ use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::nodes::Backoff;
 use cairn_client::session::{Session, code_client};
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::{NAMESPACE, ORDER_NAMESPACE};
+use cairn_ledger::apps::health_codes::code::{NAMESPACE, ORDER_NAMESPACE};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::map;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, map};
 use cairn_proto::v1;
 
 /// Maximum number of codes that a node accepts in one call.

@@ -6,10 +6,10 @@
 use std::borrow::Cow;
 
 use cairn_client::language::Bilingual;
-use cairn_ledger::code::holder_number;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::spelling::entered::{Flaw, flaw};
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::health_codes::code::holder_number;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::spelling::entered::{Flaw, flaw};
+use cairn_ledger::apps::spelling::plain;
 
 use crate::files::{identity_problem, spreadsheet};
 

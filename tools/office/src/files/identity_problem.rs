@@ -1,10 +1,10 @@
 //! Why a text is no valid identity, for the people who keep the list.
 
 use cairn_client::language::Bilingual;
-use cairn_ledger::lottery::identity::IdentityError;
-use cairn_ledger::spelling::document::{self, DocumentError};
-use cairn_ledger::spelling::document_number;
-use cairn_ledger::spelling::resident_id::{self, ResidentIdError};
+use cairn_ledger::apps::lottery::identity::IdentityError;
+use cairn_ledger::apps::spelling::document::{self, DocumentError};
+use cairn_ledger::apps::spelling::document_number;
+use cairn_ledger::apps::spelling::resident_id::{self, ResidentIdError};
 
 use crate::files::shape::{self, SEVERAL};
 
@@ -184,7 +184,7 @@ fn document(error: &DocumentError) -> String {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::identity::IdentityRule::{Document, ResidentId};
+    use cairn_ledger::apps::lottery::identity::IdentityRule::{Document, ResidentId};
 
     use crate::files::entered::{Cell, holder, identity};
 

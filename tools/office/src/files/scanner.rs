@@ -8,11 +8,11 @@ use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
 use cairn_client::json::scanned;
+use cairn_ledger::apps::lottery::redemption_code::TEXT_LEN;
+use cairn_ledger::encoding::visible::is_hidden;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::redemption_code::TEXT_LEN;
-use cairn_ledger::pass::link::HolderLink;
-use cairn_ledger::pass::{PREFIX, Pass};
-use cairn_ledger::visible::is_hidden;
+use cairn_ledger::verify::health_codes::pass::link::HolderLink;
+use cairn_ledger::verify::health_codes::pass::{PREFIX, Pass};
 use cairn_platform::own_file;
 
 /// Read buffer in bytes.

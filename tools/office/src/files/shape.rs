@@ -1,7 +1,7 @@
 //! The form of a value, apart from its letters and digits, and whether a value is really several.
 
 use cairn_client::language::Bilingual;
-use cairn_ledger::spelling::{document, plain};
+use cairn_ledger::apps::spelling::{document, plain};
 
 /// The problem with several values in the place of one.
 pub(crate) const SEVERAL: Bilingual<&str> = Bilingual {

@@ -3,7 +3,7 @@
 //! A person can have such a name, too, so callers ask before they leave a row out or reject it.
 
 use cairn_client::language::Bilingual;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 use csv::StringRecord;
 
 use crate::files::entered::Cell;

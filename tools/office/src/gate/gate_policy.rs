@@ -8,7 +8,7 @@ use std::path::Path;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::json::gate_policy::PolicyFile;
-use cairn_ledger::pass::gate::GatePolicy;
+use cairn_ledger::verify::health_codes::pass::gate::GatePolicy;
 use cairn_platform::text_file::{Mistake, parse_toml};
 use toml::value::Datetime;
 
@@ -27,7 +27,7 @@ fn parse(text: &str) -> Result<GatePolicy, Mistake> {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use cairn_ledger::hash::Hash;
-    use cairn_ledger::pass::gate::{PaperRule, Recognised};
+    use cairn_ledger::verify::health_codes::pass::gate::{PaperRule, Recognised};
     use cairn_proto::v1::CodeStatus;
 
     use super::*;

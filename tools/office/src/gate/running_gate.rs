@@ -10,9 +10,9 @@ use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked, own_file};
 use cairn_client::text::timestamp;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::change;
-use cairn_ledger::pass::gate::{Conflict, Gate, GatePolicy, Scan, Verdict};
-use cairn_ledger::trust::Trust;
+use cairn_ledger::verify::health_codes::pass::change;
+use cairn_ledger::verify::health_codes::pass::gate::{Conflict, Gate, GatePolicy, Scan, Verdict};
+use cairn_ledger::verify::health_codes::trust::Trust;
 use serde::Serialize;
 
 use super::{gate_policy, trust};

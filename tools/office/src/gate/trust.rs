@@ -1,7 +1,7 @@
 //! Trust files, with which a gate verifies passes offline.
 //!
 //! A file is used only as far as it proves itself from its genesis, both when it is written and when
-//! it is read. The content is defined in `cairn_ledger::trust`.
+//! it is read. The content is defined in `cairn_ledger::verify::health_codes::trust`.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -11,9 +11,11 @@ use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked, own_file};
 use cairn_client::session::Session;
 use cairn_client::trust::{compared, fetch, refused};
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::trust::{Alarm, MapKey, NextTrust, Notice, Refusal, Renewed, Source, Trust};
+use cairn_ledger::verify::health_codes::trust::{
+    Alarm, MapKey, NextTrust, Notice, Refusal, Renewed, Source, Trust,
+};
 
 use crate::files::private_file;
 

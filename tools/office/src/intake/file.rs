@@ -8,10 +8,9 @@ use cairn_client::failure::Failure;
 use cairn_client::file::sync_folder;
 use cairn_client::progress::Progress;
 use cairn_client::{clock, system};
+use cairn_ledger::apps::health_codes::intake::{Journal, Said, begun_at_ms};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::intake::{Journal, Said, begun_at_ms};
-use cairn_platform::Appender;
-use cairn_platform::own_file;
+use cairn_platform::{Appender, own_file};
 use ed25519_dalek::SigningKey;
 
 /// A journal that is open for writing.

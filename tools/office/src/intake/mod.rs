@@ -2,7 +2,7 @@
 //!
 //! Each record is signed, linked to the previous one, and on disk before it is acknowledged.
 //! Submitting a journal ([`sync`](mod@sync)) can be repeated safely. Records that the ledger's rules
-//! reject are kept. The format is in [`cairn_ledger::intake`].
+//! reject are kept. The format is in [`cairn_ledger::apps::health_codes::intake`].
 
 mod file;
 pub mod sync;
@@ -10,10 +10,10 @@ pub mod sync;
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::system;
-use cairn_ledger::canonical;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
+use cairn_ledger::apps::health_codes::intake::{Fact, Said};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::intake::{Fact, Said};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 use ed25519_dalek::SigningKey;
 

@@ -15,10 +15,10 @@ use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
-use cairn_ledger::canonical;
-use cairn_ledger::code::Cause;
+use cairn_ledger::apps::health_codes::code::Cause;
+use cairn_ledger::apps::health_codes::intake::{Fact, Said};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::intake::{Fact, Said};
 use cairn_proto::v1::{self, EntryKind, EntryState, RejectReason, WaitFor};
 use ed25519_dalek::SigningKey;
 

@@ -9,8 +9,9 @@ use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::text::fingerprint;
-use cairn_ledger::address::Address;
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::data::address::Address;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 

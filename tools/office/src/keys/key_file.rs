@@ -4,16 +4,15 @@
 //! owner, the message contains the command that corrects it. If a key has a passphrase, the program is
 //! asked for it ([`ask_with`]).
 
-use std::fmt;
-use std::io;
 use std::path::Path;
 use std::sync::OnceLock;
+use std::{fmt, io};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::system;
 use cairn_keys::{Locked, ReadError};
-use cairn_ledger::bls::SeedSecret;
+use cairn_ledger::crypto::bls::SeedSecret;
 use cairn_ledger::entry::Signer;
 use ed25519_dalek::SigningKey;
 use zeroize::Zeroizing;

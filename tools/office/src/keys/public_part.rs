@@ -5,8 +5,8 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_keys::{Purpose, Secret};
-use cairn_ledger::bls::{self, SeedSecret};
-use cairn_ledger::lottery::roster;
+use cairn_ledger::apps::lottery::roster;
+use cairn_ledger::crypto::bls::{self, SeedSecret};
 use ed25519_dalek::SigningKey;
 use libp2p_identity::Keypair;
 

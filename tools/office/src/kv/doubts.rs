@@ -1,6 +1,6 @@
 //! Decides which rows of a register's list a person has to look at, beside those that any table finds damaged.
 
-use cairn_ledger::spelling::entered::Flaw;
+use cairn_ledger::apps::spelling::entered::Flaw;
 use csv::StringRecord;
 
 use super::columns::Columns;

@@ -2,7 +2,7 @@
 //! could replace a newer one, or a private one could become public for ever.
 
 use cairn_client::text::nearest;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 
 const VERSIONS: &str = "version ifversion 版本";
 const READERS: &str = "public private restricted confidential confidentiality secret sensitive visibility \

@@ -6,8 +6,8 @@ use bytes::Bytes;
 use cairn_client::cause::{Cause, Intent};
 use cairn_client::failure::Failure;
 use cairn_client::kv::{Basis, Outcome, Put, Row, Write};
-use cairn_ledger::kv::check_name;
-use cairn_ledger::visible::is_hidden;
+use cairn_ledger::apps::kv::check_name;
+use cairn_ledger::encoding::visible::is_hidden;
 use csv::StringRecord;
 
 use super::columns::{Columns, Headings, IF_VERSION, LISTED_VERSION, RESTRICTED_VALUE};

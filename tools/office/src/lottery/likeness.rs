@@ -1,6 +1,6 @@
 //! Finds names of units that probably mean one flat.
 
-use cairn_ledger::lottery::unit::plain_name;
+use cairn_ledger::apps::lottery::unit::plain_name;
 
 /// Words for a house, which people also write as a dash.
 const HOUSES: [&str; 4] = ["号楼", "栋", "幢", "座"];

@@ -5,7 +5,7 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::text::many;
-use cairn_ledger::lottery::rows::{RowName, number_of, serial_of};
+use cairn_ledger::apps::lottery::rows::{RowName, number_of, serial_of};
 use cairn_proto::v1;
 
 use super::state::Proven;

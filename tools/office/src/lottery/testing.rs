@@ -4,9 +4,9 @@
 use std::fs::File;
 use std::path::Path;
 
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::roster::TagKey;
 
 use super::files::cohort::RowRules;
 use super::files::receipts::{About, Receipt, Writer};

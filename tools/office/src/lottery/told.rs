@@ -1,21 +1,21 @@
 //! The ledger's facts about a lottery, as sentences in Chinese and English.
 //!
 //! Commands, the report and the desk say the same, because all take their sentences from here. Nothing
-//! is derived here: see `cairn_ledger::lottery::facts`. English sentences are clauses without a final
+//! is derived here: see `cairn_ledger::apps::lottery::facts`. English sentences are clauses without a final
 //! stop, as in the tables of a command.
 
 use std::collections::BTreeMap;
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::{count, ledger_time, many, timestamp};
-use cairn_ledger::lottery::caveat::Caveat;
-use cairn_ledger::lottery::choices::{ChoiceHistory, Hearing, Replacement, Source};
-use cairn_ledger::lottery::facts::{LotteryFacts, Voided};
-use cairn_ledger::lottery::influence::{Influence, Party, SeedSource};
-use cairn_ledger::lottery::others::{OtherDraw, OtherDraws};
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::schedule::{self, Opener};
-use cairn_ledger::visible;
+use cairn_ledger::apps::lottery::caveat::Caveat;
+use cairn_ledger::apps::lottery::choices::{ChoiceHistory, Hearing, Replacement, Source};
+use cairn_ledger::apps::lottery::facts::{LotteryFacts, Voided};
+use cairn_ledger::apps::lottery::influence::{Influence, Party, SeedSource};
+use cairn_ledger::apps::lottery::others::{OtherDraw, OtherDraws};
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::schedule::{self, Opener};
+use cairn_ledger::encoding::visible;
 use cairn_proto::v1;
 
 use super::likeness::likeness;

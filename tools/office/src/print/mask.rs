@@ -2,7 +2,7 @@
 //!
 //! People find their own line by what is left: 张*三, 3205****5492, 138****5678.
 
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 
 /// So many characters of a number are hidden at least. They get as many stars, however many they are.
 const HIDDEN: usize = 4;

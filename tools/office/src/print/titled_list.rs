@@ -4,7 +4,7 @@
 //! characters are made visible.
 
 use cairn_client::language::Language;
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 use maud::{DOCTYPE, PreEscaped, html};
 use rust_xlsxwriter::{
     Format, FormatAlign, FormatBorder, IgnoreError, Workbook, Worksheet, XlsxError,

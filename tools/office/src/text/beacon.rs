@@ -5,9 +5,9 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::text::{count, timestamp};
+use cairn_ledger::apps::lottery::beacon;
+use cairn_ledger::apps::lottery::recompute::seed_beacon;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::beacon;
-use cairn_ledger::lottery::recompute::seed_beacon;
 use cairn_proto::v1;
 use serde::Serialize;
 

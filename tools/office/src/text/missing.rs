@@ -8,7 +8,7 @@ use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::code::erasures::{self, Erased, Position};
+use cairn_ledger::apps::health_codes::code::erasures::{self, Erased, Position};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 

@@ -1,14 +1,14 @@
 //! Proofs of equivocation: of members that cosigned two headers for one height.
 //!
 //! Only verified proofs are returned. A file with them can be verified offline with the chain id
-//! alone (`cairn_ledger::equivocation`).
+//! alone (`cairn_ledger::verify::equivocation`).
 
 use std::path::Path;
 
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::file;
 use cairn_client::session::{Session, ledger_client};
-use cairn_ledger::equivocation::{self, Proven};
+use cairn_ledger::verify::equivocation::{self, Proven};
 use cairn_proto::v1;
 use tonic::Status;
 use tonic::transport::Channel;

@@ -14,12 +14,11 @@ use cairn_proto::v1::{self, ActKind};
 use prost::Message;
 
 use super::{ACTS_OF_NAMESPACE, COUNTER_NAMESPACE, DAY_MS, counter_key};
-use crate::crypto::hash::Hash;
-use crate::data::log::TreeHash;
-use crate::data::log::{self, LogError, ProofError, TreeId};
+use crate::data::log::{self, LogError, ProofError, TreeHash, TreeId};
 use crate::data::state::{Overlay, StateError, StateRead, Writes};
 use crate::data::{keyspace, map};
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// An act of the current block, by the entry at `leaf_index`.

@@ -4,10 +4,10 @@
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 
-use crate::crypto::hash::{self, Hash};
 use crate::data::keyspace;
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead};
+use crate::hash::{self, Hash};
 
 pub use crate::data::records::erased::*;
 

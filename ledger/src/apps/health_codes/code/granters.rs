@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use cairn_proto::v1::{self, Role};
 
-use crate::data::edition::{Edition, MEMBERS_GRANT};
+use crate::edition::{Edition, MEMBERS_GRANT};
 
 /// Registered authors, by their ids.
 pub type Authors = BTreeMap<Bytes, v1::Author>;

@@ -9,10 +9,10 @@ use cairn_proto::v1;
 use prost::Message;
 
 use super::NAMESPACE;
-use crate::crypto::hash::{Domain, Hash};
 use crate::data::state::{StateError, StateRead};
 use crate::data::{keyspace, map};
 use crate::encoding::canonical::{self, CanonicalError};
+use crate::hash::{Domain, Hash};
 
 static STATE: Domain = Domain::new("cairn v1 code state");
 

@@ -4,7 +4,7 @@
 //! authority acts only within its mandates, and an order takes effect with its last chunk. The
 //! status shown depends only on the state and the time, so a status lapses without another entry.
 //! Whoever knows a code can read its status, so no value in the map contains one ([`rewrite`]).
-//! Passes and gates are in [`crate::pass`].
+//! Passes and gates are in [`crate::verify::health_codes::pass`].
 
 pub mod acts;
 #[doc(hidden)]
@@ -19,11 +19,11 @@ use cairn_proto::v1::{self, CodeStatus, RejectReason};
 
 use crate::apps::spelling;
 use crate::apps::spelling::document::{self, DocumentError};
-use crate::crypto::hash::{Domain, Hash};
 use crate::data::log::TreeHash;
 use crate::data::records::{self, erased};
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical;
+use crate::hash::{Domain, Hash};
 use crate::runtime::ctx::Ctx;
 
 pub use crate::data::records::erased::{ERASED_NAMESPACE, ORDER_NAMESPACE};

@@ -17,9 +17,9 @@ use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 
 use super::{APPEAL_NAMESPACE, ORDER_NAMESPACE};
-use crate::data::edition::NO_CODES_IN_MAP;
 use crate::data::state::{StateError, StateRead};
 use crate::data::{map, records};
+use crate::edition::NO_CODES_IN_MAP;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 

@@ -36,14 +36,14 @@ use super::{
     attempt_key, beacon, index, place_key, recompute,
 };
 use crate::apps::evidence;
-use crate::crypto::hash::{self, Hash};
-use crate::data::chain::Chain;
-use crate::data::edition::CONFIRMED_PERIODS;
+use crate::chain::Chain;
 use crate::data::map::MapCache;
 use crate::data::state::{MemoryState, Overlay, StateError};
+use crate::edition::CONFIRMED_PERIODS;
 use crate::encoding::canonical;
 use crate::governance::epochs::Epochs;
 use crate::governance::members;
+use crate::hash::{self, Hash};
 use crate::runtime::ctx::{Caches, Ctx};
 use crate::runtime::rejection::{Decided, Rejection, split_outcome};
 use crate::runtime::rule::{self, AuthenticatedEntry};

@@ -9,7 +9,7 @@ use cairn_proto::v1;
 use super::Record;
 use crate::apps::lottery::recorded::Act;
 use crate::apps::lottery::schedule::seed_begins;
-use crate::data::edition;
+use crate::edition;
 
 /// The limits for the time of an entry's block.
 #[derive(Debug, Clone, Copy)]

@@ -6,15 +6,14 @@
 //! tiers are ranked once more, each with one ticket: more tickets raise the chance of a prize, not
 //! that of an early choice. Rules, auditors and applicants' proofs use these functions.
 
-use std::iter;
-use std::mem;
+use std::{iter, mem};
 
 use cairn_proto::v1;
 
 use super::Missing;
 use super::draw::{self, Ranking};
 use super::index::Entrants;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 /// A tier after the draw, or the order of choice.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use super::{listing, rules_of};
 use crate::apps::lottery::{
     CONTRIBUTING_NAMESPACE, NAMESPACE, UNCONFIRMED_NAMESPACE, beacon, close, recompute,
 };
-use crate::data::chain::Chain;
+use crate::chain::Chain;
 use crate::data::map;
 use crate::data::state::{StateError, StateRead};
 

@@ -32,10 +32,10 @@ use crate::apps::lottery::units::{self, MAX_NAME};
 use crate::apps::lottery::{
     LISTED_UNIT_NAMESPACE, UNIT_NAMESPACE, index, listed_unit_key, rounds, unit_key,
 };
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::state::StateError;
+use crate::edition;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Rejection;

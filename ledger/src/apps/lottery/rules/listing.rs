@@ -1,4 +1,4 @@
-//! Keeps the lists of each organiser's lotteries ([`crate::lottery::others`]) complete.
+//! Keeps the lists of each organiser's lotteries ([`crate::apps::lottery::others`]) complete.
 //!
 //! Rules cannot search the map, and a proof cannot show that no such lottery exists. A list can. The
 //! first blocks of the edition that introduces a list add the lotteries of earlier editions, and no lottery
@@ -9,10 +9,10 @@ use cairn_proto::v1;
 
 use super::{listed, other_draws};
 use crate::apps::lottery::{LISTING_NAMESPACE, prove};
-use crate::crypto::hash::Hash;
-use crate::data::edition::{EXPOSED_DRAWS, Feature, RUNNING_DRAWS, UNCERTIFIED_DRAWS};
 use crate::data::map;
 use crate::data::state::{StateError, StateRead};
+use crate::edition::{EXPOSED_DRAWS, Feature, RUNNING_DRAWS, UNCERTIFIED_DRAWS};
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// The most lotteries of earlier editions that one block looks at.

@@ -25,16 +25,15 @@ use cairn_proto::v1::{self, LotteryStage, RejectReason, Role};
 
 use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, Missing, NAMESPACE, close, in_brief, others};
 use crate::apps::evidence;
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::state::StateError;
+use crate::edition;
 use crate::encoding::{canonical, duration};
+use crate::hash::Hash;
 use crate::runtime::ctx::{Awaited, Ctx};
 use crate::runtime::rejection::{
     Decided, Rejection, RuleError, require, require_field, require_with,
 };
-use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, decoded, kind, no_approvals};
+use crate::runtime::rule::{AuthenticatedEntry, Kind, decoded, kind, no_approvals};
 
 pub use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
 pub(crate) use blocks::block_wanted_at;

@@ -22,9 +22,9 @@ use super::{
 use crate::apps::lottery::OBJECTION_NAMESPACE;
 use crate::apps::lottery::objections::{Relevance, relevance};
 use crate::apps::lottery::places::{is_contestable, response_deadline, response_period_is_over};
-use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;

@@ -14,16 +14,15 @@ use crate::apps::lottery::identity::IdentityRule;
 use crate::apps::lottery::unit::plain_name;
 use crate::apps::lottery::{LISTED_UNIT_NAMESPACE, beacon, index, listed_unit_key, rounds, units};
 use crate::crypto::bls;
-use crate::data::edition;
 use crate::data::log::TreeHash;
 use crate::data::state::StateError;
+use crate::edition;
 use crate::encoding::visible;
 use crate::governance::members;
-use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
 use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::signers;
+use crate::runtime::{allowance, signers};
 
 /// Tiers of one lottery: a row's tier fits a byte, and a draw stays one pass over each.
 pub const MAX_TIERS: usize = 16;

@@ -1,4 +1,4 @@
-//! Writes what [`crate::lottery::others`] reads: each organiser's uncertified draws and running lotteries,
+//! Writes what [`crate::apps::lottery::others`] reads: each organiser's uncertified draws and running lotteries,
 //! and in a lottery's state those that ran beside it.
 //!
 //! A freeze does not change the states of the organiser's other lotteries, because their number has no limit.
@@ -11,10 +11,10 @@ use crate::apps::lottery::others::{
     MAX_NAMED, concurrent_so_far, counts_concurrent, is_drawn, is_exposed, is_finished, is_running,
     is_uncertified_draw,
 };
-use crate::crypto::hash::Hash;
 use crate::data::records::{self, Bodies};
 use crate::data::state::StateError;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// The most draws that a list names. Every applicant's proof contains it.

@@ -1,4 +1,4 @@
-//! Rules that keep a backdated block from shortening a period ([`crate::lottery::periods`]).
+//! Rules that keep a backdated block from shortening a period ([`crate::apps::lottery::periods`]).
 //!
 //! An entry that begins a period puts its block on a list, and a certificate in the chain takes it
 //! off. Whatever needs the period to be over is rejected until then. So a postponement never opens a
@@ -15,11 +15,11 @@ use super::{RuleError, listed, require_with, rules_of, save};
 use crate::apps::lottery::notice::notice_until;
 use crate::apps::lottery::periods::{MAX_POSTPONEMENTS, TOLERANCE_MS, start};
 use crate::apps::lottery::{UNCONFIRMED_NAMESPACE, beacon, recompute};
-use crate::crypto::hash::Hash;
 use crate::data::checkpoint::CertifiedCheckpoint;
-use crate::data::edition::CONFIRMED_PERIODS;
 use crate::data::state::StateError;
+use crate::edition::CONFIRMED_PERIODS;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// The most blocks of one lottery on the list. The last one then stands for later ones, too.

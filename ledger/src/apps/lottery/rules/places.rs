@@ -16,10 +16,10 @@ use crate::apps::lottery::places::{
 };
 use crate::apps::lottery::rows::RowName;
 use crate::apps::lottery::{PLACE_NAMESPACE, index, place_key, rounds};
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::state::StateError;
+use crate::edition;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;

@@ -5,11 +5,11 @@ use cairn_proto::v1;
 use super::{not_in_map, results, roster, rules_of};
 use crate::apps::lottery::roster::Columns;
 use crate::apps::lottery::{NAMESPACE, index, prove};
-use crate::crypto::hash::Hash;
 use crate::data::map;
 use crate::data::records::{self, Bodies};
 use crate::data::state::{MemoryState, Overlay, StateError, StateRead, Writes};
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::roster_tags::Roster;
 
 /// The indexes of the lottery `id`, from its state in the map and its chunks at `chunk_leaves`. Rankings of earlier

@@ -13,9 +13,8 @@ use super::{
 };
 use crate::apps::lottery::places::redeemable_until;
 use crate::apps::lottery::{holder, recompute, rounds};
-use crate::crypto::hash::Hash;
-use crate::data::log;
-use crate::data::log::TreeHash;
+use crate::data::log::{self, TreeHash};
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 

@@ -10,10 +10,10 @@ use super::{
 use crate::apps::lottery::places::objections_until;
 use crate::apps::lottery::publication::{self, public_ranks};
 use crate::apps::lottery::{index, prove, recompute, rounds};
-use crate::crypto::hash::Hash;
 use crate::data::log::{self, TreeId};
 use crate::data::state::{Overlay, StateError, StateRead};
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 

@@ -12,10 +12,10 @@ use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, RulingDecis
 
 use super::{RuleError, places, require_with};
 use crate::apps::lottery::{OBJECTION_NAMESPACE, STANDING_NAMESPACE};
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::state::StateError;
+use crate::edition;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// The most objections that hold beyond an attempt. Each new one writes their list again, and a void

@@ -15,11 +15,11 @@ use super::{
     save, seeding, standing,
 };
 use crate::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key, close, recompute};
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::state::StateError;
+use crate::edition;
 use crate::encoding::canonical;
 use crate::governance::members;
+use crate::hash::Hash;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;

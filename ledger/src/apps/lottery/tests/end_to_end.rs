@@ -8,13 +8,12 @@ use prost::Message;
 
 use crate::apps::lottery::holder::Presented;
 use crate::apps::lottery::{NAMESPACE, beacon, index, prove, recompute, roster, seed};
-use crate::crypto::bls;
-use crate::crypto::bls::SeedSecret;
-use crate::crypto::hash::{self, Hash};
-use crate::data::chain::Chain;
+use crate::chain::Chain;
+use crate::crypto::bls::{self, SeedSecret};
 use crate::data::log::{self, TreeId};
 use crate::encoding::canonical;
 use crate::engine::kinds;
+use crate::hash::{self, Hash};
 use crate::testing::{
     self, GOVERNMENT, INSTITUTE, Ledger, MEMBERS, NOTARY, OFFICES, ORGANISER, REGISTRAR, key,
     private_beacon, public,

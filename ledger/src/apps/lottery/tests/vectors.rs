@@ -5,12 +5,13 @@
 use cairn_proto::v1;
 use serde_json::Value;
 
+use crate::apps::lottery::holder::Presented;
 use crate::apps::lottery::index::Entrants;
 use crate::apps::lottery::roster::{self, Row, TagKey};
 use crate::apps::lottery::seed::{self, Beacon, Frozen};
-use crate::apps::lottery::{draw, holder::Presented, rounds, unit_key};
+use crate::apps::lottery::{draw, rounds, unit_key};
 use crate::crypto::bls::{self, SeedSecret};
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 
 fn hash(v: &Value) -> Hash {
     Hash::from_slice(&bytes(v)).unwrap()

@@ -8,14 +8,15 @@
 
 use cairn_proto::v1::{self, RejectReason};
 
-use super::{Applied, ApplyError, Block, finish_block, known_certificate, tip};
-use crate::crypto::hash::Hash;
-use crate::data::chain::Chain;
+use super::{Applied, ApplyError, Block, finish_block, known_certificate};
+use crate::chain::{self, Chain};
 use crate::data::log::TreeHash;
+use crate::data::map;
+use crate::data::records::tip;
 use crate::data::state::{Overlay, StateError, StateRead};
-use crate::data::{chain, map};
 use crate::governance::epochs::{self, EpochError, Epochs, RestartError};
 use crate::governance::{members, upgrade};
+use crate::hash::Hash;
 use crate::runtime::ctx::{Ctx, EmptyCaches};
 use crate::runtime::rejection::split_outcome;
 use crate::runtime::signers;

@@ -5,15 +5,14 @@ use cairn_proto::v1::EntryKind;
 use prost::Message as _;
 
 use super::*;
-use crate::data::checkpoint::CertifyError;
-use crate::data::{checkpoint, entry};
+use crate::data::checkpoint::{self, CertifyError};
+use crate::data::records;
 use crate::encoding::canonical;
-use crate::engine::apply;
-use crate::engine::apply::{Place, Proposal};
+use crate::engine::apply::{self, Place, Proposal};
 use crate::governance::members;
 use crate::testing::{Ledger, MEMBERS, NOTARY, OFFICES, certificate, key, public, with_offices};
-use crate::verifier::health_codes::trust::{Trust, UpdateError};
-use crate::verifier::verify;
+use crate::verify::health_codes::trust::{Trust, UpdateError};
+use crate::{entry, verify};
 
 /// The cosigning keys of those who go on.
 const NEW: [u8; 4] = [130, 131, 132, 133];
@@ -183,7 +182,7 @@ fn whoever_replays_the_chain_computes_the_same_restart() {
     let before = lost.ledger.state.clone();
     lost.ledger.commit(block.clone());
     let height = block.header.height;
-    let kept = apply::read_block(&lost.ledger.state, height, apply::Bodies::All)
+    let kept = records::read_block(&lost.ledger.state, height, records::Bodies::All)
         .unwrap()
         .unwrap();
     let place = Place::of(&block.header);

@@ -6,9 +6,10 @@ mod blocks;
 use v1::{EntryKind, Role};
 
 use super::*;
-use crate::data::{admission, entry};
+use crate::data::admission;
+use crate::data::records::{Bodies, EntryOutcome, entry_outcome, read_block, read_entry};
 use crate::testing::*;
-use crate::verifier::verify;
+use crate::{entry, verify};
 
 fn outcome(ledger: &Ledger, entry: &v1::SignedEntry) -> Option<EntryOutcome> {
     entry_outcome(&ledger.state, &id(entry)).unwrap()

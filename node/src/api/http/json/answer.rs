@@ -167,7 +167,7 @@ fn first_half(schema: &Schema, message: &[u8]) -> Option<Vec<u8>> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::canonical;
+    use cairn_ledger::encoding::canonical;
 
     use super::*;
 

@@ -5,13 +5,14 @@
 
 use bytes::Bytes;
 use cairn_json::{code, kv, proof};
-use cairn_ledger::apply::{self, Bodies};
+use cairn_ledger::apps::lottery::check::check_applicant;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::CodeFacts;
-use cairn_ledger::lottery::check::check_applicant;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::map;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::runtime::signers;
+use cairn_ledger::verify::facts::CodeFacts;
 use cairn_ledger::verify::{self, VerifiedValue};
-use cairn_ledger::{map, signers};
 use cairn_proto::v1;
 use prost::Message as _;
 use serde_json::{Value, json};
@@ -126,7 +127,7 @@ impl<'a> Facts<'a> {
 
     fn codes(&self, codes: &[Bytes], answer: v1::BatchGetStatusResponse) -> Result<Value, Status> {
         let mut value = VerifiedValue {
-            namespace: cairn_ledger::code::NAMESPACE.to_owned(),
+            namespace: cairn_ledger::apps::health_codes::code::NAMESPACE.to_owned(),
             key: Bytes::new(),
             value: None,
             checkpoint: self.certified(answer.checkpoint.as_ref())?,
@@ -194,7 +195,7 @@ impl<'a> Facts<'a> {
 pub(super) fn public_body(backend: &Backend, receipt: &v1::Receipt) -> Option<Bytes> {
     let leaf = receipt.inclusion.as_ref()?.leaf_index;
     let view = backend.view()?;
-    let entry = apply::read_entry(&*view, leaf, Bodies::Public).ok()??;
+    let entry = records::read_entry(&*view, leaf, Bodies::Public).ok()??;
     Some(entry.entry?.body)
 }
 

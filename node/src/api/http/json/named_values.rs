@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cairn_json::{kv, words};
-use cairn_ledger::facts::ValueStanding;
+use cairn_ledger::verify::facts::ValueStanding;
 use cairn_proto::schema::Schema;
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use bytes::Bytes;
 use cairn_client::session;
 use cairn_client::text::many;
-use cairn_ledger::code::Cause;
+use cairn_ledger::apps::health_codes::code::Cause;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::history::{self, Order};
 use cairn_office::audit::renewals::{self, Renewed};

@@ -8,7 +8,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::FailureKind;
 use cairn_client::progress::Progress;
 use cairn_client::session::{self, Session};
-use cairn_ledger::{apply, header};
+use cairn_ledger::data::{header, records};
 use cairn_monitor::{Gap, TemporaryState, certified_state};
 use cairn_office::audit::Bodies;
 use cairn_office::audit::replay::{self, Replayed};
@@ -105,7 +105,7 @@ async fn skip_gap(global: &Global, session: &Session, replayed: u64) -> Result<(
             return Ok(());
         }
     };
-    let last = apply::header_at(&state, replayed.saturating_sub(1))
+    let last = records::header_at(&state, replayed.saturating_sub(1))
         .ok()
         .flatten();
     let last = header::read(&session.chain.id, &last.unwrap_or_default());

@@ -1,7 +1,7 @@
 //! `cairn audit spikes`: finds days on which an authority changed unusually many health codes.
 
 use cairn_client::text::{date, many};
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_office::audit::spikes::{self, Unusual};
 use clap::Args;
 use serde::Serialize;

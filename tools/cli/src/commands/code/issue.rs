@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use cairn_client::session::{self, Session};
 use cairn_client::system;
-use cairn_ledger::code::effective_status;
+use cairn_ledger::apps::health_codes::code::effective_status;
 use cairn_office::code::codes_file;
 use cairn_office::code::handout::{Handout, page_address};
 use cairn_office::code::issue::{self, People};
@@ -20,12 +20,11 @@ use serde::Serialize;
 use super::people::note_people;
 use super::values::{BodyVisibility, visibility};
 use crate::commands::status_label::label;
-use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
 use crate::output::{self, count, line};
-use crate::progress;
+use crate::{disclosure, progress};
 
 /// Arguments of `cairn code issue`.
 #[derive(Debug, Args)]

@@ -5,10 +5,10 @@
 use std::path::PathBuf;
 
 use cairn_client::{json, session, system};
-use cairn_ledger::code::NAMESPACE;
-use cairn_ledger::facts::{CodeFacts, NotShown, SetBy};
+use cairn_ledger::apps::health_codes::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
+use cairn_ledger::verify::facts::{CodeFacts, NotShown, SetBy};
 use cairn_office::code::states;
 use cairn_office::scanner::health_code;
 use clap::Args;

@@ -1,7 +1,7 @@
 //! Values that several `cairn code` commands parse or print.
 
-use cairn_ledger::code::rules::MAX_TEXT;
-use cairn_ledger::kinds;
+use cairn_ledger::apps::health_codes::code::rules::MAX_TEXT;
+use cairn_ledger::engine::kinds;
 use cairn_proto::v1::{CodeStatus, EntryKind, Visibility};
 use clap::ValueEnum;
 

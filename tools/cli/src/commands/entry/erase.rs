@@ -3,7 +3,8 @@
 use cairn_client::form::{kind_word, parse_kind};
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session;
-use cairn_ledger::{canonical, kinds};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_office::{entries, erasure, key_file};
 use cairn_proto::v1::EntryKind;
 use clap::Args;

@@ -15,7 +15,7 @@ use std::path::PathBuf;
 use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::session::{self, Session};
 use cairn_client::submit::{reject_reason, state_label};
-use cairn_ledger::epochs;
+use cairn_ledger::governance::epochs;
 use cairn_ledger::hash::Hash;
 use cairn_office::entries;
 use cairn_office::members::old_keys;

@@ -9,7 +9,7 @@ use cairn_client::ids::EntryKey;
 use cairn_client::session::{Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
-use cairn_ledger::facts::NotShown;
+use cairn_ledger::verify::facts::NotShown;
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_office::audit::values::{ValueNow, Values};
 use cairn_office::missing::Missing;

@@ -1,7 +1,7 @@
 //! `cairn genesis`: creates, shows and checks the genesis of a ledger.
 //!
 //! A genesis is written only if it passes all checks that nodes make when they start. Plans are read
-//! in `cairn_office::genesis`, the checks are in `cairn_ledger::genesis`.
+//! in `cairn_office::genesis`, the checks are in `cairn_ledger::engine::genesis`.
 
 mod show;
 mod uses;

@@ -2,8 +2,8 @@
 
 use cairn_client::json::peer_id;
 use cairn_client::text::many;
+use cairn_ledger::apps::health_codes::code::{DAY_MS, granters};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::code::{DAY_MS, granters};
 use cairn_ledger::edition::MEMBERS_GRANT;
 use cairn_office::beacon::Beacon;
 use cairn_office::genesis::Limits;

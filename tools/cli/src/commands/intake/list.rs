@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use cairn_client::submit::reject_reason;
-use cairn_ledger::intake::Fact;
+use cairn_ledger::apps::health_codes::intake::Fact;
 use cairn_office::intake::{JournalFile, code_of, is_accepted};
 use cairn_proto::v1::EntryKind;
 use serde::Serialize;

@@ -6,7 +6,7 @@ use cairn_client::author_search::AuthorKey;
 use cairn_client::cause::Intent;
 use cairn_client::kv::{self, ReadOptions};
 use cairn_client::session;
-use cairn_ledger::facts::AUTHOR_REVOKED;
+use cairn_ledger::verify::facts::AUTHOR_REVOKED;
 use cairn_office::lottery::announce::sms::page_address;
 use cairn_office::qr::Qr;
 use serde_json::json;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::kv::{self, ListOptions, Listing, RestsOn, Version};
 use cairn_client::session::{self, Session};
 use cairn_ledger::entry::Signer;
-use cairn_ledger::facts::AUTHOR_REVOKED;
+use cairn_ledger::verify::facts::AUTHOR_REVOKED;
 use cairn_office::kv::{ListingFile, Unlisted, check_complete, why_unlisted};
 use cairn_office::lottery::announce::sms::page_address;
 use serde_json::json;

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cairn_client::kv::{self, Basis, Content, Listing, Outcome, Row, Write};
-use cairn_ledger::visible;
+use cairn_ledger::encoding::visible;
 use cairn_office::kv::List;
 use serde_json::{Map, Value, json};
 

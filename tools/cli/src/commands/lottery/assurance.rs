@@ -7,9 +7,9 @@ use std::fmt::Display;
 
 use cairn_client::session::Session;
 use cairn_client::system;
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::others::OtherDraws;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::OtherDraws;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{list, told};
 use cairn_proto::v1::LotteryStage;

@@ -1,10 +1,9 @@
 //! `cairn lottery choices`: the order in which winners choose, and what they chose.
 
 use cairn_client::ids::parse_hash;
-use cairn_client::json;
-use cairn_client::session;
+use cairn_client::{json, session};
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_office::lottery::choices::{Chooser, Turn, order_of_choice};
 use cairn_office::lottery::state::{Proven, ranking_label};
 use cairn_office::lottery::{list, told};
@@ -17,8 +16,7 @@ use super::preparation::TEST_DRAW;
 use super::rows::RowView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output;
-use crate::progress;
+use crate::{output, progress};
 
 /// Arguments of `cairn lottery choices`.
 #[derive(Debug, Args)]
@@ -147,7 +145,7 @@ fn name(turn: Turn) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::lottery::rows::RowName;
+    use cairn_ledger::apps::lottery::rows::RowName;
 
     use super::*;
 

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_office::lottery::export::export;
 use cairn_office::lottery::state::stage_label;
 use clap::Args;

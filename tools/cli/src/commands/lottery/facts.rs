@@ -6,8 +6,8 @@ use std::borrow::Cow;
 
 use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_office::lottery::state::stage_label;
 use cairn_office::lottery::step::Recorded;
 use cairn_proto::v1;
@@ -146,7 +146,7 @@ pub async fn recorded(session: &Session, step: &Recorded) -> Result<Facts, Failu
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::rows::RowName;
+    use cairn_ledger::apps::lottery::rows::RowName;
 
     use super::*;
 

@@ -1,9 +1,9 @@
 //! An applicant's journey through a lottery, in words: what came before the draw, the rounds, the
 //! choice, and the notary's certificate.
 
-use cairn_ledger::lottery::check::{Checked, Verdict};
-use cairn_ledger::lottery::choices::ChoiceHistory;
-use cairn_ledger::lottery::journey::{Choice, Journey, Round};
+use cairn_ledger::apps::lottery::check::{Checked, Verdict};
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
+use cairn_ledger::apps::lottery::journey::{Choice, Journey, Round};
 use cairn_office::lottery::told;
 
 use super::preparation::PreparationView;
@@ -88,7 +88,7 @@ fn choice_label(choice: &Choice<'_>, history: &ChoiceHistory) -> String {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::roster::Row;
+    use cairn_ledger::apps::lottery::roster::Row;
     use cairn_proto::v1;
 
     use super::*;

@@ -2,7 +2,7 @@
 //!
 //! Everything that is printed about a lottery was proven under a certified checkpoint first.
 //! Commands that submit many entries (`register`, `publish`) can be interrupted and run again. The
-//! rules are in `cairn_ledger::lottery`.
+//! rules are in `cairn_ledger::apps::lottery`.
 
 mod assurance;
 mod audit_roster;

@@ -13,7 +13,7 @@ use cairn_client::cause::Intent;
 use cairn_client::session::{self, Session};
 use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::{drafts, system};
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_office::lottery::choices_file::Offer;
 use cairn_office::lottery::{hazards, open};

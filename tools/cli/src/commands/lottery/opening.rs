@@ -2,9 +2,9 @@
 
 use cairn_client::submit::entry_id;
 use cairn_client::system;
+use cairn_ledger::apps::lottery::{beacon, rounds};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::duration;
-use cairn_ledger::lottery::{beacon, rounds};
+use cairn_ledger::encoding::duration;
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::open::Review;
 use cairn_office::lottery::told;

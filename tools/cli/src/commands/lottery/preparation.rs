@@ -3,8 +3,8 @@
 //!
 //! What a lottery does not have is neither in JSON nor in the table.
 
-use cairn_ledger::lottery::journey::{self, Correction, Notice, is_test_draw};
-use cairn_ledger::lottery::schedule::is_correctable;
+use cairn_ledger::apps::lottery::journey::{self, Correction, Notice, is_test_draw};
+use cairn_ledger::apps::lottery::schedule::is_correctable;
 use cairn_office::lottery::row_name::names;
 use cairn_proto::v1;
 use serde::Serialize;

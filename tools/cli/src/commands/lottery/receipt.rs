@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
+use cairn_ledger::apps::lottery::rows::{RowName, takes_part};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::{RowName, takes_part};
 use cairn_office::lottery::applicant;
 use cairn_office::lottery::issue::{Issued, Issuer, issue, issue_all};
 use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};

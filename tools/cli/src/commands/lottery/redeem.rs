@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
+use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kinds::chosen_visibility;
-use cairn_ledger::lottery::redemption_code::RedemptionCode;
-use cairn_ledger::lottery::rows::RowName;
 use cairn_office::key_file;
 use cairn_office::lottery::redeem::{Redeemed, Tally, Till, open_till, redeem};
 use cairn_office::scanner::{self, Scans, redemption_code};

@@ -4,9 +4,9 @@
 use std::path::PathBuf;
 
 use cairn_client::file;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
+use cairn_ledger::apps::lottery::others::omits_concurrent;
 use cairn_ledger::hash;
-use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::others::omits_concurrent;
 use cairn_office::lottery::history::History;
 use cairn_office::lottery::report::{self, Form, html_in};
 use cairn_office::lottery::state::stage_label;

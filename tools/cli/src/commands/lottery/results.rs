@@ -1,11 +1,10 @@
 //! `cairn lottery results`: lists the ranks of any attempt.
 
 use cairn_client::ids::parse_hash;
-use cairn_client::json;
-use cairn_client::session;
+use cairn_client::{json, session};
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::rounds::choice_tier;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_office::lottery::results::read_ranking;
 use cairn_office::lottery::{list, told};
 use cairn_proto::v1::LotteryStage;

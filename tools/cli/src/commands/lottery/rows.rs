@@ -4,7 +4,7 @@
 //! the same pair: `serials` and `numbers`; or, under another name, NAME and NAME_numbers
 //! ([`Facts::with_rows`](super::facts::Facts::with_rows)).
 
-use cairn_ledger::lottery::rows::{RowName, taking_part};
+use cairn_ledger::apps::lottery::rows::{RowName, taking_part};
 use cairn_proto::v1;
 use serde::Serialize;
 

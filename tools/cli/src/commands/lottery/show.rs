@@ -1,20 +1,17 @@
 //! `cairn lottery show` and `list`: show the state of lotteries, proven by the certified map.
 
 use cairn_client::ids::parse_hash;
-use cairn_client::json;
-use cairn_client::session;
-use cairn_client::system;
+use cairn_client::{json, session, system};
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::places::objections_until;
+use cairn_ledger::apps::lottery::rounds::{choice_tier, next_tier};
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::{NAMESPACE, publication, schedule};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::facts::not_shown;
+use cairn_ledger::encoding::{canonical, duration};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::places::objections_until;
-use cairn_ledger::lottery::publication;
-use cairn_ledger::lottery::rounds::{choice_tier, next_tier};
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::{NAMESPACE, schedule};
 use cairn_ledger::verify::VerifiedValue;
-use cairn_ledger::{canonical, duration};
+use cairn_ledger::verify::facts::not_shown;
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::state::{Proven, ranking_label, stage_label};
 use cairn_office::lottery::{list, pending, told};

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use cairn_client::json::proof;
+use cairn_ledger::apps::lottery::check::{Checked, Verdict};
+use cairn_ledger::apps::lottery::facts::ApplicantFacts;
+use cairn_ledger::apps::lottery::schedule::Moment;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::facts::{PrizeFacts, not_shown};
-use cairn_ledger::lottery::check::{Checked, Verdict};
-use cairn_ledger::lottery::facts::ApplicantFacts;
-use cairn_ledger::lottery::schedule::Moment;
+use cairn_ledger::verify::facts::{PrizeFacts, not_shown};
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::check::Proven;
 use cairn_proto::v1::{self, LotteryStage};

@@ -1,9 +1,9 @@
 //! An applicant's verdict in words: the result, what to do with a prize, and how to answer an objection.
 
-use cairn_ledger::facts::PrizeFacts;
-use cairn_ledger::lottery::check::{Checked, Verdict};
-use cairn_ledger::lottery::journey::{Journey, is_test_draw};
-use cairn_ledger::lottery::standing::Prize;
+use cairn_ledger::apps::lottery::check::{Checked, Verdict};
+use cairn_ledger::apps::lottery::journey::{Journey, is_test_draw};
+use cairn_ledger::apps::lottery::standing::Prize;
+use cairn_ledger::verify::facts::PrizeFacts;
 use cairn_office::lottery::state::stage_label;
 use cairn_proto::v1;
 
@@ -154,8 +154,8 @@ fn tier_name(checked: &Checked) -> Option<&str> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::roster::Row;
-    use cairn_ledger::lottery::standing;
+    use cairn_ledger::apps::lottery::roster::Row;
+    use cairn_ledger::apps::lottery::standing;
     use cairn_proto::v1::{LotteryStage, PlaceStatus};
 
     use super::*;

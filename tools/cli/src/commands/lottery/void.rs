@@ -3,10 +3,9 @@
 use std::path::PathBuf;
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
 use cairn_client::submit::reject_reason;
-use cairn_client::system;
-use cairn_ledger::canonical;
+use cairn_client::{session, system};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::void;
 use cairn_proto::v1::{EntryKind, RejectReason};

@@ -1,8 +1,8 @@
 //! What a lottery waits for, in words.
 
-use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::pending::Pending;
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
+use cairn_ledger::apps::lottery::pending::Pending;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 
 /// Like [`what_comes_next`], if the states of the prizes are known, too.

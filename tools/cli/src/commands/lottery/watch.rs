@@ -7,14 +7,13 @@
 use std::sync::Arc;
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
-use cairn_client::system;
+use cairn_client::{session, system};
+use cairn_ledger::apps::lottery::places::objections_until;
+use cairn_ledger::apps::lottery::rounds::order_of_choice;
+use cairn_ledger::apps::lottery::schedule::{Wait, is_correctable, notice_until};
+use cairn_ledger::apps::lottery::{close, publication};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::places::objections_until;
-use cairn_ledger::lottery::rounds::order_of_choice;
-use cairn_ledger::lottery::schedule::{Wait, is_correctable, notice_until};
-use cairn_ledger::lottery::{close, publication};
 use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_office::lottery::watch::{Watcher, watch};
 use cairn_proto::v1::LotteryStage;

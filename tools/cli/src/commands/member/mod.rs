@@ -14,7 +14,7 @@ use std::path::PathBuf;
 use cairn_client::drafts;
 use cairn_client::json::words::role_word;
 use cairn_client::session::{self, Session};
-use cairn_ledger::signers;
+use cairn_ledger::runtime::signers;
 use cairn_office::members::{self, Change, Edits, old_keys, prepared};
 use cairn_office::{card, gate_needs, key_file};
 use cairn_proto::v1::{self, EntryKind};

@@ -6,7 +6,7 @@
 
 use std::path::PathBuf;
 
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use cairn_office::members;
 use cairn_office::members::recovery::{self, Recovery};
 use cairn_proto::v1;

@@ -3,7 +3,7 @@
 //! What is compared, and what remains unknown, is decided in `cairn_office::members::status`.
 
 use cairn_client::cause::Cause;
-use cairn_ledger::duration;
+use cairn_ledger::encoding::duration;
 use cairn_office::members::status::{self, Health, LedgerStatus, MemberStatus, NodeStatus, Status};
 use serde::Serialize;
 

@@ -1,8 +1,8 @@
 //! A gate's answer to one scanned text, as JSON and for people.
 
 use cairn_client::json::pass::Judged;
-use cairn_ledger::duration;
-use cairn_ledger::pass::gate::{Scan, Verdict};
+use cairn_ledger::encoding::duration;
+use cairn_ledger::verify::health_codes::pass::gate::{Scan, Verdict};
 use cairn_office::running_gate::{RunningGate, Warning};
 use serde::Serialize;
 

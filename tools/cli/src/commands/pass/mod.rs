@@ -3,7 +3,7 @@
 //!
 //! A pass contains only what a node proved. A gate needs a trust file (`cairn trust`) and, if the
 //! default is not suitable, a policy. The format and the rules of passes are in
-//! `cairn_ledger::pass`.
+//! `cairn_ledger::verify::health_codes::pass`.
 
 mod answer;
 mod page;

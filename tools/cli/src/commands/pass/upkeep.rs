@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use cairn_client::failure::FailureKind;
 use cairn_client::{file, system};
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_office::running_gate::{RunningGate, Warning};
 use cairn_office::trust;
 

@@ -1,7 +1,7 @@
 //! `cairn pass verify`: verifies passes offline, as a gate does.
 //!
 //! Each result is printed as soon as no further input is waiting, so the command works with a
-//! scanner as well as with a file of a million passes. The rules are in `cairn_ledger::pass::gate`.
+//! scanner as well as with a file of a million passes. The rules are in `cairn_ledger::verify::health_codes::pass::gate`.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -9,9 +9,9 @@ use std::sync::Arc;
 
 use cairn_client::json::pass::{check_id_card, scanned};
 use cairn_client::system;
-use cairn_ledger::pass::gate::Verdict;
-use cairn_ledger::pass::rejection::{IdCardError, Rejection};
-use cairn_ledger::pass::{PREFIX, change};
+use cairn_ledger::verify::health_codes::pass::gate::Verdict;
+use cairn_ledger::verify::health_codes::pass::rejection::{IdCardError, Rejection};
+use cairn_ledger::verify::health_codes::pass::{PREFIX, change};
 use cairn_office::running_gate::RunningGate;
 use cairn_office::scanner::{self, Scans, pass_in};
 use clap::Args;

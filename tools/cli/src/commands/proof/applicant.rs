@@ -1,10 +1,10 @@
 //! Puts the facts of an applicant and of a lottery into sentences.
 
-use cairn_ledger::facts::PrizeFacts;
-use cairn_ledger::lottery::check::{Checked, Verdict};
-use cairn_ledger::lottery::facts::{ApplicantFacts, LotteryFacts};
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::standing::Prize;
+use cairn_ledger::apps::lottery::check::{Checked, Verdict};
+use cairn_ledger::apps::lottery::facts::{ApplicantFacts, LotteryFacts};
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::standing::Prize;
+use cairn_ledger::verify::facts::PrizeFacts;
 use cairn_office::lottery::told;
 use cairn_proto::v1;
 

@@ -2,7 +2,7 @@
 //! prove.
 //!
 //! Nothing is explained before `cairn_ledger::verify` has accepted the proof. What it means comes from
-//! `cairn_ledger::facts`; only the sentences are made here.
+//! `cairn_ledger::verify::facts`; only the sentences are made here.
 
 use std::path::Path;
 
@@ -10,14 +10,19 @@ use bytes::Bytes;
 use cairn_client::authors::AuthorNames;
 use cairn_client::json::proof;
 use cairn_client::session::rejected;
+use cairn_ledger::apps::evidence;
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::apps::lottery::facts::ApplicantFacts;
+use cairn_ledger::apps::lottery::{self, check};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, ReadingTime, SetBy, not_shown};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check;
-use cairn_ledger::lottery::facts::ApplicantFacts;
+use cairn_ledger::runtime::signers;
+use cairn_ledger::verify::facts::{
+    self, CodeFacts, NotShown, PrizeFacts, ReadingTime, SetBy, not_shown,
+};
 use cairn_ledger::verify::{self, Step, VerifiedValue};
-use cairn_ledger::{canonical, code, evidence, lottery, signers};
 use cairn_office::beacon::Beacon;
 use cairn_office::evidence::document_hash;
 use cairn_office::lottery::applicant::find;
@@ -30,9 +35,8 @@ use crate::certificate::{Certificate, list, role_label};
 use crate::commands::entry::EntryView;
 use crate::commands::status_label::{effective_label, label};
 use crate::exit::Failure;
-use crate::fields;
 use crate::output::{count, entries, ledger_time, line, timestamp};
-use crate::versions;
+use crate::{fields, versions};
 
 /// How the command verifies whose row it is.
 const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --identity TEXT, and \

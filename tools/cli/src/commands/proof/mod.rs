@@ -14,12 +14,13 @@ use bytes::Bytes;
 use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::session::{self, Session, rejected};
 use cairn_client::{entries, file, json, system};
+use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::facts::ReadingTime;
-use cairn_ledger::file::FileError;
+use cairn_ledger::encoding::file::FileError;
+use cairn_ledger::governance::epochs;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::facts::ReadingTime;
 use cairn_ledger::verify::{self, ProofFileError, VerifiedEntry};
-use cairn_ledger::{code, epochs};
 use cairn_office::missing::Missing;
 use cairn_office::scanner::health_code;
 use cairn_proto::v1;
@@ -290,7 +291,7 @@ fn has_restricted_body(file: &v1::ProofFile) -> bool {
         .map(|entry| (&entry.envelope, &entry.body))
         .chain(of_receipt);
     bodies.any(|(envelope, body)| {
-        let envelope = cairn_ledger::canonical::decode::<v1::Envelope>(envelope);
+        let envelope = cairn_ledger::encoding::canonical::decode::<v1::Envelope>(envelope);
         !body.is_empty()
             && envelope.is_ok_and(|envelope| envelope.visibility() != v1::Visibility::Public)
     })

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use cairn_ledger::pass::link::HolderLink;
+use cairn_ledger::verify::health_codes::pass::link::HolderLink;
 use cairn_office::qr::Qr;
 
 use crate::command::fails;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, EntryState};
 use serde_json::Value;

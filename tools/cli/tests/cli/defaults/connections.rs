@@ -1,6 +1,6 @@
 //! Addresses, and rejected entries.
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::submission::{attach_status, reported_status};
 use cairn_proto::v1::{self, EntryState, RejectReason};
 use tonic::{Response, Status};

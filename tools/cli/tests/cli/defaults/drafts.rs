@@ -6,7 +6,8 @@ use std::process::Output;
 
 use cairn_client::text::timestamp;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 
 use crate::command::cairn;

@@ -103,7 +103,7 @@ fn a_checkpoint_is_replaced_only_by_one_that_extends_it() {
     succeeds(&live, save);
     live.node.change(|ledger| ledger.grow(2));
     succeeds(&live, save);
-    let newer = cairn_ledger::canonical::encode(&live.node.ledger().checkpoint());
+    let newer = cairn_ledger::encoding::canonical::encode(&live.node.ledger().checkpoint());
     assert_eq!(fs::read(live.path("kept")).unwrap(), newer);
 
     let mut command = cairn(&behind.args(&["checkpoint", "show", "--out", &live.path("kept")]));

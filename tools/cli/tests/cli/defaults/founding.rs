@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 
 use cairn_client::drafts;
-use cairn_ledger::canonical;
-use cairn_ledger::code::granters::follow_members;
+use cairn_ledger::apps::health_codes::code::granters::follow_members;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::command::{cairn, fails, json, stdout_of};

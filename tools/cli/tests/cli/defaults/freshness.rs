@@ -3,14 +3,13 @@
 use std::path::Path;
 use std::process::Output;
 
-use cairn_client::ids;
-use cairn_client::session;
 use cairn_client::settings::Settings;
 use cairn_client::system::now_ms;
-use cairn_client::{kv, proofs};
+use cairn_client::{ids, kv, proofs, session};
+use cairn_ledger::apps::health_codes::code::NAMESPACE;
+use cairn_ledger::apps::kv::Put;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::kv::Put;
-use cairn_ledger::{canonical, code::NAMESPACE};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use serde_json::Value;
 

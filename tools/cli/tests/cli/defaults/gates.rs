@@ -3,7 +3,7 @@
 use cairn_client::json::proof;
 use cairn_client::system::now_ms;
 use cairn_client::text::timestamp;
-use cairn_ledger::code::NAMESPACE;
+use cairn_ledger::apps::health_codes::code::NAMESPACE;
 use cairn_proto::v1::CodeStatus;
 
 use crate::command::{cairn, json, stderr_of, stdout_of};

@@ -1,6 +1,6 @@
 //! Health codes at an authority's desk: what its mandates offer, approvals, appeals and corrections.
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
 

@@ -4,8 +4,10 @@ use std::fs;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
+use cairn_ledger::apps::evidence;
+use cairn_ledger::data::map;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{canonical, evidence, map};
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{Desk, folder, wait_until};

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
 use cairn_client::system::now_ms;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryState};
 use tonic::Status;

@@ -7,8 +7,8 @@ use cairn_client::drafts::envelope;
 use cairn_client::submit::entry_id;
 use cairn_client::system::now_ms;
 use cairn_keys::{Locked, Purpose, Secret};
+use cairn_ledger::apps::lottery::rows::taking_part;
 use cairn_ledger::entry::write_draft;
-use cairn_ledger::lottery::rows::taking_part;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Code;
 

@@ -1,9 +1,9 @@
 //! What the desk says about who could choose or change a result, and its steps with flats.
 
 use cairn_client::system::now_ms;
+use cairn_ledger::apps::lottery::beacon;
+use cairn_ledger::apps::lottery::roster::tag_key_commitment;
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::lottery::beacon;
-use cairn_ledger::lottery::roster::tag_key_commitment;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 
 use super::html::forms;

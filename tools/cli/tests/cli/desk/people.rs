@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use cairn_client::ids::parse_hash;
-use cairn_ledger::code::NAMESPACE;
+use cairn_ledger::apps::health_codes::code::NAMESPACE;
+use cairn_ledger::data::map;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::map;
 use cairn_proto::v1::{self, CodeStatus};
 
 use super::html::{Form, text};

@@ -1,8 +1,8 @@
 //! The review before every signature, and what it says.
 
 use cairn_client::form::kind_word;
-use cairn_ledger::kinds;
-use cairn_ledger::lottery::beacon;
+use cairn_ledger::apps::lottery::beacon;
+use cairn_ledger::engine::kinds;
 use cairn_proto::v1::{self, ChoiceResult, CodeStatus, EntryKind};
 
 use super::html::{forms, lines, text};

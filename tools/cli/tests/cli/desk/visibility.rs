@@ -1,7 +1,7 @@
 //! The general form takes the visibility from the kind.
 
 use cairn_client::{drafts, form};
-use cairn_ledger::kinds;
+use cairn_ledger::engine::kinds;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role, Visibility};
 
 use super::{Desk, folder};

@@ -1,9 +1,9 @@
 //! The honest answers about lotteries and health codes. Lists always fit into one page.
 
-use cairn_ledger::canonical;
-use cairn_ledger::code::{self, ACTS_OF_NAMESPACE, acts, history};
+use cairn_ledger::apps::health_codes::code::{self, ACTS_OF_NAMESPACE, acts, history};
+use cairn_ledger::apps::lottery::{self, index, prove};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::{self, index, prove};
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use prost::Message;

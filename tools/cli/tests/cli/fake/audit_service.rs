@@ -1,7 +1,7 @@
 //! The honest answer of `AuditService`.
 
-use cairn_ledger::apply::Bodies;
-use cairn_ledger::state::StateRead as _;
+use cairn_ledger::data::records::Bodies;
+use cairn_ledger::data::state::StateRead as _;
 use cairn_proto::v1;
 use tonic::Status;
 
@@ -11,7 +11,12 @@ impl Backend {
     pub fn state(&self) -> v1::StreamStateResponse {
         let records = self.ledger.state.scan(&[], &[], usize::MAX).unwrap();
         let record = |(key, value): (bytes::Bytes, _)| v1::StateRecord {
-            value: cairn_ledger::code::erasures::served(&self.ledger.state, &key, value).unwrap(),
+            value: cairn_ledger::apps::health_codes::code::erasures::served(
+                &self.ledger.state,
+                &key,
+                value,
+            )
+            .unwrap(),
             key,
         };
         v1::StreamStateResponse {

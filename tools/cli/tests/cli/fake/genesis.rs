@@ -1,9 +1,9 @@
 //! The genesis of the fake ledger, with fixed keys.
 
 use bytes::Bytes;
-use cairn_ledger::bls::{self, SeedSecret};
-use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::crypto::bls::{self, SeedSecret};
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, CodeStatus, Role};
 use ed25519_dalek::SigningKey;
 

@@ -1,9 +1,9 @@
 //! The honest answers of `InboxService`: the real rules of access, with messages in memory and without limits.
 
 use cairn_client::system::now_ms;
+use cairn_ledger::data::inbox::{Content, LIFETIME_MS, Message};
+use cairn_ledger::engine::inbox_access::{self, Denied, Readers};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox::{Content, LIFETIME_MS, Message};
-use cairn_ledger::inbox_access::{self, Denied, Readers};
 use cairn_proto::v1;
 use tonic::{Code, Status};
 

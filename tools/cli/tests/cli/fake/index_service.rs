@@ -1,8 +1,8 @@
 //! The honest answers of `IndexService`.
 
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::index::Index;
-use cairn_ledger::state::MemoryState;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::data::state::MemoryState;
+use cairn_ledger::engine::index::Index;
 use cairn_proto::v1;
 use tonic::Code;
 
@@ -45,7 +45,7 @@ impl Backend {
             self.bodies
         };
         let read = |leaf| {
-            apply::read_entry(&self.ledger.state, leaf, bodies)
+            records::read_entry(&self.ledger.state, leaf, bodies)
                 .unwrap()
                 .unwrap()
         };

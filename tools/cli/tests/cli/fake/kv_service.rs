@@ -1,10 +1,11 @@
 //! The honest answers of `KvService`. The first page has two versions, so that short histories have several.
 
 use cairn_client::system::now_ms;
-use cairn_ledger::inbox_access::Denied;
-use cairn_ledger::kv::prove::{Source, next_version};
-use cairn_ledger::kv::{NAMESPACE, name_hash};
-use cairn_ledger::{map, own_values};
+use cairn_ledger::apps::kv::prove::{Source, next_version};
+use cairn_ledger::apps::kv::{NAMESPACE, name_hash};
+use cairn_ledger::data::map;
+use cairn_ledger::engine::inbox_access::Denied;
+use cairn_ledger::engine::own_values;
 use cairn_proto::v1;
 use tonic::Code;
 

@@ -6,13 +6,15 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use bytes::Bytes;
 use cairn_client::system::now_ms;
-use cairn_ledger::apply::{self, Applied, Place};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
-use cairn_ledger::checkpoint::cosign;
+use cairn_ledger::data::checkpoint::cosign;
+use cairn_ledger::data::state::MemoryState;
+use cairn_ledger::data::{admission, map, records};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply::{self, Applied, Place};
 use cairn_ledger::entry::{Draft, compose};
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::state::MemoryState;
-use cairn_ledger::{admission, canonical, map, members};
 use cairn_proto::v1::{self, EntryKind, EntryState};
 use ed25519_dalek::SigningKey;
 use prost::Message;
@@ -281,13 +283,13 @@ impl Ledger {
 
     /// The receipt of a leaf, under the certificate of its block.
     pub fn receipt(&self, leaf: u64) -> v1::Receipt {
-        let (entry, height) = apply::read_signed(&self.state, leaf).unwrap().unwrap();
+        let (entry, height) = records::read_signed(&self.state, leaf).unwrap().unwrap();
         let checkpoint = self.checkpoints[usize::try_from(height).unwrap()].clone();
         let header: v1::Header = canonical::decode(&checkpoint.header).unwrap();
         v1::Receipt {
             envelope: entry.envelope,
             signatures: entry.signatures,
-            inclusion: Some(apply::prove_entry(&self.state, leaf, header.tree_size).unwrap()),
+            inclusion: Some(records::prove_entry(&self.state, leaf, header.tree_size).unwrap()),
             checkpoint: Some(checkpoint),
             epoch_changes: members::changes_up_to(&self.state, header.epoch).unwrap(),
         }
@@ -305,7 +307,7 @@ impl Ledger {
             state: EntryState::Unknown.into(),
             ..Default::default()
         };
-        if let Some(outcome) = apply::entry_outcome(&self.state, id).unwrap() {
+        if let Some(outcome) = records::entry_outcome(&self.state, id).unwrap() {
             status.set_state(match outcome.rejected {
                 0 => EntryState::Certified,
                 _ => EntryState::Rejected,

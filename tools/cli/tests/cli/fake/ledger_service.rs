@@ -1,10 +1,11 @@
 //! The honest answers about the log, the chain and the map.
 
 use cairn_client::system::now_ms;
-use cairn_ledger::apply::{self, Bodies};
+use cairn_ledger::data::log::{self, TileCache, TreeId};
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::log::{self, TileCache, TreeId};
-use cairn_ledger::{canonical, members};
 use cairn_proto::v1;
 use futures::StreamExt as _;
 use futures::stream::pending;
@@ -46,7 +47,7 @@ impl Backend {
 
     fn leaf_of(&self, id: &[u8]) -> Answer<u64> {
         let id = hash_of(id)?;
-        let outcome = apply::entry_outcome(&self.ledger.state, &id).unwrap();
+        let outcome = records::entry_outcome(&self.ledger.state, &id).unwrap();
         let accepted = outcome.filter(|outcome| outcome.rejected == 0);
         let message = format!("entry {id} is not covered by the newest certified checkpoint");
         let unknown = || error(Code::NotFound, "ENTRY_NOT_FOUND", message);
@@ -56,7 +57,7 @@ impl Backend {
     }
 
     fn inclusions(&self, leaves: &[u64], size: u64) -> Vec<v1::InclusionProof> {
-        apply::prove_entries(&self.ledger.state, &TileCache::default(), leaves, size).unwrap()
+        records::prove_entries(&self.ledger.state, &TileCache::default(), leaves, size).unwrap()
     }
 
     fn consistency(&self, old: u64, new: u64) -> v1::ConsistencyProof {
@@ -67,7 +68,7 @@ impl Backend {
     }
 
     fn block(&self, height: u64) -> Answer<v1::StreamBlocksResponse> {
-        let block = apply::read_block(&self.ledger.state, height, self.bodies).unwrap();
+        let block = records::read_block(&self.ledger.state, height, self.bodies).unwrap();
         let message = format!("block {height} is not covered by the newest certified checkpoint");
         let missing = || error(Code::NotFound, "BLOCK_NOT_FOUND", message);
         let block = block.ok_or_else(missing)?;
@@ -176,7 +177,7 @@ impl Backend {
             Key::EntryId(id) => self.leaf_of(&id)?,
             Key::LeafIndex(leaf) => self.covered(leaf)?,
         };
-        let entry = apply::read_entry(&self.ledger.state, leaf, self.bodies).unwrap();
+        let entry = records::read_entry(&self.ledger.state, leaf, self.bodies).unwrap();
         Ok(v1::GetEntryResponse { entry })
     }
 
@@ -191,7 +192,7 @@ impl Backend {
             return Err(error(Code::Unavailable, "SIZE_NOT_REACHED", "not so large"));
         }
         let next = size.min(first + u64::from(request.page_size));
-        let read = |leaf| apply::read_entry(&self.ledger.state, leaf, bodies).unwrap();
+        let read = |leaf| records::read_entry(&self.ledger.state, leaf, bodies).unwrap();
         Ok(v1::ListEntriesResponse {
             entries: (first..next).filter_map(read).collect(),
             next_page_token: match next < size {

@@ -9,8 +9,8 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, LazyLock, Mutex};
 
-use cairn_ledger::apply::Bodies;
-use cairn_ledger::canonical;
+use cairn_ledger::data::records::Bodies;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1;
 use futures::stream::BoxStream;

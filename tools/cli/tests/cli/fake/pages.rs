@@ -5,10 +5,11 @@ use std::future::{Ready, ready};
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
-use cairn_ledger::{apply, members};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::records;
+use cairn_ledger::data::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::governance::members;
 use http_body_util::Full;
 use tonic::body::Body;
 use tonic::codegen::Service;
@@ -76,7 +77,7 @@ fn tile(ledger: &Ledger, path: &str) -> Option<Vec<u8>> {
     }
     let state = &ledger.state;
     match tile.level {
-        None => tlog::bundle(&apply::leaf_data(state, range).unwrap()),
+        None => tlog::bundle(&records::leaf_data(state, range).unwrap()),
         Some(level) => {
             let hashes = log::hashes(state, &TreeId::LEDGER, LEVELS * level, range).unwrap();
             Some(hashes.iter().flat_map(|hash| hash.0).collect())

@@ -10,7 +10,7 @@ use std::process::{Child, ChildStderr, ChildStdout, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use cairn_ledger::entry::write_draft;
-use cairn_ledger::pass::change;
+use cairn_ledger::verify::health_codes::pass::change;
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;
 

@@ -5,12 +5,13 @@
 
 use std::path::Path;
 
-use cairn_ledger::code::{NAMESPACE, is_erased};
-use cairn_ledger::facts::CodeFacts;
-use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::change;
-use cairn_ledger::pass::gate::{GatePolicy, Verdict};
-use cairn_ledger::{bls, hash, keyspace, map};
+use cairn_ledger::apps::health_codes::code::{NAMESPACE, is_erased};
+use cairn_ledger::crypto::bls;
+use cairn_ledger::data::{keyspace, map};
+use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::verify::facts::CodeFacts;
+use cairn_ledger::verify::health_codes::pass::change;
+use cairn_ledger::verify::health_codes::pass::gate::{GatePolicy, Verdict};
 use cairn_office::running_gate::{Concern, RunningGate};
 use cairn_office::trust;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};

@@ -229,7 +229,7 @@ proptest! {
     fn every_listed_value_comes_back_without_a_question(values in prop::collection::btree_map(text(), text(), 1..12)) {
         let mut values: BTreeMap<String, String> = values;
         values.retain(|name, value| {
-            cairn_ledger::kv::check_name(name).is_ok() && why_unlisted(value.as_bytes()).is_none()
+            cairn_ledger::apps::kv::check_name(name).is_ok() && why_unlisted(value.as_bytes()).is_none()
         });
         values.insert("licence/1".to_owned(), "valid".to_owned());
         let mut file = ListingFile::new(true, false).unwrap();

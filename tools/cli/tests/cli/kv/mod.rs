@@ -10,7 +10,7 @@ mod writers;
 use std::fs;
 
 use cairn_client::system::now_ms;
-use cairn_ledger::kv::Put;
+use cairn_ledger::apps::kv::Put;
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::{Value, json};
 
@@ -75,7 +75,7 @@ fn record_under(ledger: &mut Ledger, author: u8, name: &str, value: &'static str
     let made = put
         .draft(&ledger.chain.id, &public(author), &key(author), version)
         .unwrap();
-    let body: v1::NamedValue = cairn_ledger::canonical::decode(&made.body).unwrap();
+    let body: v1::NamedValue = cairn_ledger::encoding::canonical::decode(&made.body).unwrap();
     ledger.submit(EntryKind::NamedValue, &[author], &made.subject, &body);
 }
 

@@ -3,8 +3,8 @@
 use std::os::unix::fs::PermissionsExt as _;
 
 use cairn_keys::{Purpose, Secret};
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::{index, own_values};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::engine::{index, own_values};
 
 use super::*;
 use crate::fake::genesis::OFFICES;

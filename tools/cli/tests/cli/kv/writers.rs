@@ -7,8 +7,9 @@ use std::time::Duration;
 use cairn_client::kv::{Basis, Call, Outcome, Row, Write};
 use cairn_client::session;
 use cairn_client::settings::Settings;
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use proptest::prelude::*;
 use tonic::Status;
 
@@ -247,7 +248,7 @@ impl World {
     fn read_history(&mut self) {
         let ledger = self.node.ledger();
         for leaf in self.size..ledger.header().tree_size {
-            let entry = apply::read_entry(&ledger.state, leaf, Bodies::All).unwrap();
+            let entry = records::read_entry(&ledger.state, leaf, Bodies::All).unwrap();
             let entry = entry.unwrap().entry.unwrap();
             let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap();
             if envelope.kind() == EntryKind::NamedValue {

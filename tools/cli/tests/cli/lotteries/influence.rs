@@ -3,8 +3,8 @@
 use std::fs;
 
 use cairn_client::system::now_ms;
+use cairn_ledger::apps::lottery::UNCERTIFIED_NAMESPACE;
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{assert_says, recomputed, report_on, with, written};

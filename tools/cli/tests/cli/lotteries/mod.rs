@@ -10,8 +10,9 @@ mod influence;
 
 use std::path::{Path, PathBuf};
 
-use cairn_ledger::lottery::NAMESPACE;
-use cairn_ledger::{canonical, hash, verify};
+use cairn_ledger::apps::lottery::NAMESPACE;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::{hash, verify};
 use cairn_proto::v1;
 
 use crate::command::{cairn, fails, json, stdout_of};

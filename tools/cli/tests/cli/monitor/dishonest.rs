@@ -4,8 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::{equivocation, hash};
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::hash;
+use cairn_ledger::verify::equivocation;
 use cairn_proto::v1::Visibility::{Public, Restricted};
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use futures::StreamExt as _;
@@ -142,9 +143,10 @@ fn a_node_that_does_not_finish_its_blocks_loses_its_turn() {
     // The monitor then asks for the blocks from its own last one on, to find the fork.
     let claims_a_fork: Blocks = |mut first, asked_from| {
         let block = first.block.as_mut().unwrap();
-        let mut header: v1::Header = cairn_ledger::canonical::decode(&block.header).unwrap();
+        let mut header: v1::Header =
+            cairn_ledger::encoding::canonical::decode(&block.header).unwrap();
         header.parent_hash = hash::plain(b"another block").to_bytes();
-        block.header = cairn_ledger::canonical::encode(&header);
+        block.header = cairn_ledger::encoding::canonical::encode(&header);
         match asked_from {
             0 => pending().boxed(),
             _ => stream(vec![first; 4]),

@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use cairn_client::system::now_ms;
+use cairn_ledger::apps::lottery;
+use cairn_ledger::data::log::{self, TreeHash, TreeId};
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::Overlay;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::entry;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::log::{self, TreeHash, TreeId};
-use cairn_ledger::map::{self, MapCache};
-use cairn_ledger::state::Overlay;
-use cairn_ledger::{canonical, entry, lottery};
 use cairn_proto::v1::Visibility::Public;
 use cairn_proto::v1::{self, CodeStatus};
 use serde_json::Value;
@@ -79,9 +81,9 @@ fn a_fork_is_reported_with_evidence_whether_the_node_is_behind_level_or_ahead() 
 fn a_first_copy_compares_all_nodes_and_lists_their_proofs() {
     let mut ours = with_documents(&city(), "ours", 1);
     let theirs = with_documents(&city(), "theirs", 1);
-    let epochs = cairn_ledger::epochs::Epochs::of_genesis(&ours.chain);
+    let epochs = cairn_ledger::governance::epochs::Epochs::of_genesis(&ours.chain);
     let [a, b] = [&ours, &theirs].map(|it| epochs.certify(&it.checkpoint()).unwrap());
-    ours.equivocations = cairn_ledger::equivocation::between(&a, &b);
+    ours.equivocations = cairn_ledger::verify::equivocation::between(&a, &b);
     let nodes = [&ours, &theirs].map(Node::start);
     let run = Auditor::of(&ours).once(&[&nodes[0].url, &nodes[1].url], &[], 12);
     run.one("fork");
@@ -142,7 +144,7 @@ fn a_restart_that_drops_a_change_of_members_blames_no_node_and_its_losses_are_li
         ["0"]
     );
 
-    let restart = cairn_ledger::members::changes_after(&new.state, 0, 1)
+    let restart = cairn_ledger::governance::members::changes_after(&new.state, 0, 1)
         .unwrap()
         .remove(0)
         .restart
@@ -151,7 +153,7 @@ fn a_restart_that_drops_a_change_of_members_blames_no_node_and_its_losses_are_li
     let dropped = cairn_monitor::dropped_by(
         copy.as_ref(),
         &base.chain.id,
-        &cairn_ledger::epochs::restart_of(&restart).unwrap(),
+        &cairn_ledger::governance::epochs::restart_of(&restart).unwrap(),
     )
     .unwrap();
     assert_eq!(
@@ -361,14 +363,14 @@ fn silence_is_reported_and_so_is_its_end() {
 
 #[test]
 fn a_monitor_that_begins_after_an_erasure_resumes_from_a_true_state_and_finds_broken_rules() {
-    use cairn_ledger::apply::{self, Bodies};
-    use cairn_ledger::keyspace;
+    use cairn_ledger::data::keyspace;
+    use cairn_ledger::data::records::{self, Bodies};
 
     let mut ledger = crate::fake::Ledger::new();
     super::stories::document(&mut ledger, "Minutes", v1::Visibility::Public);
     ledger.restricted = Some(v1::EntryKind::CodeIssue);
     crate::scene::codes::issue(&mut ledger, crate::fake::genesis::REGION, 1..=3, u64::MAX);
-    let issue = apply::read_block(&ledger.state, 2, Bodies::All)
+    let issue = records::read_block(&ledger.state, 2, Bodies::All)
         .unwrap()
         .unwrap();
     super::stories::erase(&mut ledger, &issue.proposal.unwrap().entries[0]);

@@ -1,12 +1,16 @@
 //! The state from which a replay is resumed, and what is checked in the blocks before it.
 
 use bytes::Bytes;
+use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::data::keyspace;
+use cairn_ledger::data::log::TreeId;
+use cairn_ledger::data::map::{self, MapCache};
+use cairn_ledger::data::state::StateRead as _;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::log::TreeId;
-use cairn_ledger::map::{self, MapCache};
-use cairn_ledger::state::StateRead as _;
-use cairn_ledger::{canonical, code, keyspace, members, signers};
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, ChoiceResult, CodeStatus, EntryKind, Role, Visibility};
 
 use super::auditor::Auditor;

@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::task::{Context, Poll};
 
 use bytes::Bytes;
-use cairn_ledger::inbox::MEMBER_HEADER;
+use cairn_ledger::data::inbox::MEMBER_HEADER;
 use futures::future::BoxFuture;
 use futures::{FutureExt as _, TryFutureExt as _};
 use tonic::body::Body;

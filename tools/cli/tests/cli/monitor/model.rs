@@ -3,8 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::data::map;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{canonical, code, map, signers};
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role, Visibility};
 use prost::Message;
 

@@ -1,10 +1,13 @@
 //! Ledgers for the monitor's tests, also ones that no honest member would certify.
 
 use bytes::Bytes;
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::checkpoint::{cosign, header_hash};
+use cairn_ledger::data::checkpoint::{cosign, header_hash};
+use cairn_ledger::data::keyspace;
+use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::apply;
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{canonical, keyspace, members};
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 
 use crate::fake::genesis::{AUTHORITY, CREATED_MS, HEALTH, MEMBERS, OFFICES, REGION, key, public};
@@ -49,7 +52,7 @@ pub fn city() -> Ledger {
 pub fn with_erasure(mut ledger: Ledger) -> Ledger {
     ledger.restricted = Some(EntryKind::CodeIssue);
     issue(&mut ledger, REGION, 1..=200, u64::MAX);
-    let block = apply::read_block(&ledger.state, 1, Bodies::All).unwrap();
+    let block = records::read_block(&ledger.state, 1, Bodies::All).unwrap();
     erase(&mut ledger, &block.unwrap().proposal.unwrap().entries[0]);
     ledger
 }
@@ -151,7 +154,7 @@ pub fn restarted(base: &Ledger) -> Ledger {
 /// Changes the newest block, and lets all members certify the result.
 pub fn forge(ledger: &mut Ledger, change: impl FnOnce(&mut v1::Header, &mut Vec<v1::Outcome>)) {
     let mut header = ledger.header().clone();
-    let block = apply::read_block(&ledger.state, header.height, Bodies::None);
+    let block = records::read_block(&ledger.state, header.height, Bodies::None);
     let mut block = block.unwrap().unwrap();
     change(&mut header, &mut block.outcomes);
     block.header = canonical::encode(&header);

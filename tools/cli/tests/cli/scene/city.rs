@@ -1,8 +1,8 @@
 //! A city with health codes, its passes, and the trust files of its gates.
 
-use cairn_ledger::code::NAMESPACE;
-use cairn_ledger::pass::Pass;
-use cairn_ledger::trust::Trust;
+use cairn_ledger::apps::health_codes::code::NAMESPACE;
+use cairn_ledger::verify::health_codes::pass::Pass;
+use cairn_ledger::verify::health_codes::trust::Trust;
 use cairn_proto::v1::{self, CodeStatus};
 
 use super::Scene;

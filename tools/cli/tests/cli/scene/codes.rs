@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
-use cairn_ledger::code::{changes_root, holder_commitment};
+use cairn_ledger::apps::health_codes::code::{changes_root, holder_commitment};
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode};
 

@@ -1,7 +1,8 @@
 //! A ledger with one block after the genesis, which records a document.
 
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::{canonical, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::Scene;

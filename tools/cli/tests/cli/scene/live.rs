@@ -2,8 +2,8 @@
 
 use std::ops::Deref;
 
-use cairn_ledger::canonical;
-use cairn_ledger::lottery::roster::tag_key_commitment;
+use cairn_ledger::apps::lottery::roster::tag_key_commitment;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use serde_json::Value;
 

@@ -5,9 +5,10 @@
 use std::fs;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::{canonical, signers};
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 use tempfile::TempDir;

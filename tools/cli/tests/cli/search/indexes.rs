@@ -1,8 +1,8 @@
 //! Searches with indexes find what a scan finds, also if one institution hides an entry.
 
 use cairn_client::text::timestamp;
-use cairn_ledger::index;
-use cairn_ledger::log::{self, TreeId};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::engine::index;
 use cairn_proto::v1;
 use serde_json::Value;
 

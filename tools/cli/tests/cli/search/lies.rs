@@ -1,7 +1,7 @@
 //! Nodes that leave an entry out of a list, or change one.
 
 use cairn_client::text::timestamp;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, SignaturePurpose};
 use futures::StreamExt as _;
 use serde_json::Value;

@@ -8,8 +8,8 @@ mod lists;
 mod reports;
 
 use cairn_client::system::now_ms;
+use cairn_ledger::governance::members;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::members;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, RejectReason, Role};
 use serde_json::Value;
 

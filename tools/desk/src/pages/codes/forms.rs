@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use cairn_client::session::Session;
 use cairn_client::system;
-use cairn_ledger::code::{DAY_MS, MANDATE_NAMESPACE, mandate_key};
+use cairn_ledger::apps::health_codes::code::{DAY_MS, MANDATE_NAMESPACE, mandate_key};
 use cairn_office::code::acts::Acts;
 use cairn_office::code::order::overlap::Term;
 use cairn_office::terms;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::count;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_office::code::codes_file;
 use cairn_office::code::people::{self as holders, Held};
 use cairn_office::table::Table;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use cairn_client::session::Session;
 use cairn_client::system;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::order::present_ms;
 use cairn_office::problems::Problems;

@@ -5,7 +5,7 @@ use std::path::Path;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::{count, date};
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::entry::Signer;
 use cairn_office::code::days::Days;
 use cairn_office::code::renew::{self, Renew};

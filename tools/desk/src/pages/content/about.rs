@@ -6,9 +6,9 @@
 use cairn_client::language::{Bilingual, Language};
 use cairn_client::system;
 use cairn_client::text::count;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::OtherDraws;
-use cairn_ledger::lottery::schedule::{self, Opener};
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::others::OtherDraws;
+use cairn_ledger::apps::lottery::schedule::{self, Opener};
 use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_office::lottery::told;
 use cairn_office::terms::{CAVEAT, QUESTION};

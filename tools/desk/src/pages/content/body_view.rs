@@ -181,7 +181,7 @@ fn is_empty(value: &Value) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::kinds;
+    use cairn_ledger::engine::kinds;
 
     use super::*;
 

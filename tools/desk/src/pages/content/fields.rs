@@ -1,7 +1,7 @@
 //! What forms and views know about the fields of messages: their labels, and what their values refer to.
 
 use cairn_client::language::Language;
-use cairn_ledger::kinds::Kind;
+use cairn_ledger::engine::kinds::Kind;
 use cairn_office::terms;
 use cairn_proto::schema::{self, Field, Label, Schema};
 

@@ -3,7 +3,7 @@
 use cairn_client::authors;
 use cairn_client::session::Session;
 use cairn_client::text::count;
-use cairn_ledger::lottery::rounds::next_tier;
+use cairn_ledger::apps::lottery::rounds::next_tier;
 use cairn_office::beacon;
 use cairn_proto::v1;
 use maud::{Markup, html};

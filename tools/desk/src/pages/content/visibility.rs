@@ -1,7 +1,7 @@
 //! Who may read the content of an entry. Its kind decides, unless somebody ticks a box.
 
-use cairn_ledger::disclosure::is_in_lottery_record;
-use cairn_ledger::kinds::{self, Kind, chosen_visibility, default_visibility};
+use cairn_ledger::data::disclosure::is_in_lottery_record;
+use cairn_ledger::engine::kinds::{self, Kind, chosen_visibility, default_visibility};
 use cairn_proto::schema::Field;
 use cairn_proto::v1::{EntryKind, Visibility};
 use maud::{Markup, html};

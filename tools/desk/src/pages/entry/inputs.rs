@@ -334,7 +334,7 @@ fn one(
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::kinds;
+    use cairn_ledger::engine::kinds;
     use cairn_proto::schema::Described as _;
     use cairn_proto::v1;
 

@@ -11,12 +11,11 @@ use cairn_client::failure::Failure;
 use cairn_client::form as forms;
 use cairn_client::sign::check_format;
 use cairn_keys::Purpose;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kinds;
 use cairn_office::entries::{self, Approvals};
-use cairn_office::erasure;
-use cairn_office::evidence;
 use cairn_office::lottery::general_form;
+use cairn_office::{erasure, evidence};
 use cairn_proto::v1::EntryKind;
 use maud::html;
 

@@ -8,9 +8,9 @@ use cairn_client::session::Session;
 use cairn_client::submit::is_checked;
 use cairn_client::{clock, drafts};
 use cairn_keys::Purpose;
+use cairn_ledger::data::inbox::MAX_REASON_BYTES;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::inbox::MAX_REASON_BYTES;
 use cairn_office::approvals;
 use cairn_proto::v1::EntryKind;
 

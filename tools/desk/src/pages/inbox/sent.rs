@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::submit::is_checked;
-use cairn_ledger::kinds;
+use cairn_ledger::engine::kinds;
 use cairn_proto::v1::{EntryKind, RejectReason};
 use maud::{Markup, html};
 

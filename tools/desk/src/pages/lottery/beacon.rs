@@ -3,7 +3,7 @@
 //! A private beacon's rounds are never requested from a public relay: it does not have them, and the request would
 //! tell a stranger about the draw.
 
-use cairn_ledger::lottery::beacon::chain_hash;
+use cairn_ledger::apps::lottery::beacon::chain_hash;
 use cairn_platform::own_file;
 use cairn_proto::v1;
 

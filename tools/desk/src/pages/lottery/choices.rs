@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
-use cairn_ledger::lottery::choices::{ChoiceHistory, Hearing, hearing};
-use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::apps::lottery::choices::{ChoiceHistory, Hearing, hearing};
+use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_office::lottery::choices::Turn;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::told;

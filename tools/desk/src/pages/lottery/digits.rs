@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
-use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_office::lottery::dice::{self, Digits};
 use cairn_office::lottery::state::Proven;
 use cairn_platform::own_file;

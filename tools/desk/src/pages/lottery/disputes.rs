@@ -1,10 +1,12 @@
 //! Objections, rulings and voids, on the page of the lottery that they concern.
 
 use cairn_client::drafts;
-use cairn_ledger::lottery::objections::{Relevance, relevance};
-use cairn_ledger::lottery::places::{objections_until, response_deadline, response_period_is_over};
-use cairn_ledger::lottery::rules::{CONTESTABLE, UNDER_WAY};
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::apps::lottery::objections::{Relevance, relevance};
+use cairn_ledger::apps::lottery::places::{
+    objections_until, response_deadline, response_period_is_over,
+};
+use cairn_ledger::apps::lottery::rules::{CONTESTABLE, UNDER_WAY};
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_office::lottery::objections::{self, Objection};
 use cairn_proto::v1::{self, EntryKind, LotteryStage, RulingDecision};
 use maud::{Markup, html};

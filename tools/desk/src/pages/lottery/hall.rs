@@ -1,9 +1,9 @@
 //! The day of choice: whose turn it is, a button for each free flat, and promotions from the waiting list.
 
 use cairn_client::text::count;
-use cairn_ledger::lottery::pending::WaitingList;
-use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::apps::lottery::pending::WaitingList;
+use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_office::lottery::choices::Turn;
 use cairn_proto::v1::{ChoiceResult, EntryKind};
 use maud::{Markup, html};

@@ -2,7 +2,7 @@
 //!
 //! What a lottery waits for is decided in `cairn_ledger`.
 
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_office::lottery::state::winners;
 use cairn_proto::v1::{EntryKind, LotteryStage};
 use maud::html;

@@ -3,8 +3,8 @@
 
 use cairn_client::authors;
 use cairn_client::text::count;
-use cairn_ledger::lottery::rows::{number_of, taking_part};
-use cairn_ledger::lottery::schedule::is_correctable;
+use cairn_ledger::apps::lottery::rows::{number_of, taking_part};
+use cairn_ledger::apps::lottery::schedule::is_correctable;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 

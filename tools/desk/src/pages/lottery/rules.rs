@@ -10,17 +10,16 @@ use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::text::count;
+use cairn_ledger::apps::lottery::beacon::chain_hash;
+use cairn_ledger::apps::lottery::rounds::{are_consecutive, most_rankings};
+use cairn_ledger::apps::lottery::rules::{MAX_LOTTERY_ROWS, MAX_TIERS};
 use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::beacon::chain_hash;
-use cairn_ledger::lottery::rounds::{are_consecutive, most_rankings};
-use cairn_ledger::lottery::rules::{MAX_LOTTERY_ROWS, MAX_TIERS};
 use cairn_office::entries;
 use cairn_office::lottery::choices_file::Offer;
-use cairn_office::lottery::hazards;
 use cairn_office::lottery::open::{expect_intended, read_rules};
 use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::units;
+use cairn_office::lottery::{hazards, units};
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 use serde::{Serialize, Serializer};
@@ -31,9 +30,9 @@ use crate::exchange;
 use crate::pages::content::summary::identity_rules;
 use crate::pages::review::{Proposal, confirmed, send_draft};
 use crate::store::draft_store::StoredDraft;
-use crate::store::keys::Author;
+use crate::store::folder;
+use crate::store::keys::{self, Author};
 use crate::store::offices::{Card, Office, cards, own_card};
-use crate::store::{folder, keys};
 use crate::ui::checks::CHOSEN;
 use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::messages::Messages;
@@ -524,7 +523,7 @@ async fn sign(
     let rules = read_rules(session, &path).await.map_err(misfilled)?;
     let (kind, body) = (
         EntryKind::LotteryOpen,
-        cairn_ledger::canonical::encode(&rules),
+        cairn_ledger::encoding::canonical::encode(&rules),
     );
     let edition = session.checkpoint().await?.header().rules_version;
     let hazards = hazards::find(&rules, edition);

@@ -1,8 +1,8 @@
 //! The panels of the draw itself: the digits, the contributions, and the beacon's round.
 
 use cairn_client::text::count;
-use cairn_ledger::lottery::rows::taking_part;
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::apps::lottery::rows::taking_part;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_office::lottery::round::proxy_for;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};

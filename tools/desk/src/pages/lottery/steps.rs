@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::RowName;
 use cairn_office::lottery::round::Source;
 use cairn_office::lottery::row_name::serials_in;
 use cairn_office::lottery::state::Proven;

@@ -1,9 +1,9 @@
 //! What the office has to do in its lotteries, for the inbox; and the files that other offices sent for them.
 
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::close;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::close;
-use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::lottery::list::list;
 use cairn_office::lottery::tag_files::Announced;
 

@@ -1,7 +1,7 @@
 //! Reads what people type into the forms of a lottery: numbers, digits and choices.
 
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::spelling::narrow;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::spelling::narrow;
 use cairn_office::lottery::choices_file::Choice;
 use cairn_proto::v1::ChoiceResult;
 

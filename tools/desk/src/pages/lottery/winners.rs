@@ -1,8 +1,8 @@
 //! Who has a prize, for a lottery's page.
 
-use cairn_ledger::lottery::pending::Ranked;
-use cairn_ledger::lottery::places::reached;
-use cairn_ledger::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::pending::Ranked;
+use cairn_ledger::apps::lottery::places::reached;
+use cairn_ledger::apps::lottery::rows::number_of;
 use cairn_office::lottery::state::winners;
 use cairn_proto::v1::{self, PlaceStatus};
 use maud::{Markup, html};

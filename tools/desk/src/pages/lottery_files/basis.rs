@@ -4,7 +4,8 @@
 //! Pages offer it only while the ledger's state has the same digest, so nothing has to be removed when the
 //! ledger changes, also not if that happens while the desk is closed.
 
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::v1;
 
 /// The part of a lottery's state that something is made from.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use cairn_ledger::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
 use cairn_office::lottery::public_list::Personal;
 use cairn_office::table::Table;
 use csv::StringRecord;

@@ -1,6 +1,6 @@
 //! For every kind of entry: what it does, and whether that can be undone.
 
-use cairn_ledger::kinds;
+use cairn_ledger::engine::kinds;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 

@@ -8,14 +8,14 @@ use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_client::{authors, drafts};
 use cairn_keys::Purpose;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
+use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::{canonical, kinds};
-use cairn_office::gate_needs;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::members::{granter_review, old_keys};
-use cairn_office::{erasure, evidence, terms};
+use cairn_office::{erasure, evidence, gate_needs, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
@@ -323,7 +323,7 @@ impl Explainer<'_> {
         let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&ruling.lottery_id).await?;
         let objection = self.session.map_message::<v1::ObjectionState>(
-            cairn_ledger::lottery::OBJECTION_NAMESPACE,
+            cairn_ledger::apps::lottery::OBJECTION_NAMESPACE,
             &ruling.objection,
         );
         let objection = objection.await?.unwrap_or_default();

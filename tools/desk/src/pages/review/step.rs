@@ -8,9 +8,9 @@ use bytes::Bytes;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::engine::kinds::default_visibility;
 use cairn_ledger::entry::{self, NotSigned, Signer};
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::kinds::default_visibility;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use maud::{Markup, html};
 

@@ -1,14 +1,13 @@
 //! What an office has to know before it signs a draft. It follows from the ledger's present state, so it is shown
 //! only while the draft is open.
 
-use cairn_client::drafts;
 use cairn_client::session::Session;
-use cairn_client::system;
 use cairn_client::text::count;
+use cairn_client::{drafts, system};
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
+use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::choices::ChoiceHistory;
-use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::lottery::{list, open, told, void};
 use cairn_office::members::losses;

@@ -2,8 +2,8 @@
 
 use cairn_client::text::timestamp;
 use cairn_json::words;
-use cairn_ledger::blocks::BlockEntry;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::verify::blocks::BlockEntry;
 use cairn_proto::v1;
 use prost::Message;
 use rusqlite::Connection;

@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 
 use cairn_client::text::{many, timestamp};
-use cairn_ledger::code::{NAMESPACE, effective_status};
+use cairn_ledger::apps::health_codes::code::{NAMESPACE, effective_status};
+use cairn_ledger::data::map::{self, map_key};
+use cairn_ledger::data::state::StateRead;
 use cairn_ledger::edition::RENEWALS;
-use cairn_ledger::map::{self, map_key};
-use cairn_ledger::state::StateRead;
 use cairn_proto::v1;
 use prost::Message as _;
 use rusqlite::{Connection, params};

@@ -1,7 +1,7 @@
 //! Changes of members, rules, authors and mandates, and the erasure of bodies.
 
 use cairn_client::text::many;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1::{self, EntryKind};
 use rusqlite::params;
 use serde_json::json;

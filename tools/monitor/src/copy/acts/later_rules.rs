@@ -3,8 +3,8 @@
 //! Nodes refuse some of them at admission, but a leader can propose them. A replay finds all of them. Without one,
 //! the copy shows those that need no restricted body.
 
-use cairn_ledger::code::rules::Filer;
-use cairn_ledger::disclosure::is_in_lottery_record;
+use cairn_ledger::apps::health_codes::code::rules::Filer;
+use cairn_ledger::data::disclosure::is_in_lottery_record;
 use cairn_ledger::edition::ORDERS_END_WITH_MANDATE;
 use cairn_proto::v1::{EntryKind, Header, Role};
 use rusqlite::params;

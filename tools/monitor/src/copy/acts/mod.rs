@@ -24,10 +24,10 @@ mod orders;
 use std::collections::BTreeMap;
 
 use cairn_json::words;
-use cairn_ledger::blocks::BlockEntry;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::state::StateRead;
+use cairn_ledger::data::state::StateRead;
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::verify::blocks::BlockEntry;
 use cairn_proto::v1::{self, EntryKind};
 use rusqlite::Connection;
 use serde_json::json;

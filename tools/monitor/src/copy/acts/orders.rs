@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use cairn_client::text::{date, many, timestamp};
-use cairn_ledger::code::{DAY_MS, ORDER_NAMESPACE};
+use cairn_ledger::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE};
+use cairn_ledger::data::map;
+use cairn_ledger::data::state::StateRead;
 use cairn_ledger::edition::EASING_NEEDS_MANDATE;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::map;
-use cairn_ledger::state::StateRead;
 use cairn_office::audit::spikes::spikes;
 use cairn_office::code::acts::Acts;
 use cairn_office::code::days::Days;

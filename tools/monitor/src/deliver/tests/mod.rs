@@ -13,8 +13,8 @@ use std::sync::Mutex;
 
 use cairn_client::progress::Progress;
 use cairn_client::settings::Settings;
-use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use tempfile::TempDir;
 use tokio::time::Instant;

@@ -1,6 +1,6 @@
 //! Creates a genesis from a plan that people write, from cards, or from both.
 //!
-//! `cairn_ledger::genesis` decides whether the genesis is valid, and only a valid one is written.
+//! `cairn_ledger::engine::genesis` decides whether the genesis is valid, and only a valid one is written.
 //!
 //! - `plan`: the plan, and how it and the cards become a genesis.
 //! - `or_none`: keys of a plan whose value may be "none".
@@ -17,7 +17,8 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::{address, canonical};
+use cairn_ledger::data::address;
+use cairn_ledger::encoding::canonical;
 
 use crate::files::toml_file;
 use crate::keys::card;

@@ -7,8 +7,8 @@ use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_client::json::words::role_word;
+use cairn_ledger::apps::spelling::name as spelling;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::spelling::name as spelling;
 use cairn_proto::v1;
 use unicode_security::skeleton;
 

@@ -6,10 +6,10 @@
 use bytes::Bytes;
 use cairn_client::json::words::role_word;
 use cairn_client::system;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
+use cairn_ledger::apps::lottery::beacon;
 use cairn_ledger::chain::NEWEST_RULES;
-use cairn_ledger::code::DAY_MS;
-use cairn_ledger::lottery::beacon;
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
 use cairn_proto::v1::{self, Role};
 use serde::{Deserialize, Serialize};
 

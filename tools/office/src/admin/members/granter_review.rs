@@ -9,9 +9,9 @@ use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
-use cairn_ledger::code::granters::{Authors, Granters, follow_members};
+use cairn_ledger::apps::health_codes::code::granters::{Authors, Granters, follow_members};
 use cairn_ledger::edition::MEMBERS_GRANT;
-use cairn_ledger::epochs;
+use cairn_ledger::governance::epochs;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::granters::Situation;

@@ -1,4 +1,4 @@
-//! The granters as a node proves them. `cairn_ledger::code::granters` says who they are.
+//! The granters as a node proves them. `cairn_ledger::apps::health_codes::code::granters` says who they are.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,8 @@ use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
-use cairn_ledger::code::granters::{Authors, Granters};
-use cairn_ledger::signers;
+use cairn_ledger::apps::health_codes::code::granters::{Authors, Granters};
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
 use futures::future::try_join_all;
 

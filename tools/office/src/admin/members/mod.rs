@@ -36,7 +36,8 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::many;
-use cairn_ledger::{address, members};
+use cairn_ledger::data::address;
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 
 use crate::files::toml_file;
@@ -230,7 +231,7 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Bilingual> 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::canonical;
+    use cairn_ledger::encoding::canonical;
 
     use super::*;
 

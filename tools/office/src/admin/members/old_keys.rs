@@ -10,7 +10,8 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::{authors, drafts};
-use cairn_ledger::{epochs, signers};
+use cairn_ledger::governance::epochs;
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::granters::Situation;

@@ -6,8 +6,10 @@ use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::{clock, drafts};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::entry::Signer;
-use cairn_ledger::{canonical, kinds, members};
+use cairn_ledger::governance::members;
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 use super::{differences, in_force, old_keys};

@@ -10,7 +10,8 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::{canonical, signers};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{Change, Edits, in_force, next_with};

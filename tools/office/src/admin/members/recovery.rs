@@ -11,8 +11,9 @@ use cairn_client::failure::Failure;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
 use cairn_client::system;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::{members, policy};
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::policy;
+use cairn_ledger::governance::members;
 use cairn_proto::v1;
 
 use super::proposal::name_offices_by_id;

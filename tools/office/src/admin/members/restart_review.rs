@@ -9,8 +9,9 @@ use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
 use cairn_client::submit::reject_reason;
 use cairn_client::text::{ledger_time, many};
-use cairn_ledger::epochs::RestartBase;
-use cairn_ledger::{file as text_form, signers};
+use cairn_ledger::encoding::file as text_form;
+use cairn_ledger::governance::epochs::RestartBase;
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
 use futures::future::join_all;
 

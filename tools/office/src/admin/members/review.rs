@@ -6,8 +6,8 @@ use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::fingerprint;
 use cairn_client::{authors, drafts};
-use cairn_ledger::members::{self as rules, Shortfall};
-use cairn_ledger::policy;
+use cairn_ledger::data::policy;
+use cairn_ledger::governance::members::{self as rules, Shortfall};
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{differences, in_force, proposed, status};

@@ -15,9 +15,9 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::json::words::role_word;
 use cairn_client::session::Session;
-use cairn_ledger::address::Address;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::members;
+use cairn_ledger::data::address::Address;
+use cairn_ledger::governance::members;
 use cairn_proto::v1::{self, Role};
 use serde::Serialize;
 

@@ -4,8 +4,8 @@
 use cairn_client::text::count;
 use cairn_client::{age, system};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::facts::NotShown;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::verify::facts::NotShown;
 
 use super::page::{Cell, Line, Page, cell};
 use crate::text::terms;

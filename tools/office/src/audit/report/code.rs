@@ -4,12 +4,12 @@ use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many};
-use cairn_ledger::canonical;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::Cause;
-use cairn_ledger::facts::{CodeFacts, NotShown, not_shown};
+use cairn_ledger::apps::health_codes::code::Cause;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::VerifiedEntry;
+use cairn_ledger::verify::facts::{CodeFacts, NotShown, not_shown};
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, SignaturePurpose};
 

@@ -6,8 +6,8 @@ use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_client::text::count;
-use cairn_ledger::canonical;
-use cairn_ledger::code::APPEAL_NAMESPACE;
+use cairn_ledger::apps::health_codes::code::APPEAL_NAMESPACE;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind};
 

@@ -5,8 +5,8 @@ use cairn_client::author_search::AuthorKey;
 use cairn_client::submit::reject_reason;
 use cairn_client::text::{count, entries, timestamp};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::facts::not_shown;
-use cairn_ledger::kinds;
+use cairn_ledger::engine::kinds;
+use cairn_ledger::verify::facts::not_shown;
 
 use super::findings::{About, Findings, Listed, Total};
 use super::page::{Cell, Line, Page, cell, rounded_up};

@@ -7,10 +7,11 @@ use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::ORDER_NAMESPACE;
+use cairn_ledger::apps::evidence;
+use cairn_ledger::apps::health_codes::code::ORDER_NAMESPACE;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, evidence};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use crate::audit::search::{Filter, Found, Outcomes, Search, Signer};

@@ -20,7 +20,7 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Language;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 
 use crate::evidence;

@@ -5,7 +5,7 @@
 
 use cairn_client::language::{Bilingual, Language};
 use cairn_client::text::timestamp;
-use cairn_ledger::visible::escape;
+use cairn_ledger::encoding::visible::escape;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 const HEAD: &str = r#"<meta charset="utf-8">

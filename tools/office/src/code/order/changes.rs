@@ -1,6 +1,6 @@
 //! The changes of an order: its codes, each with the sequence number that the order expects.
 
-use cairn_ledger::code::Cause;
+use cairn_ledger::apps::health_codes::code::Cause;
 use cairn_proto::v1;
 
 /// A code and its state.

@@ -8,7 +8,7 @@ use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 
 use super::changes::current_changes;

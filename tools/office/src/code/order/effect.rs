@@ -9,9 +9,9 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::count;
-use cairn_ledger::code::granters::Granters;
-use cairn_ledger::code::rules::eases;
-use cairn_ledger::code::{changes_root, effective_status};
+use cairn_ledger::apps::health_codes::code::granters::Granters;
+use cairn_ledger::apps::health_codes::code::rules::eases;
+use cairn_ledger::apps::health_codes::code::{changes_root, effective_status};
 use cairn_ledger::edition::Edition;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, Role};
@@ -186,8 +186,8 @@ pub async fn without_appeal(
 #[cfg(test)]
 mod tests {
     use CodeStatus::{Green, Red, Yellow};
+    use cairn_ledger::apps::health_codes::code::DAY_MS;
     use cairn_ledger::chain::NEWEST_RULES;
-    use cairn_ledger::code::DAY_MS;
 
     use super::*;
     use crate::code::order::overlap::Easing;

@@ -194,7 +194,7 @@ impl Holding {
 #[cfg(test)]
 mod tests {
     use CodeStatus::{Green, Red, Yellow};
-    use cairn_ledger::code::DAY_MS;
+    use cairn_ledger::apps::health_codes::code::DAY_MS;
 
     use super::*;
 

@@ -4,8 +4,8 @@
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
-use cairn_ledger::code::rules::changeable;
-use cairn_ledger::code::{Rejected, rejected_root};
+use cairn_ledger::apps::health_codes::code::rules::changeable;
+use cairn_ledger::apps::health_codes::code::{Rejected, rejected_root};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@
 //! win, and the days that the other would have added must not be forgotten.
 
 use cairn_client::text::timestamp;
-use cairn_ledger::code::rules::{eases, ends_early};
+use cairn_ledger::apps::health_codes::code::rules::{eases, ends_early};
 use cairn_ledger::edition::Edition;
 use cairn_proto::v1::{self, CodeStatus};
 use serde::{Deserialize, Serialize};
@@ -228,8 +228,8 @@ impl Overlap {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use CodeStatus::{Green, Red, Yellow};
+    use cairn_ledger::apps::health_codes::code::DAY_MS;
     use cairn_ledger::chain::NEWEST_RULES;
-    use cairn_ledger::code::DAY_MS;
 
     use super::*;
 

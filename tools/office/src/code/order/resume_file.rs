@@ -14,7 +14,7 @@ use cairn_client::file::Locked;
 use cairn_client::ids::parse_hash;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::{self, Hash};
 use cairn_platform::own_file;

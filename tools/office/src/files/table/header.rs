@@ -1,6 +1,6 @@
 //! Finds the header among the first rows of a list. It may have several rows, whose cells may be merged.
 
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 
 use crate::files::workbook::Marks;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use cairn_ledger::spelling::name::name;
+use cairn_ledger::apps::spelling::name::name;
 use csv::StringRecord;
 
 use super::error::TableError;

@@ -8,8 +8,8 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
+use cairn_ledger::apps::lottery::rows::{number_of, takes_part};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::{number_of, takes_part};
 use csv::StringRecord;
 
 use super::sms::page_address;

@@ -10,9 +10,9 @@ use cairn_client::language::{Bilingual, Language};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::count;
-use cairn_ledger::lottery::check::Verdict;
-use cairn_ledger::lottery::rounds;
-use cairn_ledger::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::check::Verdict;
+use cairn_ledger::apps::lottery::rounds;
+use cairn_ledger::apps::lottery::rows::number_of;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage};
 
 use crate::lottery::files::own_list;

@@ -12,11 +12,11 @@ use cairn_client::failure::Failure;
 use cairn_client::language::{Bilingual, Language};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::check::Verdict;
+use cairn_ledger::apps::lottery::places::redeemable_until;
+use cairn_ledger::apps::lottery::rows::{number_of, takes_part};
+use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::Verdict;
-use cairn_ledger::lottery::places::redeemable_until;
-use cairn_ledger::lottery::rows::{number_of, takes_part};
-use cairn_ledger::visible;
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 
 use super::telephone::mobile;

@@ -1,6 +1,6 @@
 //! Reads mobile numbers as offices write them, and spells them as SMS services take them.
 
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 use phonenumber::Type;
 use phonenumber::metadata::DATABASE;
 

@@ -4,10 +4,10 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use cairn_client::language::Bilingual;
-use cairn_ledger::ed25519;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::roster::MAX_WEIGHT;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::roster::MAX_WEIGHT;
+use cairn_ledger::apps::spelling::plain;
+use cairn_ledger::crypto::ed25519;
 use csv::StringRecord;
 
 use crate::files::entered::{self, Cell, Instead};

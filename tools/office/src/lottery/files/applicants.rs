@@ -7,10 +7,10 @@ use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::system;
 use cairn_client::text::count;
-use cairn_ledger::lottery::roster::TagKey;
-use cairn_ledger::lottery::rows::taking_part;
-use cairn_ledger::lottery::rules::MAX_TICKETS;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::lottery::roster::TagKey;
+use cairn_ledger::apps::lottery::rows::taking_part;
+use cairn_ledger::apps::lottery::rules::MAX_TICKETS;
+use cairn_ledger::apps::spelling::plain;
 use cairn_proto::v1;
 
 use super::cohort::{Cohort, ColumnNames, RowRules};

@@ -9,8 +9,8 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::spelling::plain;
 use cairn_proto::v1::ChoiceResult::{self, Absent, Chosen, Renounced};
 use csv::StringRecord;
 

@@ -11,9 +11,9 @@ use std::sync::mpsc;
 
 use cairn_client::cause::Cause;
 use cairn_client::language::Bilingual;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::roster::TagKey;
-use cairn_ledger::spelling::name;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::roster::TagKey;
+use cairn_ledger::apps::spelling::name;
 use csv::StringRecord;
 use rayon::prelude::*;
 

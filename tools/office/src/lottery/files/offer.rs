@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::text::nearest;
-use cairn_ledger::lottery::unit::plain_name;
+use cairn_ledger::apps::lottery::unit::plain_name;
 use csv::StringRecord;
 
 use crate::files::entered::{self, made_a_date};

@@ -246,7 +246,7 @@ mod tests {
     use std::fs;
     use std::os::unix::fs::PermissionsExt as _;
 
-    use cairn_ledger::lottery::identity::IdentityRule;
+    use cairn_ledger::apps::lottery::identity::IdentityRule;
     use ed25519_dalek::SigningKey;
 
     use super::*;

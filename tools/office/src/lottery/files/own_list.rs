@@ -10,9 +10,9 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::rows::takes_part;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::rows::takes_part;
 use csv::StringRecord;
 
 use super::applicants::Applicants;

@@ -14,18 +14,21 @@ use cairn_client::authors::AuthorNames;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::session::{rejected, uncertified};
-use cairn_ledger::admission;
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::others::{self, OtherDraws};
+use cairn_ledger::apps::lottery::recorded::{Act, Recorded};
+use cairn_ledger::apps::lottery::{
+    ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key,
+};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::disclosure::is_in_lottery_record;
+use cairn_ledger::data::admission;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::disclosure::is_in_lottery_record;
 use cairn_ledger::edition::CONCURRENT_DRAWS;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::{self, OtherDraws};
-use cairn_ledger::lottery::recorded::{Act, Recorded};
-use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key};
-use cairn_ledger::{canonical, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1::{self, EntryKind};
 use rayon::prelude::*;
 

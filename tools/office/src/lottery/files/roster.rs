@@ -5,10 +5,10 @@
 
 use bytes::Bytes;
 use cairn_client::failure::Failure;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::roster::{self, Columns, MAX_CHUNK_ROWS, Row};
+use cairn_ledger::data::log::TreeHash;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeHash;
-use cairn_ledger::lottery::roster::{self, Columns, MAX_CHUNK_ROWS, Row};
 use cairn_proto::v1;
 use rayon::prelude::*;
 
@@ -128,7 +128,7 @@ fn leave_out(column: &mut Vec<u32>, default: u32) {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::identity::IdentityRule;
+    use cairn_ledger::apps::lottery::identity::IdentityRule;
 
     use super::*;
     use crate::files::problems::Problems;

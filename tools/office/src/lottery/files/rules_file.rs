@@ -4,7 +4,7 @@
 //! and their checks are in `cairn_json::lottery_rules`.
 
 use cairn_client::json::lottery_rules::{self, RulesFile};
-use cairn_ledger::lottery::rules::RulesError::{Other, Range};
+use cairn_ledger::apps::lottery::rules::RulesError::{Other, Range};
 use cairn_platform::text_file::{Mistake, parse_toml};
 use cairn_proto::schema::{Described as _, Field};
 use cairn_proto::v1;
@@ -57,11 +57,11 @@ pub fn parse_with(
 #[allow(clippy::unwrap_used)]
 mod tests {
     use cairn_client::json::words;
-    use cairn_ledger::bls::SeedSecret;
-    use cairn_ledger::canonical;
+    use cairn_ledger::apps::lottery::beacon::{self, chain_hash};
+    use cairn_ledger::apps::lottery::rounds;
     use cairn_ledger::chain::NEWEST_RULES;
-    use cairn_ledger::lottery::beacon::{self, chain_hash};
-    use cairn_ledger::lottery::rounds;
+    use cairn_ledger::crypto::bls::SeedSecret;
+    use cairn_ledger::encoding::canonical;
     use serde_json::{Map, Value, json};
 
     use super::*;
@@ -379,7 +379,7 @@ mod tests {
     fn an_error_has_its_field_and_a_name_in_it_is_none() {
         let field =
             |error: lottery_rules::RulesError| RulesError::Rules(error).field().map(|it| it.name);
-        let untitled = cairn_ledger::lottery::rules::check_rules(&v1::LotteryOpen::default());
+        let untitled = cairn_ledger::apps::lottery::rules::check_rules(&v1::LotteryOpen::default());
         assert_eq!(field(untitled.unwrap_err().into()), Some("title"));
         let (tier, then) = ("title".to_owned(), "notary".to_owned());
         assert_eq!(field(lottery_rules::RulesError::Then { tier, then }), None);

@@ -15,8 +15,8 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_client::ids::parse_hash;
+use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::roster::TagKey;
 use cairn_platform::own_file;
 use cairn_platform::text_file::{self, Encoding};
 use cairn_proto::v1;

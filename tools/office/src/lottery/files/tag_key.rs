@@ -2,7 +2,7 @@
 
 use cairn_client::failure::Failure;
 use cairn_keys::Secret;
-use cairn_ledger::lottery::roster::{TagKey, tag_key_commitment};
+use cairn_ledger::apps::lottery::roster::{TagKey, tag_key_commitment};
 
 use crate::lottery::state::Proven;
 

@@ -5,11 +5,11 @@ use std::path::Path;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::proofs;
 use cairn_client::session::{Session, rejected};
+use cairn_ledger::apps::lottery::check::Checked;
+use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::Checked;
-use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::verify;
 use cairn_proto::v1;
 

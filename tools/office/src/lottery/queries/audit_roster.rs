@@ -14,8 +14,8 @@ use cairn_client::progress::Progress;
 use cairn_client::system;
 use cairn_client::text::count;
 use cairn_keys::Secret;
+use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::roster::TagKey;
 
 use super::compare_roster::{Findings, OnLedger, compare};
 use crate::lottery::files::applicants::Applicants;

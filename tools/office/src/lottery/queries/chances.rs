@@ -3,9 +3,9 @@
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::rounds::{next_tier, tiers_from};
+use cairn_ledger::apps::lottery::rows::takes_part;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rounds::{next_tier, tiers_from};
-use cairn_ledger::lottery::rows::takes_part;
 use cairn_proto::v1;
 
 use super::ledger_rows::LedgerRows;

@@ -7,10 +7,10 @@ use cairn_client::cause::Cause;
 use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::check::Checked;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::Checked;
 use cairn_proto::v1;
 
 use super::applicant;

@@ -10,12 +10,12 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::choices::{ChoiceHistory, of_record};
+use cairn_ledger::apps::lottery::places::{is_contestable, reached};
+use cairn_ledger::apps::lottery::rounds::{self, choice_tier};
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::unit::plain_name;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::choices::{ChoiceHistory, of_record};
-use cairn_ledger::lottery::places::{is_contestable, reached};
-use cairn_ledger::lottery::rounds::{self, choice_tier};
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::unit::plain_name;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, PlaceStatus};
 
 use super::fetch::fetch;

@@ -7,8 +7,8 @@ use std::collections::HashMap;
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::{count, many};
-use cairn_ledger::lottery::roster::{self, Row};
-use cairn_ledger::lottery::rows::{RowName, takes_part};
+use cairn_ledger::apps::lottery::roster::{self, Row};
+use cairn_ledger::apps::lottery::rows::{RowName, takes_part};
 use cairn_proto::v1;
 use serde::Serialize;
 
@@ -277,9 +277,9 @@ impl Finding {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_ledger::apps::lottery::identity::IdentityRule;
+    use cairn_ledger::apps::lottery::roster::TagKey;
     use cairn_ledger::hash::Hash;
-    use cairn_ledger::lottery::identity::IdentityRule;
-    use cairn_ledger::lottery::roster::TagKey;
 
     use super::*;
     use crate::files::problems::Problems;

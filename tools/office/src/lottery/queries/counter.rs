@@ -4,15 +4,15 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::text::{count, ledger_time};
+use cairn_ledger::apps::lottery::check::{Checked, Verdict};
+use cairn_ledger::apps::lottery::holder::Presented;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
+use cairn_ledger::apps::lottery::redemption_code::{CodeError, RedemptionCode};
+use cairn_ledger::apps::lottery::roster::commitment_of;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::rules::{Freshness, freshness};
+use cairn_ledger::apps::lottery::standing::{Prize, prize};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::{Checked, Verdict};
-use cairn_ledger::lottery::holder::Presented;
-use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::redemption_code::{CodeError, RedemptionCode};
-use cairn_ledger::lottery::roster::commitment_of;
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::rules::{Freshness, freshness};
-use cairn_ledger::lottery::standing::{Prize, prize};
 use cairn_proto::v1::{self, LotteryStage};
 
 use crate::lottery::state::stage_label;
@@ -246,8 +246,8 @@ fn no_prize_reason(verdict: &Verdict) -> String {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::roster::Row;
-    use cairn_ledger::lottery::rules::SIGNATURE_AHEAD_MS;
+    use cairn_ledger::apps::lottery::roster::Row;
+    use cairn_ledger::apps::lottery::rules::SIGNATURE_AHEAD_MS;
     use cairn_proto::v1::PlaceStatus;
     use ed25519_dalek::SigningKey;
 

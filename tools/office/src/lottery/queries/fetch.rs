@@ -11,10 +11,12 @@ use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
 use cairn_client::{authors, entries, form};
-use cairn_ledger::disclosure::is_in_lottery_record;
+use cairn_ledger::apps::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
+use cairn_ledger::data::disclosure::is_in_lottery_record;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
-use cairn_ledger::{canonical, kinds, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1;
 
 use super::list;

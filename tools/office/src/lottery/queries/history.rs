@@ -15,10 +15,10 @@ use std::time::{Duration, Instant};
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::submit::rejection_label;
+use cairn_ledger::apps::lottery::recorded::{Act, Recorded};
+use cairn_ledger::apps::lottery::replay::{self, ReplayError};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::edition::Edition;
-use cairn_ledger::lottery::recorded::{Act, Recorded};
-use cairn_ledger::lottery::replay::{self, ReplayError};
 use cairn_proto::v1::{self, RulingDecision};
 
 use crate::lottery::files::record::Record;

@@ -4,9 +4,9 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::roster::Row;
+use cairn_ledger::data::log::TreeHash;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeHash;
-use cairn_ledger::lottery::roster::Row;
 
 use super::compare_roster::OnLedger;
 use super::fetch;

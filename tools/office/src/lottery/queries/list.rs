@@ -8,12 +8,12 @@ use cairn_client::authors::{self, AuthorNames};
 use cairn_client::entries;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::{Session, lottery_client};
-use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::{
+use cairn_ledger::apps::lottery::UNCERTIFIED_NAMESPACE;
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::others::{
     self, OtherDraws, is_running, is_uncertified_draw, ran_beside,
 };
+use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tonic::Status;
 use tonic::transport::Channel;

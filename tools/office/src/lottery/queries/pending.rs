@@ -4,9 +4,9 @@
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::pending::{self, Pending, Ranked};
+use cairn_ledger::apps::lottery::schedule::Moment;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::pending::{self, Pending, Ranked};
-use cairn_ledger::lottery::schedule::Moment;
 
 use super::results::certified_ranking;
 use crate::lottery::state::Proven;

@@ -6,11 +6,11 @@
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::recompute::ranking_leaf;
+use cairn_ledger::apps::lottery::rounds::choice_tier;
+use cairn_ledger::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key};
+use cairn_ledger::data::log::TreeHash;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeHash;
-use cairn_ledger::lottery::recompute::ranking_leaf;
-use cairn_ledger::lottery::rounds::choice_tier;
-use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, attempt_key};
 use cairn_proto::v1;
 
 use super::ranking::ranking;

@@ -7,8 +7,8 @@ use std::collections::HashMap;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::lottery::check::{Verdict, verdict};
-use cairn_ledger::lottery::places::{PrizeChanges, list_end, possible_changes, reached};
+use cairn_ledger::apps::lottery::check::{Verdict, verdict};
+use cairn_ledger::apps::lottery::places::{PrizeChanges, list_end, possible_changes, reached};
 use cairn_proto::v1;
 
 use super::choices::serials_in_order;

@@ -7,7 +7,8 @@ use cairn_client::cause::Cause;
 use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::{canonical, hash};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash;
 use cairn_proto::v1;
 
 use crate::lottery::state::Proven;

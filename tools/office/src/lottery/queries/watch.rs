@@ -10,8 +10,8 @@ use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::streams::{Checkpoints, Event};
 use cairn_client::system;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::schedule::Wait;
 
 use crate::lottery::state::Proven;
 

@@ -11,9 +11,9 @@ use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::many;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::rows::RowName;
 
 use super::standings::{self, Reach, Standing};
 use crate::files::beside;

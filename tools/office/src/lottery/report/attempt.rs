@@ -2,12 +2,12 @@
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
+use cairn_ledger::apps::lottery::beacon;
+use cairn_ledger::apps::lottery::journey::{self, Digit};
+use cairn_ledger::apps::lottery::recorded::Recorded;
+use cairn_ledger::apps::lottery::rounds::order_of_choice;
+use cairn_ledger::apps::lottery::schedule::seed_begins;
 use cairn_ledger::edition::OBJECTIONS_OUTLIVE_VOID;
-use cairn_ledger::lottery::beacon;
-use cairn_ledger::lottery::journey::{self, Digit};
-use cairn_ledger::lottery::recorded::Recorded;
-use cairn_ledger::lottery::rounds::order_of_choice;
-use cairn_ledger::lottery::schedule::seed_begins;
 use cairn_proto::v1::{self, LotteryStage};
 
 use super::html::{Cell, Html};

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
-use cairn_ledger::lottery::choices::ChoiceHistory;
-use cairn_ledger::lottery::rounds::order_of_choice;
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
+use cairn_ledger::apps::lottery::rounds::order_of_choice;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 
 use super::form::Form;

@@ -5,8 +5,8 @@
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
-use cairn_ledger::lottery::rows::taking_part;
-use cairn_ledger::lottery::{beacon, journey};
+use cairn_ledger::apps::lottery::rows::taking_part;
+use cairn_ledger::apps::lottery::{beacon, journey};
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 
 use super::form::Form;

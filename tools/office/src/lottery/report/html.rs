@@ -6,8 +6,8 @@
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::{count, timestamp};
+use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::visible;
 
 use super::form::Form;
 use super::words::duration;

@@ -5,10 +5,10 @@
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
-use cairn_ledger::lottery::caveat::Caveat;
-use cairn_ledger::lottery::choices::ChoiceHistory;
-use cairn_ledger::lottery::influence::SeedSource;
-use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::caveat::Caveat;
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
+use cairn_ledger::apps::lottery::influence::SeedSource;
+use cairn_ledger::apps::lottery::rows::RowName;
 
 use super::form::Form;
 use super::html::{Cell, Html};

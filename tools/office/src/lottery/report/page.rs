@@ -2,18 +2,17 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
+use cairn_ledger::apps::lottery::beacon::round_time_ms;
+use cairn_ledger::apps::lottery::recorded::Act;
+use cairn_ledger::apps::lottery::rounds;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::beacon::round_time_ms;
-use cairn_ledger::lottery::recorded::Act;
-use cairn_ledger::lottery::rounds;
 use cairn_proto::v1::{self, LotteryStage};
 
 use super::form::{Form, Part};
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
-use super::summary::chinese;
-use super::words;
-use super::{attempt, caveats, choices, cover, notes, roster, statement, summary};
+use super::summary::{self, chinese};
+use super::{attempt, caveats, choices, cover, notes, roster, statement, words};
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::History;
 

@@ -2,7 +2,7 @@
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
-use cairn_ledger::lottery::journey::{self, Correction, Notice, NoticeEnd};
+use cairn_ledger::apps::lottery::journey::{self, Correction, Notice, NoticeEnd};
 use cairn_proto::v1::{self, LotteryStage};
 
 use super::html::{self, Cell, Html};

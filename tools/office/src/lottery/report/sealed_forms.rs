@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 
 use cairn_client::language::Bilingual;
 use cairn_client::text::{count, many};
+use cairn_ledger::apps::lottery::caveat::Caveat;
+use cairn_ledger::apps::lottery::choices::ChoiceHistory;
+use cairn_ledger::apps::lottery::facts::LotteryFacts;
+use cairn_ledger::apps::lottery::others::{self, OtherDraws};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::caveat::Caveat;
-use cairn_ledger::lottery::choices::ChoiceHistory;
-use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::{self, OtherDraws};
 
 use crate::lottery::files::record::Record;
 use crate::lottery::told;

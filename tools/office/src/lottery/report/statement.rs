@@ -4,8 +4,8 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
-use cairn_ledger::lottery::journey;
-use cairn_ledger::lottery::rows::taking_part;
+use cairn_ledger::apps::lottery::journey;
+use cairn_ledger::apps::lottery::rows::taking_part;
 
 use super::attempt;
 use super::html::{self, Html};

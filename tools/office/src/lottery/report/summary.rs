@@ -4,9 +4,9 @@
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
+use cairn_ledger::apps::lottery::places::list_end;
+use cairn_ledger::apps::lottery::recompute::recompute;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::places::list_end;
-use cairn_ledger::lottery::recompute::recompute;
 use cairn_proto::v1::{LotteryStage, RulingDecision};
 
 use super::choices::struck;

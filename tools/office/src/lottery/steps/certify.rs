@@ -5,10 +5,10 @@ use std::path::Path;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::places::objections_until;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::places::objections_until;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
 use super::step::{Cited, Recorded, Step};

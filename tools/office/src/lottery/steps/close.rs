@@ -9,17 +9,16 @@
 
 use std::time::Duration;
 
-use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
-use cairn_client::system;
 use cairn_client::text::timestamp;
-use cairn_ledger::canonical;
+use cairn_client::{clock, system};
+use cairn_ledger::apps::lottery::close;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::lottery::close;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, WaitFor};
 
 use crate::lottery::state::Proven;

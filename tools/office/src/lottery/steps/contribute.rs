@@ -3,12 +3,12 @@
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::system;
-use cairn_ledger::bls::SeedSecret;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::recompute::contribution_message;
+use cairn_ledger::apps::lottery::seed;
+use cairn_ledger::crypto::bls::SeedSecret;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::recompute::contribution_message;
-use cairn_ledger::lottery::seed;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
 use super::step::{Recorded, Step};

@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::rows::{RowName, takes_part};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::{RowName, takes_part};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::entries;

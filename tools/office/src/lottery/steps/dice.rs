@@ -8,10 +8,10 @@ use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::system;
 use cairn_client::text::many;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::rows::{RowName, takes_part, taking_part};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::{RowName, takes_part, taking_part};
 use cairn_proto::v1::{self, EntryKind, LotteryStage, RejectReason};
 
 use super::step::{Cited, Recorded, Step};

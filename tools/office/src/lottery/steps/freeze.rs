@@ -2,7 +2,7 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};

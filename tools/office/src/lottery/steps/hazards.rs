@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::edition::{LOTTERY_CONTACTS, UNIT_LISTS};
 use cairn_proto::v1;
 

@@ -9,8 +9,8 @@ use std::path::Path;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::rows::takes_part;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::takes_part;
 use cairn_proto::v1;
 
 use crate::lottery::files::receipt_file::ReceiptFile;

@@ -4,7 +4,7 @@
 //! 2. Roster: [`tag`], [`register`], [`freeze`]; in the notice period [`correct`] and `reregister`.
 //!    Applicants get their receipts from [`issue`] and [`receipt_sheet`].
 //! 3. Seed: [`dice`], [`contribute`], [`close`], and [`draw`] with the beacon's [`round`]. The seed
-//!    itself is computed in `cairn_ledger::lottery`.
+//!    itself is computed in `cairn_ledger::apps::lottery`.
 //! 4. Result: [`publish`], [`objections`], [`ruling`], [`certify`]; or [`void`].
 //! 5. Prizes: [`choose`], [`promote`], [`present`], [`redeem`].
 //!

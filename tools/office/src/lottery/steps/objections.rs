@@ -9,13 +9,13 @@ use cairn_client::cause::Cause;
 use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::OBJECTION_NAMESPACE;
+use cairn_ledger::apps::lottery::objections::{Relevance, relevance};
+use cairn_ledger::apps::lottery::places::response_deadline;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::OBJECTION_NAMESPACE;
-use cairn_ledger::lottery::objections::{Relevance, relevance};
-use cairn_ledger::lottery::places::response_deadline;
-use cairn_ledger::lottery::rows::RowName;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::step::{Cited, Recorded, Step};

@@ -13,12 +13,12 @@ use cairn_client::session::Session;
 use cairn_client::sign::new_draft;
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, file, single};
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::influence::{Influence, SeedSource, check_closed};
+use cairn_ledger::apps::lottery::others::OtherDraws;
+use cairn_ledger::apps::lottery::units::without_list;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::influence::{Influence, SeedSource, check_closed};
-use cairn_ledger::lottery::others::OtherDraws;
-use cairn_ledger::lottery::units::without_list;
 use cairn_proto::v1::{self, EntryKind, Role, SignaturePurpose};
 
 use super::hazards;

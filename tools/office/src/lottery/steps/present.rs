@@ -8,13 +8,13 @@ use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::holder::Presented;
+use cairn_ledger::apps::lottery::identity::IdentityRule;
+use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
+use cairn_ledger::apps::lottery::roster::identity_hash;
+use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::holder::Presented;
-use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::redemption_code::RedemptionCode;
-use cairn_ledger::lottery::roster::identity_hash;
-use cairn_ledger::lottery::rows::RowName;
 use cairn_proto::v1::{self, LotteryStage};
 use ed25519_dalek::SigningKey;
 

@@ -1,26 +1,26 @@
 //! Gives free prizes to the next rows on the waiting list.
 //!
 //! The next rows follow from the ranking and the proven state of each prize
-//! (`cairn_ledger::lottery::places`). The rules decide which prizes are free. Consecutive rounds
+//! (`cairn_ledger::apps::lottery::places`). The rules decide which prizes are free. Consecutive rounds
 //! share the waiting list of the last one.
 
 use std::collections::BTreeSet;
 
 use cairn_client::cause::Cause;
-use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, rejected};
-use cairn_client::system;
+use cairn_client::{entries, system};
+use cairn_ledger::apps::lottery::places::{WaitingListWalk, is_free, list_end, reached};
+use cairn_ledger::apps::lottery::rounds::list_of;
+use cairn_ledger::apps::lottery::rows::{RowName, number_of};
+use cairn_ledger::apps::lottery::rules::MAX_PROMOTED;
+use cairn_ledger::apps::lottery::schedule::Moment;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::places::{WaitingListWalk, is_free, list_end, reached};
-use cairn_ledger::lottery::rounds::list_of;
-use cairn_ledger::lottery::rows::{RowName, number_of};
-use cairn_ledger::lottery::rules::MAX_PROMOTED;
-use cairn_ledger::lottery::schedule::Moment;
-use cairn_ledger::{canonical, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
 
 use super::step::{Recorded, Step};

@@ -9,11 +9,11 @@ use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
 use cairn_client::submit::in_order::{self, Sequence};
-use cairn_ledger::canonical;
+use cairn_ledger::apps::lottery::publication::public_ranks;
+use cairn_ledger::apps::lottery::rounds::choice_tier;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::publication::public_ranks;
-use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
 use crate::lottery::state::{Proven, winners};

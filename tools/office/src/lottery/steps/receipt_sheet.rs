@@ -21,11 +21,11 @@ use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::count;
+use cairn_ledger::apps::lottery::journey::is_test_draw;
+use cairn_ledger::apps::lottery::roster::Row;
+use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_ledger::apps::lottery::schedule::{is_correctable, notice_until};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::roster::Row;
-use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::lottery::schedule::{is_correctable, notice_until};
 use cairn_proto::v1;
 
 use crate::files::private_file;

@@ -4,7 +4,6 @@
 //! an invalid code is explained in words, and needs no entry. The goods can be handed over only when
 //! the certified map contains the redemption by this shop. Who shows the code cannot be verified.
 
-use cairn_client::authors;
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::ids::EntryKey;
@@ -12,15 +11,16 @@ use cairn_client::nodes::Backoff;
 use cairn_client::session::{Session, rejected};
 use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::submit::entry_id;
-use cairn_client::system;
-use cairn_client::{clock, drafts};
+use cairn_client::{authors, clock, drafts, system};
+use cairn_ledger::apps::lottery::check::Checked;
+use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::apps::lottery::{PLACE_NAMESPACE, place_key};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::kinds;
 use cairn_ledger::entry::Draft;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::Checked;
-use cairn_ledger::lottery::redemption_code::RedemptionCode;
-use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
-use cairn_ledger::{canonical, kinds, verify};
+use cairn_ledger::verify;
 use cairn_proto::v1::{self, EntryKind, PlaceStatus, Role, WaitFor};
 use ed25519_dalek::SigningKey;
 

@@ -7,19 +7,18 @@
 
 use std::path::PathBuf;
 
-use cairn_client::authors;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
 use cairn_client::submit::in_order::{self, Sequence};
-use cairn_client::system;
 use cairn_client::text::{count, date, many};
+use cairn_client::{authors, system};
 use cairn_keys::Secret;
+use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::roster::TagKey;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};
 use ed25519_dalek::SigningKey;
 

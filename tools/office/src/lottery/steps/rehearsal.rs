@@ -6,8 +6,8 @@ use std::path::Path;
 
 use cairn_client::failure::Failure;
 use cairn_keys::Secret;
+use cairn_ledger::apps::lottery::roster::tag_key_commitment;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::lottery::roster::tag_key_commitment;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 

@@ -14,9 +14,9 @@ use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many};
+use cairn_ledger::apps::lottery::roster::Row;
+use cairn_ledger::apps::lottery::rows::{RowName, number_of, takes_part};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::roster::Row;
-use cairn_ledger::lottery::rows::{RowName, number_of, takes_part};
 use cairn_proto::v1;
 
 use crate::files::problems::{MAX_SHOWN, Problems};
@@ -348,8 +348,8 @@ fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::identity::IdentityRule;
-    use cairn_ledger::lottery::roster::{self, TagKey};
+    use cairn_ledger::apps::lottery::identity::IdentityRule;
+    use cairn_ledger::apps::lottery::roster::{self, TagKey};
 
     use super::*;
     use crate::lottery::files::cohort::ColumnNames;

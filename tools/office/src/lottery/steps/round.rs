@@ -10,8 +10,8 @@ use std::time::Duration;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::nodes::Backoff;
-use cairn_ledger::bls::SeedSecret;
-use cairn_ledger::lottery::beacon;
+use cairn_ledger::apps::lottery::beacon;
+use cairn_ledger::crypto::bls::SeedSecret;
 use cairn_net::http;
 use serde::Deserialize;
 

@@ -5,11 +5,10 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_client::single;
-use cairn_ledger::canonical;
+use cairn_client::{drafts, single};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, RulingDecision};

@@ -10,9 +10,9 @@ use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::system;
+use cairn_ledger::apps::lottery::influence::check_closed;
+use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::influence::check_closed;
-use cairn_ledger::lottery::schedule::Wait;
 use cairn_proto::v1;
 
 use crate::evidence::document_hash;

@@ -114,7 +114,7 @@ impl Qr {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::redemption_code::TEXT_LEN;
+    use cairn_ledger::apps::lottery::redemption_code::TEXT_LEN;
 
     use super::*;
 

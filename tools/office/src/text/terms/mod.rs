@@ -79,8 +79,8 @@ pub fn reject_reason(reason: RejectReason) -> Bilingual<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::facts::not_shown::{self, NotShown};
-    use cairn_ledger::lottery::caveat::Caveat;
+    use cairn_ledger::apps::lottery::caveat::Caveat;
+    use cairn_ledger::verify::facts::not_shown::{self, NotShown};
 
     use super::*;
 

@@ -3,8 +3,8 @@
 use cairn_client::failure::Failure;
 use cairn_client::history::prove_extension;
 use cairn_client::session::Session;
-use cairn_ledger::policy;
-use cairn_ledger::tlog::{self, TreeHead};
+use cairn_ledger::data::policy;
+use cairn_ledger::data::tlog::{self, TreeHead};
 
 /// Fetches and verifies the newest published checkpoint: enough members signed it, and its log is
 /// that of a certified header, or a prefix of it.

@@ -6,8 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::ErrorKind;
-use std::io::Write as _;
+use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -19,9 +18,9 @@ use cairn_client::file::{self, Locked};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::count;
+use cairn_ledger::data::log::TreeId;
+use cairn_ledger::data::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::TreeId;
-use cairn_ledger::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
 use cairn_platform::atomic_file::{self, Mode};
 use cairn_platform::{own_file, volume};
 use futures::{StreamExt as _, TryStreamExt as _, stream};

@@ -8,9 +8,9 @@ mod mirror;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::{Session, ledger_client};
+use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::tlog;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::log::{self, TreeId};
-use cairn_ledger::tlog;
 use cairn_proto::v1;
 
 use checkpoint::published;

@@ -18,10 +18,10 @@ use super::{Rejection, RuleError, hash_field, hash_or_none, no_approvals, requir
 use crate::apps::health_codes::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, rewrite,
 };
-use crate::crypto::hash::Hash;
-use crate::data::edition::{Edition, PROTECTED_APPEALS, UNBLOCKED_APPEALS};
 use crate::data::records::{self, Bodies};
 use crate::data::state::StateError;
+use crate::edition::{Edition, PROTECTED_APPEALS, UNBLOCKED_APPEALS};
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Decided;
 use crate::runtime::rule::AuthenticatedEntry;

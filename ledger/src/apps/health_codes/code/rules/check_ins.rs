@@ -15,9 +15,9 @@ use super::{RuleError, codes_of, keys_of, no_approvals, require};
 use crate::apps::health_codes::code::{
     NAMESPACE, check_in_day, effective_status, history, status_if_valid,
 };
-use crate::data::edition::{CHECK_INS_AFTER_EXPIRY, Edition, RELEASES_KEEP_LAPSES};
 use crate::data::map;
 use crate::data::state::{StateError, Writes};
+use crate::edition::{CHECK_INS_AFTER_EXPIRY, Edition, RELEASES_KEEP_LAPSES};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;

@@ -8,7 +8,7 @@
 use cairn_proto::v1::{self, CodeStatus, RejectReason};
 
 use crate::apps::health_codes::code::status_if_valid;
-use crate::data::edition::{Edition, RENEWALS};
+use crate::edition::{Edition, RENEWALS};
 use crate::runtime::rejection::Rejection;
 
 /// The status of `code` that `order` would end early if it took effect at `now_ms`, although `mandate` does

@@ -13,13 +13,13 @@ use super::{RuleError, easing, order_of, require};
 use crate::apps::health_codes::code::{
     NAMESPACE, ORDER_NAMESPACE, Rejected, change_leaf, history, rejected_root,
 };
-use crate::crypto::hash::Hash;
-use crate::data::edition::EASING_NEEDS_MANDATE;
 use crate::data::log::TreeHash;
 use crate::data::map;
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead, Writes};
+use crate::edition::EASING_NEEDS_MANDATE;
 use crate::encoding::canonical;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// The reasons for which [`changeable`] rejects a code.

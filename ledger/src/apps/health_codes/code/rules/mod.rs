@@ -22,16 +22,17 @@ use cairn_proto::schema::Described;
 use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
 use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key};
-use crate::crypto::hash::Hash;
-use crate::data::edition;
 use crate::data::map;
 use crate::data::state::StateError;
+use crate::edition;
+use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{
     Decided, Rejection, RuleError, require, require_field, require_with,
 };
-use crate::runtime::rule::AuthenticatedEntry;
-use crate::runtime::rule::{Kind, decode_body, decoded, kind, named_field, no_approvals};
+use crate::runtime::rule::{
+    AuthenticatedEntry, Kind, decode_body, decoded, kind, named_field, no_approvals,
+};
 
 #[doc(hidden)]
 pub use appeals::Filer;

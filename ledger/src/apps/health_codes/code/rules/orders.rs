@@ -16,8 +16,8 @@ use super::{
     mandate, no_approvals, order_of, require, require_field, require_with, text_field,
 };
 use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts, rewrite};
-use crate::data::edition::{EASING_NEEDS_MANDATE, ORDERS_END_WITH_MANDATE};
 use crate::data::state::StateError;
+use crate::edition::{EASING_NEEDS_MANDATE, ORDERS_END_WITH_MANDATE};
 use crate::runtime::allowance;
 use crate::runtime::ctx::{Awaited, Ctx};
 use crate::runtime::rejection::{Decided, Rejection};

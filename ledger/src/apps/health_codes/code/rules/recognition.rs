@@ -15,7 +15,7 @@ use crate::apps::health_codes::code::{
     DAY_MS, ORDER_NAMESPACE, ORDER_REJECTION_NAMESPACE, RECOGNITION_NAMESPACE, acts,
     order_rejection_key, recognition_key,
 };
-use crate::data::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
+use crate::edition::{ENDS_NEED_MANDATE, RECOGNITION_ACTS};
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Decided;

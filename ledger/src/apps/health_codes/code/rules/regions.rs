@@ -6,7 +6,7 @@ use cairn_proto::v1::{self, CodeStatus, RejectReason, Role};
 use super::mandates::signed_by_granters;
 use super::{RuleError, require_field, text_field};
 use crate::apps::health_codes::code::REGION_RULE_NAMESPACE;
-use crate::data::edition::CHECK_INS_ONLY_EASE;
+use crate::edition::CHECK_INS_ONLY_EASE;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Decided;

@@ -2,14 +2,14 @@
 //! edition 8 decides otherwise. `ledger/vectors/codes-8.json` has the blocks of edition 8.
 #![allow(clippy::unwrap_used)]
 
+use RejectReason::{AppealByParty, AppealOpen, OutsideMandate};
 use cairn_proto::v1::CodeStatus::{Green, Red, Unspecified, Yellow};
 use cairn_proto::v1::{Role, Visibility};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::verifier::facts::{CodeFacts, ReleaseFacts};
-use crate::verifier::verify;
-use RejectReason::{AppealByParty, AppealOpen, OutsideMandate};
+use crate::verify;
+use crate::verify::facts::{CodeFacts, ReleaseFacts};
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/codes-8.json");
 const END: u64 = START + VALID_FOR;

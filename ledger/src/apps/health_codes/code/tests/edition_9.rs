@@ -2,6 +2,7 @@
 //! `ledger/vectors/granters-9.json` has the blocks of a ledger that changes from one to the other.
 #![allow(clippy::unwrap_used)]
 
+use RejectReason::{ApprovalMissing, ApprovalUnexpected, MandateWrongGranter, SignerUnknown};
 use cairn_proto::v1::Role;
 use serde_json::{Value, json};
 
@@ -12,9 +13,8 @@ use crate::data::state::MemoryState;
 use crate::engine::apply::{self, Applied};
 use crate::governance::epochs::Epochs;
 use crate::governance::members;
-use crate::verifier::public_rules::{self, Verdict};
-use crate::verifier::verify;
-use RejectReason::{ApprovalMissing, ApprovalUnexpected, MandateWrongGranter, SignerUnknown};
+use crate::verify;
+use crate::verify::public_rules::{self, Verdict};
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/granters-9.json");
 

@@ -5,11 +5,12 @@ use cairn_proto::v1::Role;
 
 use super::rewrite::LEAVES_PER_BLOCK;
 use super::*;
-use crate::crypto::hash;
+use crate::data::records::{self, Bodies};
 use crate::data::state::MemoryState;
 use crate::data::{header, keyspace};
-use crate::engine::apply::{self, Bodies, Place};
-use crate::verifier::foreign;
+use crate::engine::apply::{self, Place};
+use crate::hash;
+use crate::verify::foreign;
 
 const STATEMENT: [u8; 32] = [77; 32];
 
@@ -232,7 +233,7 @@ fn old_values_are_rewritten_in_batches_while_orders_and_appeals_go_on() {
     let mut replayed = MemoryState::default();
     replayed.commit(apply::genesis_block(&ledger.chain).unwrap().writes);
     for height in 1..=ledger.tip().header.height {
-        let block = apply::read_block(&ledger.state, height, Bodies::All);
+        let block = records::read_block(&ledger.state, height, Bodies::All);
         let block = block.unwrap().unwrap();
         let place = Place::of(&header::read(&ledger.chain.id, &block.header).unwrap());
         let again = apply::replay(&ledger.chain, &replayed, &block.proposal.unwrap(), place);

@@ -7,10 +7,10 @@ use cairn_proto::v1::Visibility;
 use proptest::prelude::{ProptestConfig, prop_assert, prop_assert_eq, proptest};
 
 use super::*;
+use crate::data::records::{self, Bodies};
 use crate::data::state::MemoryState;
 use crate::data::{checkpoint, keyspace};
-use crate::engine::apply::{self, Bodies};
-use crate::verifier::{foreign, verify};
+use crate::verify::{self, foreign};
 
 fn restricted(ledger: &mut Ledger, mut draft: Draft, by: u8) -> (Hash, Result<u64, RejectReason>) {
     draft.visibility = Visibility::Restricted;
@@ -48,11 +48,11 @@ fn half_done() -> (Ledger, Hash, Hash, Changes) {
 fn an_erased_body_is_gone_and_every_proof_stays_valid() {
     let (mut ledger, order, chunk, changes) = half_done();
     super::chunk(&mut ledger, &order, 2, &changes[2..]).unwrap();
-    let outcome = apply::entry_outcome(&ledger.state, &chunk)
+    let outcome = records::entry_outcome(&ledger.state, &chunk)
         .unwrap()
         .unwrap();
     let body_of = |ledger: &Ledger| {
-        let entry = apply::read_entry(&ledger.state, outcome.leaf_index, Bodies::All).unwrap();
+        let entry = records::read_entry(&ledger.state, outcome.leaf_index, Bodies::All).unwrap();
         entry.unwrap().entry.unwrap().body
     };
     let body = body_of(&ledger);
@@ -66,7 +66,7 @@ fn an_erased_body_is_gone_and_every_proof_stays_valid() {
     assert!(
         is_erased(&ledger.state, &chunk).unwrap() && !is_erased(&ledger.state, &order).unwrap()
     );
-    let block = apply::read_block(&ledger.state, outcome.height, Bodies::All)
+    let block = records::read_block(&ledger.state, outcome.height, Bodies::All)
         .unwrap()
         .unwrap();
     assert!(block.proposal.unwrap().entries[0].body.is_empty());
@@ -93,7 +93,7 @@ fn accepted_erasures_are_found_again_with_the_keys_of_their_bodies() {
     erase(&mut ledger, &[chunk]).unwrap();
     let pairs = ledger.state.pairs().iter();
     let erased = pairs.filter(|(key, value)| erasures::erases(key, value));
-    let header = apply::tip(&ledger.state).unwrap().unwrap().header;
+    let header = records::tip(&ledger.state).unwrap().unwrap().header;
     let (height, body_keys) = (header.height, erased.map(|(key, _)| key.clone()).collect());
     let expected = vec![erasures::Erasure { header, body_keys }];
     for from in [0, height] {
@@ -241,8 +241,8 @@ fn restricted_document(ledger: &mut Ledger, number: u64) -> Hash {
 
 /// The ids of the entries whose bodies the blocks of `state` lack.
 fn lacking(state: &MemoryState) -> BTreeSet<Hash> {
-    let heights = 1..=apply::tip(state).unwrap().unwrap().header.height;
-    let block = |height| apply::read_block(state, height, Bodies::All).unwrap();
+    let heights = 1..=records::tip(state).unwrap().unwrap().header.height;
+    let block = |height| records::read_block(state, height, Bodies::All).unwrap();
     let entries = heights.flat_map(|height| block(height).unwrap().proposal.unwrap().entries);
     let lacking = entries.filter(|entry| entry.body.is_empty());
     lacking.map(|entry| id(&entry)).collect()
@@ -386,7 +386,7 @@ proptest! {
                 _ => sweep(&mut other.state, &mut swept, 3 * amount as usize),
             }
             for height in before + 1..=ledger.tip().header.height {
-                let block = apply::read_block(&ledger.state, height, Bodies::All).unwrap().unwrap();
+                let block = records::read_block(&ledger.state, height, Bodies::All).unwrap().unwrap();
                 other.run(&block.proposal.unwrap());
             }
             prop_assert_eq!(other.tip(), ledger.tip());

@@ -6,7 +6,7 @@ use cairn_proto::v1::{ActKind, Role};
 
 use super::*;
 use crate::apps::health_codes::code::acts::{prove_window, tally, verify_window};
-use crate::crypto::hash;
+use crate::hash;
 
 const PEOPLE: u32 = 1_317;
 const CITY: &str = "410100";

@@ -285,7 +285,7 @@ fn a_mandate_changes_only_with_enough_granters_and_for_a_registered_authority() 
 fn a_genesis_that_names_no_granters_is_the_last_word_on_mandates() {
     let mut genesis = genesis();
     genesis.mandate_policy = None;
-    let chain = crate::data::chain::Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
+    let chain = crate::chain::Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
     let mut ledger = Ledger::of(chain);
     let rejected = grant(&mut ledger, &new_mandate());
     assert_eq!(rejected, Err(RejectReason::MandateWrongGranter));

@@ -28,12 +28,11 @@ use cairn_proto::v1::{EntryKind, OrderMode, RejectReason};
 use prost::Message;
 
 use super::*;
-use crate::data::admission;
-use crate::data::chain::Chain;
-use crate::data::entry::Draft;
-use crate::data::map;
+use crate::chain::Chain;
 use crate::data::state::Overlay;
+use crate::data::{admission, map};
 use crate::engine::kinds;
+use crate::entry::Draft;
 use crate::runtime::signers;
 use crate::testing::*;
 
@@ -149,7 +148,7 @@ pub(super) fn rule_outcome(
     let entry = ledger.compose(draft, signers[0], &signers[1..]);
     let entry = admission::admit(&ledger.chain, entry).unwrap();
     let mut overlay = Overlay::new(&ledger.state);
-    let header = crate::engine::apply::tip(&ledger.state)
+    let header = crate::data::records::tip(&ledger.state)
         .unwrap()
         .unwrap()
         .header;

@@ -9,7 +9,7 @@ use super::history::HistoryError;
 use super::*;
 use crate::data::state::MemoryState;
 use crate::data::{checkpoint, keyspace};
-use crate::verifier::foreign;
+use crate::verify::foreign;
 
 fn ordered_once(ledger: &mut Ledger, range: std::ops::Range<u8>, sequence: u64) {
     let changes = each(&codes(range), sequence);

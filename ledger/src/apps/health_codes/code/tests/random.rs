@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::data::checkpoint;
 use crate::data::log::TreeHash;
-use crate::verifier::foreign;
+use crate::verify::foreign;
 
 #[derive(Debug, Clone)]
 enum Op {

@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 use super::*;
-use crate::verifier::verify;
+use crate::verify;
 
 #[test]
 fn what_a_code_shows_is_a_function_of_its_state_and_the_time() {

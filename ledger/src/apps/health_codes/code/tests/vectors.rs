@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::data::records::{self, Bodies};
-use crate::verifier::facts::CodeFacts;
+use crate::verify::facts::CodeFacts;
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/codes-7.json");
 const OTHER_LEDGER: [u8; 32] = [7; 32];

@@ -28,15 +28,14 @@ use crate::apps::lottery::roster::{Row, commitment};
 use crate::apps::lottery::{
     ATTEMPT_NAMESPACE, PLACE_NAMESPACE, attempt_key, beacon, close, place_key, prove, seed,
 };
+use crate::chain::Chain;
 use crate::crypto::bls::SeedSecret;
-use crate::crypto::hash;
 use crate::data::admission::Admitted;
-use crate::data::chain::Chain;
-use crate::data::log::TreeHash;
+use crate::data::log::{self, TreeHash};
 use crate::data::state::{MemoryState, Overlay};
-use crate::data::{keyspace, log, map};
-use crate::testing;
-use crate::testing::private_beacon;
+use crate::data::{keyspace, map};
+use crate::hash;
+use crate::testing::{self, private_beacon};
 
 // By name too: the rules have a function of that name.
 use scene::contributing;

@@ -1,14 +1,15 @@
 //! What a lottery's state says can have happened to its prizes, compared with their states in the map.
 
+use v1::PlaceStatus;
+
 use super::editions::{end_attempt, place};
 use super::objections::{objection, strike};
 use super::promotions::promotion;
 use super::*;
 use crate::apps::lottery::UNCONFIRMED_NAMESPACE;
-use crate::apps::lottery::places::PrizeChanges::{Anything, Notes, Nothing};
-use crate::apps::lottery::places::{PrizeChanges, possible_changes};
-use crate::data::chain::NEWEST_RULES;
-use v1::PlaceStatus;
+use crate::apps::lottery::places::PrizeChanges::{self, Anything, Notes, Nothing};
+use crate::apps::lottery::places::possible_changes;
+use crate::chain::NEWEST_RULES;
 
 const TO_REDEEM: u64 = 3_600_000;
 

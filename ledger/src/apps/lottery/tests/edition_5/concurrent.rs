@@ -9,7 +9,7 @@ use crate::apps::lottery::others::{self, OtherDraws};
 use crate::apps::lottery::recorded::Act;
 use crate::apps::lottery::replay::ReplayError;
 use crate::apps::lottery::rules::MAX_NAMED_DRAWS;
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 use crate::testing::NOTARY;
 
 fn others_of(scene: &mut Scene, id: Hash) -> OtherDraws {

@@ -10,9 +10,9 @@ use super::*;
 use crate::apps::lottery::influence::{Influence, Party, SeedSource};
 use crate::apps::lottery::tests::end_to_end::{BEACON, bls};
 use crate::apps::lottery::{beacon, seed};
-use crate::crypto::hash::Hash;
+use crate::hash::Hash;
 use crate::testing::{NOTARY, OFFICES, REGISTRAR, public};
-use crate::verifier::verify;
+use crate::verify;
 
 fn closed(edition: u32, offices: [usize; 3], contributors: &[usize]) -> Scene {
     let mut scene = Scene::on(chain_with(edition, offices));

@@ -4,9 +4,9 @@ use super::*;
 use crate::apps::lottery::check::CheckError;
 use crate::apps::lottery::others::OtherDraws;
 use crate::apps::lottery::rules::MAX_NAMED_DRAWS;
-use crate::crypto::hash::Hash;
 use crate::engine::apply;
-use crate::verifier::verify::{self, VerifyError};
+use crate::hash::Hash;
+use crate::verify::{self, VerifyError};
 
 /// The other draws that a proof names, and whether the ledger has drawn each.
 fn named(scene: &Scene) -> Vec<(Hash, bool)> {

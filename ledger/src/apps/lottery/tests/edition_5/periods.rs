@@ -228,7 +228,7 @@ fn the_rules_ask_for_the_blocks_that_certify_a_close() {
 }
 
 /// Tries what the lottery's stage allows, or another entry. The rules may reject it.
-fn step(scene: &mut Scene, action: u8, objections: &mut Vec<crate::crypto::hash::Hash>) {
+fn step(scene: &mut Scene, action: u8, objections: &mut Vec<crate::hash::Hash>) {
     let state = scene.state();
     let _ = match (state.stage(), action) {
         (LotteryStage::Voided, _) | (_, 0) => {

@@ -11,15 +11,15 @@ use crate::apps::lottery::recorded::Recorded;
 use crate::apps::lottery::replay::{self, ReplayError};
 use crate::apps::lottery::tests::end_to_end::{self, BEACON, bls, family};
 use crate::apps::lottery::{NAMESPACE, beacon, close, index, prove, recompute, seed};
-use crate::crypto::hash::Hash;
-use crate::data::chain::Chain;
+use crate::chain::Chain;
 use crate::data::{admission, records};
 use crate::encoding::canonical;
 use crate::governance::epochs::Epochs;
+use crate::hash::Hash;
 use crate::testing::{
     self, GOVERNMENT, INSTITUTE, Ledger, MEMBERS, NOTARY, OFFICES, ORGANISER, REGISTRAR, public,
 };
-use crate::verifier::verify;
+use crate::verify;
 
 pub const HEARING: u64 = 60_000;
 pub const WINDOW: u64 = 60_000;

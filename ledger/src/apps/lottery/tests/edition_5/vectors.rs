@@ -15,8 +15,8 @@ use crate::apps::lottery::{self, ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attem
 use crate::data::records::{self, Bodies};
 use crate::encoding::canonical;
 use crate::testing::public;
-use crate::verifier::facts::not_shown;
-use crate::verifier::verify;
+use crate::verify;
+use crate::verify::facts::not_shown;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors");
 

@@ -9,7 +9,7 @@ use std::time::Instant;
 use cairn_client::ids::parse_hash;
 use cairn_client::session::{self, Session};
 use cairn_client::text::many;
-use cairn_ledger::code::rules::MAX_ORDER_CODES;
+use cairn_ledger::apps::health_codes::code::rules::MAX_ORDER_CODES;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::check_complete;
 use cairn_office::code::codes_file::List;
@@ -22,11 +22,10 @@ use clap::Args;
 
 use super::people::{Found, Issued};
 use super::values::{BodyVisibility, Colour, parse_text, visibility};
-use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
-use crate::{output, progress};
+use crate::{disclosure, output, progress};
 use view::ReportView;
 
 /// Arguments of `cairn code order`.

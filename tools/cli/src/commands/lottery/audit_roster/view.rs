@@ -1,7 +1,7 @@
 //! The result of an audit: its output and its exit code.
 
 use cairn_client::system;
-use cairn_ledger::lottery::schedule::is_correctable;
+use cairn_ledger::apps::lottery::schedule::is_correctable;
 use cairn_office::lottery::audit_roster::Audited;
 use cairn_office::lottery::compare_roster::{Finding, MAX_LISTED};
 use cairn_office::lottery::state::{Proven, stage_label};

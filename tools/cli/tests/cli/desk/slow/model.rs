@@ -15,11 +15,11 @@ use std::time::Duration;
 
 use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};
+use cairn_ledger::apps::lottery::schedule::{Moment, Wait, waits_for};
+use cairn_ledger::apps::lottery::{PLACE_NAMESPACE, beacon, place_key};
 use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::data::map;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::schedule::{Moment, Wait, waits_for};
-use cairn_ledger::lottery::{PLACE_NAMESPACE, beacon, place_key};
-use cairn_ledger::map;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
 use prost::Message as _;
 

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::{env, fs};
 
 use cairn_client::system::now_ms;
-use cairn_ledger::code::changes_root;
+use cairn_ledger::apps::health_codes::code::changes_root;
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::CodeStatus::{self, Green, Red, Yellow};
 use cairn_proto::v1::{self, EntryKind, Role};
@@ -118,7 +118,7 @@ impl Street<'_> {
         self.clerk.live.node.change(|ledger| {
             ledger.now = ledger.now.max(now_ms());
             let mut draft = ledger.draft(kind, subject, body);
-            draft.visibility = cairn_ledger::kinds::default_visibility(kind);
+            draft.visibility = cairn_ledger::engine::kinds::default_visibility(kind);
             let entry = ledger.sign(draft, signers);
             ledger.record(entry.clone());
             hash::plain(&entry.envelope)

@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::fs;
 
-use cairn_ledger::lottery::beacon;
+use cairn_ledger::apps::lottery::beacon;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 

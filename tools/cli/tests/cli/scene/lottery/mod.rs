@@ -5,13 +5,14 @@ pub mod office;
 mod results;
 
 use bytes::Bytes;
-use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::lottery::roster::{TagKey, commitment, tag_key_commitment};
-use cairn_ledger::lottery::{
+use cairn_ledger::apps::evidence;
+use cairn_ledger::apps::lottery::roster::{TagKey, commitment, tag_key_commitment};
+use cairn_ledger::apps::lottery::{
     ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, beacon, others, recompute,
     seed,
 };
-use cairn_ledger::{apply, evidence, map};
+use cairn_ledger::data::{map, records};
+use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 
@@ -281,7 +282,7 @@ impl Lottery {
         let ledger = &self.ledger;
         let size = ledger.header().tree_size;
         let recorded = |(leaf, entry): &(u64, v1::SignedEntry)| {
-            let inclusion = apply::prove_entry(&ledger.state, *leaf, size).unwrap();
+            let inclusion = records::prove_entry(&ledger.state, *leaf, size).unwrap();
             v1::RecordedEntry {
                 entry: Some(entry.clone()),
                 inclusion: Some(inclusion),

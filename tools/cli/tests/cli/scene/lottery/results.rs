@@ -1,9 +1,9 @@
 //! What follows a draw: results, objections, the certificate, and what becomes of places.
 
+use cairn_ledger::apps::lottery::holder::Presented;
+use cairn_ledger::apps::lottery::roster::identity_hash;
+use cairn_ledger::apps::lottery::{index, prove};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::holder::Presented;
-use cairn_ledger::lottery::roster::identity_hash;
-use cairn_ledger::lottery::{index, prove};
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{Lottery, holder, identity, salt};

@@ -1,6 +1,6 @@
 //! What people and programs learn when nodes do not answer.
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryState};
 use serde_json::Value;
 use tonic::Code;

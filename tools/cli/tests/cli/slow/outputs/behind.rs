@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::thread;
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 
 use super::commands::{RUNS, Run};

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::Path;
 
 use cairn_keys::{Purpose, Secret};
-use cairn_ledger::canonical;
-use cairn_ledger::intake::{Journal, Said};
+use cairn_ledger::apps::health_codes::intake::{Journal, Said};
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 use super::ledger::{DOCUMENT, ERASED, drafts, evidence};

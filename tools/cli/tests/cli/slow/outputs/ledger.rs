@@ -1,7 +1,9 @@
 //! Everything that is on the ledger: documents, codes, lotteries, another member, newer rules.
 
-use cairn_ledger::epochs::Epochs;
-use cairn_ledger::{entry, equivocation, hash, members};
+use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::governance::members;
+use cairn_ledger::verify::equivocation;
+use cairn_ledger::{entry, hash};
 use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
 use super::names::Names;

@@ -16,21 +16,20 @@ mod names;
 mod stored;
 
 use std::fmt::Write as _;
-use std::fs;
 use std::path::Path;
-use std::thread;
+use std::{fs, thread};
 
-use cairn_ledger::canonical;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
+use commands::{RUNS, Run, WRITTEN};
+use names::Names;
 use serde_json::Value;
+use stored::Stored;
 
 use crate::command::cairn;
 use crate::fake::Node;
 use crate::fake::genesis::{SHOP, public};
 use crate::scene::city::pass;
-use commands::{RUNS, Run, WRITTEN};
-use names::Names;
-use stored::Stored;
 
 #[test]
 fn reading_commands_print_what_is_stored() {

@@ -16,7 +16,7 @@ use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::codes_file::{List, Listed};
 use cairn_office::code::states;

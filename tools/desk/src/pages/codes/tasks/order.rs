@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use cairn_client::ids::parse_hash;
 use cairn_client::system;
+use cairn_ledger::engine::kinds::default_visibility;
 use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::order::Order;
 use cairn_office::code::order::overlap::{RestOf, Term};

@@ -1,9 +1,9 @@
 //! The counter's page: the answer to the last scan, earlier scans that need attention, and the day's hand-overs.
 
 use cairn_client::system;
-use cairn_ledger::code::DAY_MS;
+use cairn_ledger::apps::health_codes::code::DAY_MS;
+use cairn_ledger::apps::lottery::rows::number_of;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::number_of;
 use cairn_office::lottery::state::Proven;
 use cairn_office::qr::Qr;
 use cairn_proto::v1::EntryKind;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
+use cairn_ledger::apps::lottery::rows::serial_of;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::serial_of;
 use cairn_office::lottery::announce::sms::{Recipients, page_address};
 use cairn_office::lottery::receipt_sheet::Stack;
 use cairn_office::lottery::state::Proven;

@@ -2,7 +2,7 @@
 //! the form that makes them.
 
 use cairn_client::text::count;
-use cairn_ledger::lottery::rows::{number_of, taking_part};
+use cairn_ledger::apps::lottery::rows::{number_of, taking_part};
 use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::receipt_sheet::Stack;
 use cairn_office::lottery::state::Proven;

@@ -6,7 +6,8 @@
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
-use cairn_ledger::{epochs, policy};
+use cairn_ledger::data::policy;
+use cairn_ledger::governance::epochs;
 use cairn_proto::v1::{self, EntryKind, Role};
 
 use crate::text::terms;

@@ -18,7 +18,7 @@ use cairn_client::nodes::Nodes;
 use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
 use cairn_client::system;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::future::join_all;

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use cairn_client::language::Bilingual;
-use cairn_ledger::spelling::plain;
+use cairn_ledger::apps::spelling::plain;
 use csv::StringRecord;
 
 use super::error::TableError;
@@ -17,8 +17,8 @@ use super::text::DELIMITERS;
 use crate::files::entered::{Cell, Instead};
 use crate::files::problems::wrong_width;
 use crate::files::shape::{self, SEVERAL, Shape};
-use crate::files::totals::Nobody;
-use crate::files::{scanner, spreadsheet, totals};
+use crate::files::totals::{self, Nobody};
+use crate::files::{scanner, spreadsheet};
 
 /// Number of rows from which the habits of a list are learnt.
 const SAMPLE: usize = 1000;

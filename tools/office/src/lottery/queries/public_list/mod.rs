@@ -17,9 +17,9 @@ use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::many;
+use cairn_ledger::apps::lottery::roster::TagKey;
+use cairn_ledger::apps::lottery::rows::{RowName, number_of, takes_part, taking_part};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::roster::TagKey;
-use cairn_ledger::lottery::rows::{RowName, number_of, takes_part, taking_part};
 use cairn_proto::v1;
 use csv::StringRecord;
 
@@ -326,8 +326,8 @@ fn incomplete(lottery: &v1::LotteryState, mut missing: Vec<u64>, list: &Applican
 mod tests {
     use std::fs;
 
-    use cairn_ledger::lottery::identity::IdentityRule;
-    use cairn_ledger::lottery::roster::Row;
+    use cairn_ledger::apps::lottery::identity::IdentityRule;
+    use cairn_ledger::apps::lottery::roster::Row;
 
     use super::*;
     use crate::files::problems::Problems;

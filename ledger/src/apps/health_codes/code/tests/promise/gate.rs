@@ -6,10 +6,10 @@
 use std::sync::LazyLock;
 
 use super::*;
-use crate::verifier::health_codes::pass::Pass;
-use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Recognised, Verdict};
-use crate::verifier::health_codes::pass::testing::{City, code_of, file};
-use crate::verifier::health_codes::trust::{Trust, UpdateError};
+use crate::verify::health_codes::pass::Pass;
+use crate::verify::health_codes::pass::gate::{Gate, GatePolicy, Recognised, Verdict};
+use crate::verify::health_codes::pass::testing::{City, code_of, file};
+use crate::verify::health_codes::trust::{Trust, UpdateError};
 
 /// How long its trust files last.
 pub(super) const LIFE_MS: u64 = 360 * DAY_MS;

@@ -5,7 +5,8 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use cairn_ledger::{canonical, entry};
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::entry;
 use cairn_proto::v1;
 use rusqlite::{Connection, OpenFlags};
 

@@ -1,0 +1,26 @@
+//! What a verified proof means at a given time.
+//!
+//! Each question has one function here. The command, HTTP, the packages and the page only format the
+//! answers, so they cannot disagree. `cairn-json` has their form in JSON.
+//!
+//! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
+//! - A lottery: [`lottery()`]. An applicant: [`crate::apps::lottery::facts`], and [`PrizeFacts`] for the prize.
+//! - A register: whether an entry's value still holds (`ValueStanding`), and an author's [`Listing`].
+//! - The time for which a proof file is read: [`ReadingTime`].
+//! - What a proof does not show: [`not_shown`].
+
+mod code;
+mod lottery;
+pub mod not_shown;
+mod register;
+mod release;
+mod time;
+
+pub use code::{CodeFacts, EffectiveStatus, SetBy};
+pub use lottery::{PrizeFacts, lottery};
+pub use not_shown::NotShown;
+#[doc(hidden)]
+pub use register::{AUTHOR_REVOKED, ValueStanding};
+pub use register::{Listing, RestsOn};
+pub use release::ReleaseFacts;
+pub use time::ReadingTime;

@@ -1,0 +1,158 @@
+//! What holds now in a register: whether an entry's value is the latest one, and an author's present values.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, EntryKind};
+
+use crate::verify::{Content, Version};
+
+/// What a reader is told of an author whose key is revoked.
+pub const AUTHOR_REVOKED: &str = "this author's key is revoked, so nobody keeps its values up to date; if the key \
+                                  was stolen, the thief may have put some of them";
+
+/// Whether the value in a recorded entry still holds. Whoever shows such a value says this first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ValueStanding {
+    /// It is proven to be the latest version of its name.
+    Latest,
+    /// The version with this number is proven to have replaced it.
+    Replaced(u64),
+    /// Only the entry is proven.
+    MayBeReplaced,
+}
+
+impl ValueStanding {
+    /// The standing of the entry at this leaf, or `None` if it puts no value. `latest` is the proven latest state
+    /// under the entry's subject, if the reader has asked for it.
+    pub fn of(kind: EntryKind, leaf_index: u64, latest: Option<&v1::KvState>) -> Option<Self> {
+        (kind == EntryKind::NamedValue).then_some(match latest {
+            Some(latest) if latest.leaf_index == leaf_index => ValueStanding::Latest,
+            Some(latest) if latest.leaf_index > leaf_index => {
+                ValueStanding::Replaced(latest.version)
+            }
+            // An earlier version is the answer of a node that is behind.
+            _ => ValueStanding::MayBeReplaced,
+        })
+    }
+
+    /// The name for programs.
+    pub fn key(self) -> &'static str {
+        match self {
+            ValueStanding::Latest => "latest",
+            ValueStanding::Replaced(_) => "replaced",
+            ValueStanding::MayBeReplaced => "may-be-replaced",
+        }
+    }
+}
+
+impl fmt::Display for ValueStanding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ValueStanding::Latest => f.write_str("this is the latest version of its name"),
+            ValueStanding::Replaced(version) => write!(
+                f,
+                "this value no longer holds: version {version} has replaced it"
+            ),
+            ValueStanding::MayBeReplaced => f.write_str(
+                "this value may no longer hold: a later version, such as a revocation, may have replaced it",
+            ),
+        }
+    }
+}
+
+/// The present values of an author. Each is proven to be the latest one of its name.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct Listing {
+    /// The author's id.
+    pub author: Bytes,
+    /// The author's name.
+    pub author_name: String,
+    /// Whether the author's key is revoked.
+    pub author_revoked: bool,
+    /// What all listed names begin with.
+    pub prefix: String,
+    /// The latest versions whose values were shown, by name.
+    pub values: BTreeMap<String, Version>,
+    /// The number of further names, with any prefix, whose latest versions are restricted and were not shown.
+    pub withheld: u64,
+    /// The number of further names, with any prefix, whose latest versions are erased.
+    pub erased: u64,
+    /// Why no name is missing.
+    pub rests_on: RestsOn,
+    /// The institutions whose indexes were used.
+    pub indexes: Vec<String>,
+    /// Until when all of this was the latest state, in milliseconds since 1970.
+    pub latest_as_of_ms: u64,
+}
+
+/// What shows that a listing lacks no name. The map cannot, because its keys are hashes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RestsOn {
+    /// The whole log was read and verified.
+    Log,
+    /// The signed answers of two institutions' indexes were united.
+    TwoIndexes,
+    /// For some or all of the log, only one institution's index answered.
+    OneIndex,
+}
+
+impl RestsOn {
+    /// The name for programs.
+    pub fn key(self) -> &'static str {
+        match self {
+            RestsOn::Log => "log",
+            RestsOn::TwoIndexes => "two-indexes",
+            RestsOn::OneIndex => "one-index",
+        }
+    }
+}
+
+impl Listing {
+    /// A listing without names.
+    #[doc(hidden)]
+    pub fn new(id: Bytes, author: v1::Author, prefix: &str) -> Listing {
+        Listing {
+            author: id,
+            author_name: author.name,
+            author_revoked: author.public_key.is_empty(),
+            prefix: prefix.to_owned(),
+            values: BTreeMap::new(),
+            withheld: 0,
+            erased: 0,
+            rests_on: RestsOn::Log,
+            indexes: Vec::new(),
+            latest_as_of_ms: u64::MAX,
+        }
+    }
+
+    /// Adds the latest version of one of the author's names.
+    #[doc(hidden)]
+    pub fn add(&mut self, latest: Version) {
+        match latest.content {
+            Content::Withheld => self.withheld += 1,
+            Content::Erased(_) => self.erased += 1,
+            Content::Present(_) if latest.name.starts_with(&self.prefix) => {
+                self.values.insert(latest.name.clone(), latest);
+            }
+            Content::Present(_) => {}
+        }
+    }
+
+    /// Says what the completeness rests on.
+    pub fn completeness(&self) -> String {
+        let indexes = self.indexes.join(", ");
+        match self.rests_on {
+            RestsOn::Log => "it is proven that no name is missing".to_owned(),
+            RestsOn::TwoIndexes => format!(
+                "no name is missing unless two institutions leave it out of their indexes ({indexes})"
+            ),
+            RestsOn::OneIndex => format!(
+                "no name is missing unless one institution leaves it out of its index ({indexes})"
+            ),
+        }
+    }
+}

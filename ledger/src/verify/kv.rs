@@ -1,0 +1,291 @@
+//! Verifies the proof of the values under a name.
+//!
+//! The map proves the state of the latest version, and each state has the hash of the one before. A state has the id
+//! of its entry, which commits to the body. So no version can be left out, changed or added.
+
+use bytes::Bytes;
+use cairn_proto::schema::Described;
+use cairn_proto::v1::{self, Visibility};
+use prost::Message;
+
+use super::{VerifyError, certified, check_body};
+use crate::apps::kv::decide::Latest;
+use crate::apps::kv::{check_name, latest_key, link, name_hash};
+use crate::chain::Chain;
+use crate::data::admission;
+use crate::data::checkpoint::CertifiedCheckpoint;
+use crate::data::map::{self, map_key};
+use crate::data::records::erased::{self, ERASED_KINDS_NAMESPACE, ERASED_NAMESPACE, Position};
+use crate::encoding::canonical;
+use crate::hash::{self, Hash};
+use crate::runtime::signers;
+
+/// The latest version under a name and some before it, or the proven absence of any.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct VerifiedName {
+    /// The author's id.
+    pub author: Bytes,
+    /// The author's name. `None`: no author has this id.
+    pub author_name: Option<String>,
+    /// Whether the author's key is revoked.
+    pub author_revoked: bool,
+    /// The name.
+    pub name: String,
+    /// Consecutive versions; the last one is the latest. Empty: the name has none.
+    pub versions: Vec<Version>,
+    /// The certificate under which that is so.
+    pub checkpoint: CertifiedCheckpoint,
+}
+
+impl VerifiedName {
+    /// The latest version, if the name has any.
+    pub fn latest(&self) -> Option<&Version> {
+        self.versions.last()
+    }
+
+    /// Whether the name has no other versions.
+    pub fn has_all_versions(&self) -> bool {
+        let first = self.versions.first();
+        first.is_none_or(|first| first.state.version == 1)
+    }
+}
+
+/// One version under a name.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct Version {
+    /// Its number, its entry, its time and its commitment.
+    pub state: v1::KvState,
+    /// The key with which the author signed it.
+    pub signed_by: Bytes,
+    /// Whether everybody may read its value.
+    pub is_public: bool,
+    /// Its value, or why the proof lacks it.
+    pub content: Content,
+    /// The name in its body. Empty unless the value is present.
+    #[doc(hidden)]
+    pub name: String,
+}
+
+impl Version {
+    /// What decides a write after it.
+    #[doc(hidden)]
+    pub fn as_latest(&self) -> Latest<'_> {
+        Latest {
+            version: self.state.version,
+            commitment: &self.state.commitment,
+            signed_by: &self.signed_by,
+            is_public: self.is_public,
+            is_erased: matches!(self.content, Content::Erased(_)),
+            value: self.content.value().map(|value| &value[..]),
+        }
+    }
+}
+
+/// What a proof shows of a version's value.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Content {
+    /// The value.
+    Present(Bytes),
+    /// It is restricted and not erased, and the node has not shown it.
+    Withheld,
+    /// The erasure at this leaf covers it.
+    Erased(u64),
+}
+
+impl Content {
+    /// The name for programs.
+    pub fn key(&self) -> &'static str {
+        match self {
+            Content::Present(_) => "present",
+            Content::Withheld => "withheld",
+            Content::Erased(_) => "erased",
+        }
+    }
+
+    /// The value, if it is present.
+    pub fn value(&self) -> Option<&Bytes> {
+        match self {
+            Content::Present(value) => Some(value),
+            _ => None,
+        }
+    }
+}
+
+/// Verifies the proof of the values under a name.
+pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyError> {
+    let first = proof.pages.first().ok_or(VerifyError::Missing("page"))?;
+    let name = own_kv(chain, certify(chain, first)?, proof)?;
+    let mut versions = proof.pages.iter().flat_map(|page| &page.versions);
+    versions.try_for_each(|given| verify_signature(chain, given))?;
+    Ok(name)
+}
+
+/// Like [`kv`], for the node that has made the proof. It has verified the `checkpoint` of the first page, and the
+/// authors' signatures when it recorded their entries. Those are most of the work.
+pub fn own_kv(
+    chain: &Chain,
+    checkpoint: CertifiedCheckpoint,
+    proof: &v1::KvProof,
+) -> Result<VerifiedName, VerifyError> {
+    // With an id of another length, a part of it could pass for a part of the name.
+    require(proof.author.len() == 32, "author's id of 32 bytes")?;
+    // The absence of a name with a hidden character could pass for that of the name without it.
+    require(check_name(&proof.name).is_ok(), "valid name")?;
+    let author = map_key(signers::NAMESPACE, &proof.author);
+    let author: Option<v1::Author> = proven(&checkpoint, &author, proof.author_proof.as_ref())?;
+    let subject = name_hash(&proof.author, &proof.name);
+    let latest: Option<v1::KvState> =
+        proven(&checkpoint, &latest_key(&subject), proof.latest.as_ref())?;
+
+    // The hash that the next state must have. Empty: there is no further one.
+    let mut expected = latest.map(|it| link(&it).to_bytes()).unwrap_or_default();
+    let mut versions = Vec::new();
+    for (at, page) in proof.pages.iter().enumerate() {
+        let is_of_absence = at == 0 && expected.is_empty();
+        require(
+            is_of_absence || !page.versions.is_empty(),
+            "version on a page",
+        )?;
+        let lacks_body = page.versions.iter().any(|it| it.erased.is_some());
+        require(
+            lacks_body || page.erased_kinds.is_none(),
+            "use for an erasure",
+        )?;
+        let own = (at > 0).then(|| certify(chain, page)).transpose()?;
+        let under = own.as_ref().unwrap_or(&checkpoint);
+        for given in &page.versions {
+            let state = given.state.clone().unwrap_or_default();
+            require(
+                expected == link(&state).0[..],
+                "unbroken chain of versions from the latest one back",
+            )?;
+            let after = versions.last().map(|after: &Version| after.state.version);
+            let is_numbered = after.is_none_or(|after| Some(after) == state.version.checked_add(1))
+                && state.version > 0
+                && (state.version == 1) == state.previous.is_empty();
+            require(is_numbered, "consecutive numbers of versions")?;
+            expected = state.previous.clone();
+            versions.push(version(chain, under, &subject, page, given, state)?);
+        }
+    }
+    versions.reverse();
+    Ok(VerifiedName {
+        author: proof.author.clone(),
+        author_revoked: (author.as_ref()).is_some_and(|author| author.public_key.is_empty()),
+        author_name: author.map(|author| author.name),
+        name: proof.name.clone(),
+        versions,
+        checkpoint,
+    })
+}
+
+/// Verifies an answer of `BatchGetValues` under the certified checkpoint of its page. Returns the latest version of
+/// each of the first names, and of one at least.
+pub fn latest_values(
+    chain: &Chain,
+    checkpoint: &CertifiedCheckpoint,
+    name_hashes: &[Hash],
+    answer: &v1::BatchGetValuesResponse,
+) -> Result<Vec<Option<Version>>, VerifyError> {
+    let page = answer.page.as_ref().ok_or(VerifyError::Missing("page"))?;
+    let has_proofs = (1..=name_hashes.len()).contains(&answer.proofs.len());
+    require(has_proofs, "proof for the first names")?;
+    let mut versions = page.versions.iter();
+    let latest = |(subject, proof)| {
+        let Some(state) = proven(checkpoint, &latest_key(subject), Some(proof))? else {
+            return Ok(None);
+        };
+        let given = versions.next().ok_or(VerifyError::Missing("version"))?;
+        let version = version(chain, checkpoint, subject, page, given, state)?;
+        verify_signature(chain, given).map(|()| Some(version))
+    };
+    name_hashes.iter().zip(&answer.proofs).map(latest).collect()
+}
+
+fn certify(chain: &Chain, page: &v1::KvPage) -> Result<CertifiedCheckpoint, VerifyError> {
+    certified(chain, &page.epoch_changes, page.checkpoint.as_ref())
+}
+
+fn verify_signature(chain: &Chain, given: &v1::KvVersion) -> Result<(), VerifyError> {
+    let entry = given.entry.as_ref().ok_or(VerifyError::Missing("entry"))?;
+    admission::verify_signatures(&chain.id, &entry.envelope, &entry.signatures)?;
+    Ok(())
+}
+
+/// Verifies all but the author's signature.
+fn version(
+    chain: &Chain,
+    checkpoint: &CertifiedCheckpoint,
+    subject: &Hash,
+    page: &v1::KvPage,
+    given: &v1::KvVersion,
+    state: v1::KvState,
+) -> Result<Version, VerifyError> {
+    let entry = given.entry.clone().unwrap_or_default();
+    let id = hash::plain(&entry.envelope);
+    require(state.entry_id == id.0[..], "entry of a version")?;
+    // An older checkpoint would prove that the value was not erased before it existed.
+    let is_covered = state.leaf_index < checkpoint.header().tree_size;
+    require(is_covered, "checkpoint that covers a version")?;
+    let envelope = admission::check_envelope(&chain.id, &entry.envelope)?;
+    let is_about =
+        envelope.kind() == v1::EntryKind::NamedValue && envelope.subject == subject.0[..];
+    require(is_about, "entry about this name")?;
+    require(
+        state.commitment == envelope.body_hash,
+        "entry with the commitment of its version",
+    )?;
+    admission::check_signers(&envelope, &entry.signatures)?;
+    require(entry.signatures.len() == 1, "use for an approval")?;
+    let is_public = envelope.visibility() == Visibility::Public;
+    let mut name = String::new();
+    let content = if entry.body.is_empty() {
+        require(!is_public, "value of a public version")?;
+        let named = map_key(ERASED_NAMESPACE, &id.0);
+        let named: Option<v1::ErasedState> = proven(checkpoint, &named, given.erased.as_ref())?;
+        let kinds = map_key(ERASED_KINDS_NAMESPACE, &[]);
+        let kinds: Option<v1::ErasedKinds> =
+            proven(checkpoint, &kinds, page.erased_kinds.as_ref())?;
+        let position = Position::Leaf(state.leaf_index);
+        let covers = |kind: &v1::ErasedKind| {
+            erased::covers(kind, &envelope, position, || Err(())) == Ok(true)
+        };
+        let of_kind = kinds.unwrap_or_default().kinds.into_iter().find(covers);
+        let leaf = named.map(|it| it.leaf_index);
+        let leaf = leaf.or(of_kind.map(|it| it.leaf_index));
+        leaf.map_or(Content::Withheld, Content::Erased)
+    } else {
+        require(given.erased.is_none(), "use for an erasure")?;
+        check_body(&envelope, &entry.body)?;
+        let body = canonical::decode::<v1::NamedValue>(&entry.body);
+        let body = body.map_err(|_| VerifyError::Body)?;
+        // So the signature shows the order of the values, whatever the members have certified.
+        require(body.version == state.version, "body of this version")?;
+        name = body.name;
+        Content::Present(body.value)
+    };
+    Ok(Version {
+        state,
+        signed_by: envelope.author,
+        is_public,
+        content,
+        name,
+    })
+}
+
+fn require(holds: bool, lacking: &'static str) -> Result<(), VerifyError> {
+    holds.then_some(()).ok_or(VerifyError::Missing(lacking))
+}
+
+fn proven<M: Message + Default + Described>(
+    checkpoint: &CertifiedCheckpoint,
+    key: &Hash,
+    proof: Option<&v1::MapProof>,
+) -> Result<Option<M>, VerifyError> {
+    let proof = proof.ok_or(VerifyError::Missing("map proof"))?;
+    let value = map::verify(checkpoint.map_root(), key, proof).map_err(VerifyError::Map)?;
+    let value = value.map(|value| canonical::decode(&value)).transpose();
+    value.map_err(|_| VerifyError::Missing("readable value of the map"))
+}
