@@ -98,7 +98,7 @@ class Guide(LedgerTest):
         self.check(first, again)
 
     def test_rust(self) -> None:
-        example = (ROOT / "tools/office/examples/record.rs").read_text(encoding="utf-8")
+        example = (ROOT / "clients/rust/examples/record.rs").read_text(encoding="utf-8")
         program = example.split("\n\n", 1)[1]
         self.assertEqual(program, printed("rust", "use std::path::Path;\n"))
         first, again = [self.run_program(PROGRAMS / "examples/record") for _ in range(2)]

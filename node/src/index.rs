@@ -173,6 +173,6 @@ impl Index {
     fn delete(&self) {
         self.state.send_replace(State::Closed);
         // If this fails, so does the next attempt, which says why.
-        let _ = cairn_platform::volume::remove_folder(&self.folder);
+        let _ = cairn_files::volume::remove_folder(&self.folder);
     }
 }

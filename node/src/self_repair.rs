@@ -9,7 +9,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use anyhow::Context as _;
 use cairn_consensus::repair::{History, Refusal};
 use cairn_consensus::{Clock as _, RepairHost, SelfRepair, SystemClock};
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use cairn_proto::v1::Fault;
 use cairn_storage::DiskError;
 

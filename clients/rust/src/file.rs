@@ -4,8 +4,8 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Result, Write as _};
 use std::path::{Path, PathBuf};
 
-use cairn_platform::atomic_file::{self, Mode};
-pub use cairn_platform::{Locked, own_file, text_file};
+use cairn_files::atomic_file::{self, Mode};
+pub use cairn_files::{Locked, own_file, text_file};
 
 use crate::failure::Failure;
 use crate::irreplaceable::{self, Irreplaceable};
@@ -131,7 +131,7 @@ fn partial_name(path: &Path) -> PathBuf {
 
 /// Syncs the folder of a file, which makes a rename or a new file durable.
 pub fn sync_folder(path: &Path) -> Result<()> {
-    cairn_platform::sync_folder(folder_of(path))
+    cairn_files::sync_folder(folder_of(path))
 }
 
 /// The folder of a file.

@@ -9,10 +9,10 @@
 use std::fmt::Write as _;
 
 use bytes::Bytes;
+use cairn_files::text_file::parse_toml;
 use cairn_json::words::{all as enum_values, word};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::Kind as EntryRow;
-use cairn_platform::text_file::parse_toml;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::encoding::decode_varint;

@@ -5,10 +5,10 @@
 use std::io::{Error, ErrorKind, Read as _, Result};
 use std::path::Path;
 
+use cairn_files::own_file;
+use cairn_files::text_file::{SEARCHED_FOR_KEYS, line_with_key};
 use cairn_ledger::apps::health_codes::intake;
 use cairn_ledger::encoding::canonical;
-use cairn_platform::own_file;
-use cairn_platform::text_file::{SEARCHED_FOR_KEYS, line_with_key};
 use cairn_proto::v1;
 
 /// The columns that `code issue` writes.

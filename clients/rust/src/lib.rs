@@ -18,7 +18,7 @@
 //!
 //! # Put a value, and prove it
 //!
-//! Writing needs the key of a registered author. `cairn_office::key_file::author` reads one from a file.
+//! Writing needs the key of a registered author. `crate::key_file::author` reads one from a file.
 //!
 //! ```no_run
 //! use cairn_client::ledger::{entry::Signer, hash::Hash, verify};
@@ -140,6 +140,7 @@ pub mod cause_key;
 pub mod clock;
 pub mod drafts;
 pub mod entries;
+pub mod evidence;
 pub mod failure;
 pub mod file;
 pub mod form;
@@ -149,10 +150,12 @@ pub mod inbox;
 mod inclusion;
 pub mod index;
 pub mod irreplaceable;
+pub mod key_file;
 pub mod keyed;
 pub mod kv;
 pub mod language;
 pub mod nodes;
+pub mod private_file;
 pub mod progress;
 pub mod proofs;
 pub mod session;
@@ -162,8 +165,10 @@ pub mod single;
 pub mod streams;
 pub mod submit;
 pub mod system;
+pub mod terms;
 pub mod text;
 pub mod trust;
+pub mod wait;
 
 pub use cairn_json as json;
 pub use cairn_ledger as ledger;

@@ -340,7 +340,7 @@ fn data_folder(data: &Path) -> anyhow::Result<()> {
         )));
     }
     // In a volume, the node keeps its parts private instead.
-    if mount::is_unused(data) || cairn_platform::is_provided(data) {
+    if mount::is_unused(data) || cairn_files::is_provided(data) {
         return Ok(());
     }
     let mode = std::fs::metadata(data)?.permissions().mode() & 0o7777;

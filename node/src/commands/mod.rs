@@ -323,7 +323,7 @@ pub fn main() -> ExitCode {
     let flags = command.get_subcommands().flat_map(|it| it.get_arguments());
     let variables = flags.filter_map(|flag| std::env::var_os(flag.get_env()?));
     let given = Vec::from_iter(std::env::args_os().chain(variables));
-    if let Err(refusal) = cairn_platform::text_file::refuse_key_in_arguments(&given) {
+    if let Err(refusal) = cairn_files::text_file::refuse_key_in_arguments(&given) {
         let kind = clap::error::ErrorKind::ValueValidation;
         command.error(kind, refusal).exit();
     }

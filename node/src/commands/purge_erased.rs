@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
-use cairn_platform::volume::contents;
+use cairn_files::volume::contents;
 use cairn_storage::database_versions::RESTORE_FOLDER;
 
 use super::admin_client::AdminClient;

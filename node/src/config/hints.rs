@@ -2,7 +2,7 @@
 //!
 //! They cover keys that are in the wrong table.
 
-use cairn_platform::text_file::parse_toml;
+use cairn_files::text_file::parse_toml;
 
 use super::File;
 

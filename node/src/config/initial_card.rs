@@ -9,8 +9,8 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, anyhow};
+use cairn_files::text_file;
 use cairn_ledger::encoding::canonical;
-use cairn_platform::text_file;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde::Deserialize;

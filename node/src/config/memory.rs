@@ -121,7 +121,7 @@ fn bytes(mib: u64) -> usize {
 /// The machine's memory in bytes, or the lowest limit of this process's cgroups. `root` has `proc` and
 /// `sys`.
 fn available(root: &Path) -> Option<u64> {
-    let read = |path: &Path| cairn_platform::own_file::read_to_string(path).ok();
+    let read = |path: &Path| cairn_files::own_file::read_to_string(path).ok();
     let machine = read(&root.join("proc/meminfo")).and_then(|text| {
         let total = text
             .lines()

@@ -39,8 +39,8 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use cairn_files::text_file;
 use cairn_ledger::data::tlog::NamedKey;
-use cairn_platform::text_file;
 use clap::builder::BoolishValueParser;
 use ipnet::IpNet;
 use serde::Deserialize;

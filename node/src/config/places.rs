@@ -4,7 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_platform::text_file;
+use cairn_files::text_file;
 
 use super::Flags;
 use super::resolve::SOCKET;
@@ -23,7 +23,7 @@ pub fn path_in(settings: &Path, key: &str) -> Option<PathBuf> {
     let text = match text_file::read_toml(settings) {
         Ok(text) => text,
         Err(_) => {
-            String::from_utf8_lossy(&cairn_platform::own_file::read(settings).ok()?).into_owned()
+            String::from_utf8_lossy(&cairn_files::own_file::read(settings).ok()?).into_owned()
         }
     };
     let mut lines = text

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use cairn_storage::database_versions::{BACKUP_LOCK, RESTORE_FOLDER};
 use cairn_storage::rocks;
 

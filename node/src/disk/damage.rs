@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use cairn_storage::DiskError;
 use cairn_storage::rocks::{KnownDamage, Version};
 

@@ -9,12 +9,12 @@ use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt as _, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use cairn_files::atomic_file::{self, Mode};
+use cairn_files::folder_format::{self, FormatError};
+use cairn_files::{own_file, volume};
 use cairn_ledger::encoding::file;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_platform::atomic_file::{self, Mode};
-use cairn_platform::folder_format::{self, FormatError};
-use cairn_platform::{own_file, volume};
 use cairn_proto::v1;
 
 use super::owners;
@@ -208,7 +208,7 @@ pub fn check(data: &Path, wanted: Option<&str>) -> Result<Option<String>, DataEr
 
 /// The `raft_id` of the member that the folder belongs to. `None`: it is unused, or cannot be read.
 pub fn owner(data: &Path) -> Option<u64> {
-    let identity = cairn_platform::own_file::read_to_string(data.join("identity")).ok()?;
+    let identity = cairn_files::own_file::read_to_string(data.join("identity")).ok()?;
     identity
         .strip_prefix("member ")?
         .split(' ')
@@ -303,7 +303,7 @@ pub fn make_private(path: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true).mode(OWNER_ONLY).create(path)?;
     let mode = fs::metadata(path)?.permissions().mode() & 0o7777;
-    if mode & 0o077 != 0 && cairn_platform::is_provided(path) {
+    if mode & 0o077 != 0 && cairn_files::is_provided(path) {
         rustix::process::umask(rustix::fs::Mode::RWXG | rustix::fs::Mode::RWXO);
     } else if mode & 0o077 != 0 {
         fs::set_permissions(path, fs::Permissions::from_mode(OWNER_ONLY))?;
@@ -317,14 +317,14 @@ pub fn make_private(path: &Path) -> io::Result<()> {
 
 /// In a volume, removes access by others from what the node has there already. The platform may have granted it.
 fn close_parts(data: &Path) -> io::Result<()> {
-    if !cairn_platform::is_provided(data) {
+    if !cairn_files::is_provided(data) {
         return Ok(());
     }
     let mut left = Vec::from(owners::PARTS.map(|part| data.join(part)));
     while let Some(path) = left.pop() {
         let Ok(found) = path.metadata() else { continue };
         let mode = found.permissions().mode();
-        if cairn_platform::is_provided(&path) {
+        if cairn_files::is_provided(&path) {
             left.extend(volume::contents(&path).unwrap_or_default());
         } else if mode & 0o077 != 0 {
             fs::set_permissions(&path, fs::Permissions::from_mode(mode & OWNER_ONLY))?;

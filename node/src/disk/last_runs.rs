@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::Context as _;
-use cairn_platform::own_file;
+use cairn_files::own_file;
 
 use super::data_folder::write_durably;
 

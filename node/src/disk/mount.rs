@@ -7,7 +7,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::{own_file, volume};
+use cairn_files::{own_file, volume};
 use cairn_storage::database_versions::BACKUP_FOLDER;
 
 /// The system's list of disks and where they are mounted.

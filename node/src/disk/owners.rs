@@ -4,7 +4,7 @@ use std::io::{Error, ErrorKind, Result};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::{owner, volume};
+use cairn_files::{owner, volume};
 use cairn_storage::database_versions::{BACKUP_LOCK, RESTORE_FOLDER};
 use rustix::fs::{Access, access};
 use rustix::io::Errno;

@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
+use cairn_files::{create_private_folder, own_file, private_file, sync_folder};
 use cairn_ledger::data::inbox::{self, Content, LIFETIME_MS, Message};
 use cairn_ledger::engine::inbox_access::{Caller, Readers};
 use cairn_ledger::hash::{self, Hash};
-use cairn_platform::{create_private_folder, own_file, private_file, sync_folder};
 use cairn_proto::v1::StoredInboxMessage;
 use prost::Message as _;
 

@@ -4,7 +4,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use clap::Args as _;
 use rustix::process::geteuid;
 

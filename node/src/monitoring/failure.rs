@@ -4,8 +4,8 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use cairn_consensus::{StartError, StopCause, is_damage, is_disk_full};
+use cairn_files::folder_format::FormatError;
 use cairn_keys::Unfit;
-use cairn_platform::folder_format::FormatError;
 use cairn_proto::v1::GetNodeStatusResponse;
 use cairn_storage::{DiskError, LogError, StoreError};
 

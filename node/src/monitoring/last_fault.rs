@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::time::SystemTime;
 
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use cairn_proto::v1::Fault;
 use serde::{Deserialize, Serialize};
 

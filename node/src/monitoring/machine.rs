@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, anyhow, bail};
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
 use super::{backups, failure, faults, memory, watchdog};

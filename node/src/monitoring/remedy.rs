@@ -4,9 +4,9 @@
 //! machine is a comment.
 
 use cairn_consensus::repair::Refusal;
+use cairn_files::folder_format;
 use cairn_ledger::data::policy;
 use cairn_ledger::governance::epochs::Epochs;
-use cairn_platform::folder_format;
 use cairn_proto::v1;
 use rustix::process::geteuid;
 use serde_json::{Value, json};

@@ -8,9 +8,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
+use cairn_files::text_file::read_pem;
 use cairn_net::certificates;
 use cairn_net::tls_fault::{TlsFault, causes};
-use cairn_platform::text_file::read_pem;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::replica_service_client::ReplicaServiceClient;

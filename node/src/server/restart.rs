@@ -10,12 +10,11 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::member::runtime;
-use super::preflight;
-use super::systemd;
+use super::{preflight, systemd};
 use crate::config::Config;
 use crate::log;
 

@@ -14,11 +14,11 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use cairn_consensus::Core;
+use cairn_files::atomic_file::{self, Mode};
+use cairn_files::own_file;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::policy;
 use cairn_ledger::data::tlog::{self, TreeHead};
-use cairn_platform::atomic_file::{self, Mode};
-use cairn_platform::own_file;
 use cairn_storage::View;
 use tokio::sync::watch;
 use tokio::task::JoinSet;

@@ -12,7 +12,7 @@
 //! `rust` writes the messages and services.
 //! `pins` reads `schema.toml`, and `labels` reads `labels.toml`. `http` makes the table of HTTP addresses, and `openapi` describes them, with
 //! limits and examples from `openapi_requests`, and what nodes add to answers from `openapi_facts`. `terms` reads
-//! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`. `page_fields` writes the fields of
+//! `terms.toml`, and writes it as Rust for `apps/office` and as TypeScript for `web`. `page_fields` writes the fields of
 //! bodies for `web`. `reference` writes the pages
 //! on the API and on rejections in `docs/reference/`.
 

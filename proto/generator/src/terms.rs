@@ -9,8 +9,8 @@ use prost_types::FileDescriptorSet;
 use crate::labels::Labels;
 use crate::{Docs, ENUMS, VALUES, constant};
 
-/// The file for `cairn_office::terms`. It is not in `cairn-proto`, so that a new term does not compile the node again.
-pub const RUST: &str = "tools/office/src/text/terms/generated.rs";
+/// The file for `cairn_client::terms`. It is not in `cairn-proto`, so that a new term does not compile the node again.
+pub const RUST: &str = "clients/rust/src/terms/generated.rs";
 /// The file for the page.
 pub const TYPESCRIPT: &str = "web/page/terms.ts";
 
@@ -99,7 +99,7 @@ impl Terms {
         Ok(text + "    }\n}\n")
     }
 
-    /// The groups of `cairn_office::terms`.
+    /// The groups of `cairn_client::terms`.
     pub fn rust(&self) -> Result<String, fmt::Error> {
         let mut text = HEAD.to_owned();
         for (group, rows) in &self.groups {

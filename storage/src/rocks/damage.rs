@@ -13,7 +13,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::volume;
+use cairn_files::volume;
 
 use super::files::{io_error, remove_folder, sync_folder, table_in, write_durably};
 use super::layout::{KEPT, STAGED, read_pointer};

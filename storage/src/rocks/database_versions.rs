@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::Bytes;
-use cairn_platform::volume;
+use cairn_files::volume;
 
 use crate::database_versions::{
     BACKUP_FOLDER, BACKUP_LOCK, DatabaseVersions, RESTORE_FOLDER, SnapshotFile,

@@ -6,7 +6,7 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use cairn_platform::volume;
+use cairn_files::volume;
 
 use crate::disk::DiskError;
 use crate::rocks::unreadable;

@@ -9,7 +9,7 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
-use cairn_platform::volume;
+use cairn_files::volume;
 
 use crate::database_versions::SnapshotFile;
 use crate::disk::DiskError;

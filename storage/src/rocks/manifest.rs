@@ -7,7 +7,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use cairn_platform::volume;
+use cairn_files::volume;
 use prost::encoding::decode_varint;
 
 use crate::disk::DiskError;

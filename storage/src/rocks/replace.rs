@@ -14,7 +14,7 @@
 use std::fs;
 use std::path::Path;
 
-use cairn_platform::volume;
+use cairn_files::volume;
 
 use super::files::{disk_error, io_error, make_folder, remove_folder, sync_folder};
 use super::manifest::{self, CURRENT};

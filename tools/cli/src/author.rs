@@ -1,9 +1,9 @@
 //! Chooses the author that a flag names, for all commands but `cairn kv`.
 
+use cairn_audit::namesakes;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::namesakes;
 use cairn_proto::v1::Role;
 
 use crate::exit::Failure;

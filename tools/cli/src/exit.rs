@@ -2,7 +2,7 @@
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::FailureKind;
-use cairn_office::table::Asked;
+use cairn_lists::table::Asked;
 
 pub use cairn_client::failure::Failure;
 

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use cairn_audit::grpc_json;
 use cairn_client::file;
 use cairn_client::session::Session;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
@@ -9,7 +10,6 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::epochs;
 use cairn_ledger::verify::health_codes::trust::Trust;
 use cairn_ledger::verify::rollback;
-use cairn_office::audit::grpc_json;
 use cairn_proto::v1;
 use serde::Serialize;
 

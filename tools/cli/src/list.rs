@@ -7,7 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_client::file::text_file::Encoding;
 use cairn_client::text;
 use cairn_ledger::apps::lottery::rows::RowName;
-use cairn_office::table::{Asked, ListSource, Part, Reading, Table};
+use cairn_lists::table::{Asked, ListSource, Part, Reading, Table};
 use clap::{Args, ValueEnum};
 
 use crate::{exit, output};

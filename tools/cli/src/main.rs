@@ -51,8 +51,8 @@ use std::process::ExitCode;
 use std::sync::mpsc;
 
 use cairn_client::file::text_file::refuse_key_in_arguments;
+use cairn_client::key_file;
 use cairn_client::nodes::failed::FailedNodes;
-use cairn_office::key_file;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches as _};
 

@@ -13,7 +13,7 @@ use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
 
 use cairn_ledger::encoding::visible;
-use cairn_office::qr::Qr;
+use cairn_office::print::qr::Qr;
 use console::Term;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;

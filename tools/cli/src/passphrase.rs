@@ -8,7 +8,7 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::file;
-use cairn_office::key_file::{self, KeyFile};
+use cairn_client::key_file::{self, KeyFile};
 use zeroize::Zeroizing;
 
 use crate::exit::Failure;

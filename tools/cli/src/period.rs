@@ -1,10 +1,10 @@
 //! The flags that limit a list to a period. Dates are days of this machine's time zone.
 
+use cairn_audit::code::days::Days;
 use cairn_client::failure::FailureKind;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::text::date;
 use cairn_ledger::apps::health_codes::code::DAY_MS;
-use cairn_office::code::days::Days;
 use clap::Args;
 
 use crate::exit::Failure;

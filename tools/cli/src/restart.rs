@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_admin::members::granter_review::may_concern;
+use cairn_admin::members::restart_review;
 use cairn_client::session::read_genesis;
 use cairn_ledger::data::policy;
 use cairn_ledger::governance::epochs::{self, RestartBase};
 use cairn_monitor::Dropped;
-use cairn_office::members::granter_review::may_concern;
-use cairn_office::members::restart_review;
 use cairn_proto::v1;
 use serde::Serialize;
 

@@ -3,8 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use cairn_client::file;
-use cairn_office::private_file;
+use cairn_client::{file, private_file};
 
 use crate::exit::Failure;
 use crate::output;

@@ -2,9 +2,9 @@
 
 use std::fmt::Display;
 
+use cairn_admin::members::granter_review;
+use cairn_admin::members::review::Review;
 use cairn_client::language::Bilingual;
-use cairn_office::members::granter_review;
-use cairn_office::members::review::Review;
 use serde::Serialize;
 
 use crate::output::line;

@@ -1,12 +1,12 @@
 //! Shows the versions under a name, for `cairn kv`, `cairn entry get` and `cairn proof`.
 
+use cairn_audit::values::ValueNow;
 use cairn_client::age::is_old;
 use cairn_client::kv::{Content, VerifiedName, Version};
 use cairn_client::system;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStanding};
-use cairn_office::audit::values::ValueNow;
 
 use crate::age;
 use crate::output::{count, ledger_time, line, many, timestamp};

@@ -5,6 +5,7 @@
 //! the node's word. The transfer is limited in size, and has a lowest rate.
 
 use bytes::Bytes;
+use cairn_audit::replay::Store as _;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::system;
@@ -12,7 +13,6 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::state::StateError;
 use cairn_ledger::verify::foreign::{self, indexes};
-use cairn_office::audit::replay::Store as _;
 use cairn_proto::v1;
 use cairn_proto::v1::audit_service_client::AuditServiceClient;
 use tokio::task::{JoinError, spawn_blocking};

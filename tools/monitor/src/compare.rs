@@ -2,6 +2,7 @@
 //!
 //! Headers form a chain, so a node has the copy's history up to a block if it has that block's header.
 
+use cairn_audit::equivocations;
 use cairn_client::failure::Failure;
 use cairn_client::session::rejected;
 use cairn_client::streams::Blocks;
@@ -12,7 +13,6 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::equivocation;
-use cairn_office::equivocations;
 use cairn_proto::v1;
 use serde_json::{Value, json};
 

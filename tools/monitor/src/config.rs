@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use cairn_audit::code::spikes::Unusual;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::ids::parse_hash;
 use cairn_client::{file, text};
 use cairn_json::duration;
 use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::hash::{self, Hash};
-use cairn_office::audit::spikes::Unusual;
 use cairn_proto::v1::CodeStatus;
 use serde::Deserialize;
 

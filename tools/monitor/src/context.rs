@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use cairn_audit::Bodies;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::progress::Progress;
 use cairn_client::system::now_ms;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
-use cairn_office::audit::Bodies;
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, Notify};
 

@@ -7,6 +7,9 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use cairn_audit::lottery::history::History;
+use cairn_audit::lottery::record::{Record, kind_of};
+use cairn_audit::lottery::state::Proven;
 use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
@@ -17,9 +20,6 @@ use cairn_ledger::data::admission;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::history::History;
-use cairn_office::lottery::record::{Record, kind_of};
-use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;

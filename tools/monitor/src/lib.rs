@@ -6,7 +6,7 @@
 //! and an event is marked as delivered only afterwards, so a crash loses none.
 //!
 //! This crate knows no command line and no exit codes. The rules are in `cairn_ledger`, and their
-//! replay is in `cairn_office`.
+//! replay is in `cairn_audit`.
 //!
 //! # Dishonest nodes
 //!

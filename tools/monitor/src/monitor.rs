@@ -6,11 +6,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Instant;
 
+use cairn_audit::Bodies;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session;
 use cairn_client::settings::Settings;
-use cairn_office::audit::Bodies;
 use futures::FutureExt as _;
 use futures::future::{join_all, try_join_all};
 use tokio::sync::{Mutex, Notify};
@@ -18,8 +18,8 @@ use tokio::time::sleep;
 
 use crate::config::Config;
 use crate::context::{Console, Context};
-use crate::copy::gaps::Gap;
-use crate::copy::{LedgerCopy, erased, gaps, outbox, public_check};
+use crate::copy::gaps::{self, Gap};
+use crate::copy::{LedgerCopy, erased, outbox, public_check};
 use crate::event::EventType;
 use crate::feed::Tolerated;
 use crate::follow::{self, POLL_EVERY};

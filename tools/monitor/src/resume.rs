@@ -5,13 +5,13 @@
 
 use std::time::Duration;
 
+use cairn_audit::replay::{Replayer, verified_proposal};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_client::streams::Blocks;
 use cairn_client::text::{count, many};
 use cairn_ledger::data::checkpoint::header_hash;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::replay::{Replayer, verified_proposal};
 use prost::Message as _;
 use serde_json::json;
 use tokio::task::spawn_blocking;

@@ -25,7 +25,7 @@ class CheckoutTest(unittest.TestCase):
         def stored(*options):
             return subprocess.check_output(["git", "hash-object", "--stdin", *options], input=b"a\r\nb\n")
 
-        for folder in ("ledger/vectors", "testnet/fuzz/corpus/inbound", "tools/office/libreoffice/saved"):
+        for folder in ("ledger/vectors", "testnet/fuzz/corpus/inbound", "apps/lists/libreoffice/saved"):
             self.assertEqual(stored(f"--path={folder}/new.csv"), stored("--no-filters"), folder)
         self.assertNotEqual(stored("--path=tools/new"), stored("--no-filters"))
 

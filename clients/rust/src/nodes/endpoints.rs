@@ -4,9 +4,9 @@
 
 use std::time::Duration;
 
+use cairn_files::text_file;
 use cairn_net::address::with_scheme;
 use cairn_net::certificates::{self, Unusable};
-use cairn_platform::text_file;
 use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -138,7 +138,7 @@ fn url_of(named: &str) -> Result<String, Failure> {
         .strip_prefix("unix:")
         .is_some_and(|path| !path.is_empty())
     {
-        if !cairn_platform::HAS_SOCKETS {
+        if !cairn_files::HAS_SOCKETS {
             return Err(Failure::usage(format!(
                 "{named} is a socket of Linux, which only programs on the node's own machine can use; \
                  write HOST:PORT, such as notary.example:7401"

@@ -24,8 +24,8 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use bytes::Bytes;
+use cairn_files::own_file;
 use cairn_ledger::hash::{self, Hash};
-use cairn_platform::own_file;
 
 use crate::api::limits::response_budget::SMALL;
 

@@ -229,7 +229,7 @@ struct TempFolder(PathBuf);
 
 impl Drop for TempFolder {
     fn drop(&mut self) {
-        if let Err(error) = cairn_platform::volume::remove_folder(&self.0) {
+        if let Err(error) = cairn_files::volume::remove_folder(&self.0) {
             tracing::warn!(%error, "{} could not be removed", self.0.display());
         }
     }

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use cairn_platform::{sync_folder, volume};
+use cairn_files::{sync_folder, volume};
 use cairn_storage::database_versions::BACKUP_FOLDER;
 use cairn_storage::rocks::{KnownDamage, TableHash, Version, check_file, is_same_file};
 

@@ -10,9 +10,9 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
 use cairn_consensus::recovery::backup::RestoredState;
+use cairn_files::{sync_folder, volume};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::records;
-use cairn_platform::{sync_folder, volume};
 use cairn_proto::v1;
 use cairn_storage::database_versions::{BACKUP_FOLDER, RESTORE_FOLDER};
 use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};

@@ -4,12 +4,12 @@ use std::path::Path;
 
 use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::{Clock as _, SystemClock};
+use cairn_files::own_file;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry;
 use cairn_ledger::governance::epochs;
-use cairn_platform::own_file;
 use cairn_proto::v1;
 
 use super::date;

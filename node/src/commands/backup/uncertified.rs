@@ -9,10 +9,10 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::recovery::stopped::Stopped;
+use cairn_files::own_file;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::runtime::signers;
 use cairn_ledger::{entry, hash};
-use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::{Memory, RocksDatabaseVersions, StateStore, wait_until_closed};
 

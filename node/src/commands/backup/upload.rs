@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use anyhow::Context as _;
-use cairn_platform::own_file;
+use cairn_files::own_file;
 use cairn_storage::rocks::check_file;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, bail, ensure};
 use cairn_consensus::recovery::lost_disk::{self, RaftContent};
-use cairn_platform::{sync_folder, volume};
+use cairn_files::{sync_folder, volume};
 use cairn_storage::{Disk, Memory, Purpose, RocksDisk, wait_until_closed};
 
 use crate::commands::fsck;
@@ -73,7 +73,7 @@ fn open(folder: &DataFolder) -> anyhow::Result<Arc<dyn Disk>> {
 pub(super) fn move_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
     let (data, old) = (folder.path(), folder.path().join("old"));
     let cannot = |path: &Path| format!("cannot move {} into {}", path.display(), old.display());
-    cairn_platform::create_private_folder(&old).with_context(|| cannot(data))?;
+    cairn_files::create_private_folder(&old).with_context(|| cannot(data))?;
     for part in PARTS {
         let from = data.join(part);
         if !volume::has_files(&from) {

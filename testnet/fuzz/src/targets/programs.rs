@@ -6,15 +6,15 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use cairn_client::key_file;
 use cairn_ledger::apps::lottery::identity::IdentityRule;
 use cairn_ledger::apps::lottery::roster::TagKey;
 use cairn_ledger::hash::Hash;
+use cairn_lists::problems::Problems;
+use cairn_lists::table::{Table, TableError};
 use cairn_node::fuzzing::{Config, Flags, cosign_key, network_key};
 use cairn_office::code::codes_file;
-use cairn_office::key_file;
-use cairn_office::lottery::cohort::{Cohort, ColumnNames, RowRules};
-use cairn_office::problems::Problems;
-use cairn_office::table::{Table, TableError};
+use cairn_office::lottery::files::cohort::{Cohort, ColumnNames, RowRules};
 
 use super::{Target, fn_target, require};
 

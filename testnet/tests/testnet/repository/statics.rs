@@ -17,7 +17,7 @@ fn the_desk_has_no_statics() {
     assert!(!declares_static(
         "const A: &'static str = B; // a static text"
     ));
-    let files = rust_files("tools/desk", "src");
+    let files = rust_files("apps/desk", "src");
     assert!(!files.is_empty());
     for file in files {
         let source = without_tests(&read(&file));

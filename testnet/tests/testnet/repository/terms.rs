@@ -11,9 +11,9 @@ const TABLE: &str = "proto/cairn/v1/terms.toml";
 /// Files that have to contain replaced words.
 const WITH_OLD_WORDS: [&str; 2] = [
     // The list of them.
-    "tools/office/src/text/terms/generated.rs",
+    "clients/rust/src/terms/generated.rs",
     // Reports that were sealed with them.
-    "tools/office/src/lottery/report/first_form.rs",
+    "apps/office/src/lottery/report/first_form.rs",
 ];
 
 fn group(name: &str) -> toml::Table {
@@ -93,7 +93,10 @@ fn no_client_writes_a_key_into_a_message_by_hand() {
         .flat_map(|key| [format!(" ({key})"), format!(" ({{{key}}})")])
         .collect();
     for name in sources().iter().map(|path| name_of(path)) {
-        if name.starts_with("clients/") || name.starts_with("tools/") {
+        if ["apps/", "clients/", "tools/"]
+            .iter()
+            .any(|directory| name.starts_with(directory))
+        {
             let source = read(&name);
             let source = without_tests(&source);
             let found = written.iter().find(|key| source.contains(*key));

@@ -1,8 +1,8 @@
 //! `cairn author`: shows who may sign entries.
 
+use cairn_audit::authors::{self, Origin, Registered};
 use cairn_client::json::words;
 use cairn_client::session;
-use cairn_office::audit::authors::{self, Origin, Registered};
 use clap::Subcommand;
 use serde::Serialize;
 

@@ -9,6 +9,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use cairn_audit::equivocations;
 use cairn_client::cause_key::NODE_BEHIND;
 use cairn_client::history::{self, Relation};
 use cairn_client::irreplaceable::Irreplaceable;
@@ -18,7 +19,6 @@ use cairn_client::streams::{Checkpoints, Event};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::verify::equivocation;
-use cairn_office::equivocations;
 use clap::Subcommand;
 use futures::future::join_all;
 use serde::Serialize;

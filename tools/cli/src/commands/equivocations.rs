@@ -7,12 +7,12 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_audit::equivocations;
 use cairn_client::{file, session};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::equivocation::{self, Proven};
 use cairn_ledger::verify::rollback::{self, Rollback};
-use cairn_office::equivocations;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;

@@ -3,15 +3,14 @@
 use std::path::PathBuf;
 
 use cairn_client::cause::Cause;
+use cairn_client::evidence::{self, document_hash};
 use cairn_client::ids::{EntryKey, parse_hash};
-use cairn_client::{json, session, system};
+use cairn_client::{json, key_file, session, system};
 use cairn_ledger::apps::evidence::NAMESPACE;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify::{self, VerifiedValue};
-use cairn_office::evidence::{self, document_hash};
-use cairn_office::key_file;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;

@@ -3,12 +3,12 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_admin::card::{self, KeyFiles};
 use cairn_client::ids::parse_hash;
+use cairn_client::key_file::public_part::PublicPart;
+use cairn_client::key_file::token::{self, Found};
+use cairn_client::key_file::{self, KeyFile, Purpose, Secret, TokenKey};
 use cairn_ledger::hash::Hash;
-use cairn_office::card::{self, KeyFiles};
-use cairn_office::key_file::{self, KeyFile, Purpose, Secret, TokenKey};
-use cairn_office::public_part::PublicPart;
-use cairn_office::token::{self, Found};
 use clap::Subcommand;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use serde::Serialize;

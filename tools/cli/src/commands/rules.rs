@@ -2,10 +2,10 @@
 //!
 //! A version that this program does not know cannot be proposed, because nodes would stop.
 
+use cairn_admin::rules;
 use cairn_client::session;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::encoding::canonical;
-use cairn_office::rules;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;

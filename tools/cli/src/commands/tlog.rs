@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use cairn_audit::tlog;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::{self, Session};
-use cairn_office::tlog;
 use serde::Serialize;
 
 use crate::exit::Failure;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use cairn_office::table::Table;
+use cairn_lists::table::Table;
 use csv::StringRecord;
 use serde_json::{Value, json};
 

@@ -11,7 +11,7 @@ use cairn_keys::{Purpose, Secret};
 use cairn_ledger::data::inbox::{self, Content};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry;
-use cairn_office::lottery::tag_files::{self, Of};
+use cairn_office::lottery::files::tag_files::{self, Of};
 use cairn_proto::v1::{self, DraftAction, EntryKind, Role};
 use serde_json::Value;
 use tonic::Code;

@@ -9,7 +9,7 @@ use crate::scene::live::Live;
 
 // Included as a module: cargo gives a test no path to another crate's example, and the example's own
 // crate has no node to run it against.
-#[path = "../../../office/examples/lottery.rs"]
+#[path = "../../../../apps/office/examples/lottery.rs"]
 mod example;
 
 #[test]

@@ -1,12 +1,12 @@
 //! Adds blocks to the copy. Their rows, the state after them and their events are one transaction.
 
+use cairn_audit::replay::{Replayer, Store as _};
 use cairn_client::failure::FailureKind;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::disclosure::is_served;
 use cairn_ledger::engine::apply;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::verify::blocks::Cursor;
-use cairn_office::audit::replay::{Replayer, Store as _};
 use rusqlite::{Connection, params};
 use serde_json::json;
 

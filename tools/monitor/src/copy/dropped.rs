@@ -62,8 +62,8 @@ fn read_dropped(path: &Path, pin: &Hash, restart: &v1::MembershipRestart) -> Res
     open::check_kind(path)?;
     // Even a reader creates SQLite's files beside the copy. As root, SQLite gives them to the copy's owner. Only root
     // reaches the copy of the packaged service, whose user exists only while it runs.
-    if !cairn_platform::owner::is_root() {
-        cairn_platform::owner::check(path)?;
+    if !cairn_files::owner::is_root() {
+        cairn_files::owner::check(path)?;
     }
     let (db, _, _, tip) = open::read_only(path, pin)?;
     let (base, height) = (restart.base_height, tip.height());

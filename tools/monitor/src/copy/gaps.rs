@@ -1,11 +1,11 @@
 //! The blocks that the replay has skipped, and the state with which it continues after them.
 
+use cairn_audit::replay::Store as _;
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::state::{StateError, StateRead as _};
 use cairn_ledger::verify::foreign::indexes;
-use cairn_office::audit::replay::Store as _;
 use cairn_proto::v1;
 use rusqlite::{Connection, OptionalExtension as _, params};
 use serde::Serialize;

@@ -40,10 +40,10 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use cairn_audit::replay::Replayer;
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::replay::Replayer;
 use rusqlite::Connection;
 
 pub(crate) use self::acts::{other_name_of_appeals, report_overdue};

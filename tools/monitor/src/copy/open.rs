@@ -5,9 +5,9 @@ use std::io::{ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
 use cairn_client::file;
+use cairn_files::{own_file, owner, private_file};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_platform::{own_file, owner, private_file};
 use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};

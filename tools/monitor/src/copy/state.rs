@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::mem;
 
 use bytes::Bytes;
+use cairn_audit::replay::Store;
 use cairn_client::failure::Failure;
 use cairn_ledger::data::keyspace;
 use cairn_ledger::data::state::{StateError, StateRead, Writes};
-use cairn_office::audit::replay::Store;
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 /// A long value is in `large_state`, and its value in `state` is NULL: a search in a table without

@@ -11,6 +11,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use cairn_audit::Bodies;
+use cairn_audit::missing::Missing;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
@@ -23,8 +25,6 @@ use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
 use cairn_ledger::verify::public_rules;
-use cairn_office::audit::Bodies;
-use cairn_office::missing::Missing;
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 

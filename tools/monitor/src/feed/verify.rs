@@ -1,6 +1,7 @@
 //! Verifies all of a block that needs no state: the chain of headers, certificates, entries against
 //! their header, and signatures.
 
+use cairn_audit::replay::verified_proposal;
 use cairn_client::failure::Failure;
 use cairn_client::session::uncertified;
 use cairn_ledger::chain::Chain;
@@ -11,7 +12,6 @@ use cairn_ledger::engine::kinds;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::blocks::{BlockEntry, BlockError, Cursor};
-use cairn_office::audit::replay::verified_proposal;
 use cairn_proto::v1::{self, EntryKind};
 
 /// The most values of a body that is stored as JSON. Each needs some hundred bytes meanwhile.

@@ -1,9 +1,9 @@
 //! `cairn audit authority`: lists all acts of an authority in a period.
 
+use cairn_audit::code::orders::{self, Ordered};
 use cairn_client::json::words;
 use cairn_client::text::many;
 use cairn_ledger::edition::RECOGNITION_ACTS;
-use cairn_office::audit::orders::{self, Ordered};
 use cairn_proto::v1::{self, ActKind};
 use clap::Args;
 use serde::Serialize;

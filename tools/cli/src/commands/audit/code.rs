@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 
 use bytes::Bytes;
+use cairn_audit::code::history::{self, Order};
+use cairn_audit::code::renewals::{self, Renewed};
 use cairn_client::session;
 use cairn_client::text::many;
 use cairn_ledger::apps::health_codes::code::Cause;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::history::{self, Order};
-use cairn_office::audit::renewals::{self, Renewed};
-use cairn_office::scanner::health_code;
+use cairn_lists::scanner::health_code;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;

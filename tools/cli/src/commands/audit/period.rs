@@ -1,10 +1,10 @@
 //! The flags that name an authority and a period.
 
+use cairn_audit::code::acts::{self, Acts, Asked};
 use cairn_client::author_search::AuthorKey;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session::{self, Session};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
-use cairn_office::code::acts::{self, Acts, Asked};
 use cairn_proto::v1::Role;
 use clap::Args;
 

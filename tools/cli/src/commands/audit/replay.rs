@@ -4,14 +4,14 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
+use cairn_audit::Bodies;
+use cairn_audit::replay::{self, Replayed};
 use cairn_client::cause::Cause;
 use cairn_client::failure::FailureKind;
 use cairn_client::progress::Progress;
 use cairn_client::session::{self, Session};
 use cairn_ledger::data::{header, records};
 use cairn_monitor::{Gap, TemporaryState, certified_state};
-use cairn_office::audit::Bodies;
-use cairn_office::audit::replay::{self, Replayed};
 use serde::Serialize;
 
 use crate::exit::Failure;

@@ -2,16 +2,15 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::report::{self, Options, Period, Subject};
 use cairn_client::author_search::AuthorKey;
+use cairn_client::evidence::document_hash;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::language::Language;
-use cairn_client::session;
-use cairn_client::system;
+use cairn_client::{session, system};
 use cairn_ledger::hash::{self, Hash};
-use cairn_office::audit::report::{self, Options, Period, Subject};
-use cairn_office::evidence::document_hash;
-use cairn_office::scanner::health_code;
+use cairn_lists::scanner::health_code;
 use clap::{ArgGroup, Args, ValueEnum};
 use serde::Serialize;
 

@@ -1,8 +1,8 @@
 //! `cairn audit spikes`: finds days on which an authority changed unusually many health codes.
 
+use cairn_audit::code::spikes::{self, Unusual};
 use cairn_client::text::{date, many};
 use cairn_ledger::apps::health_codes::code::DAY_MS;
-use cairn_office::audit::spikes::{self, Unusual};
 use clap::Args;
 use serde::Serialize;
 

@@ -2,13 +2,12 @@
 
 use std::path::PathBuf;
 
+use cairn_client::evidence::document_hash;
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
+use cairn_lists::scanner::health_code;
 use cairn_office::code::appeal::{self, NewAppeal};
-use cairn_office::evidence::document_hash;
-use cairn_office::key_file;
-use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 

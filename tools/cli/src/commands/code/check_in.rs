@@ -5,24 +5,22 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use cairn_client::json::duration::{Moment, parse_moment};
-use cairn_client::session;
 use cairn_client::text::many;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
+use cairn_lists::scanner::health_code;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::{check_complete, check_in};
-use cairn_office::key_file;
-use cairn_office::scanner::health_code;
 use cairn_proto::v1::EntryKind;
 use clap::Args;
 
 use super::values::{BodyVisibility, parse_text, visibility};
 use crate::commands::lottery::facts::Facts;
-use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
 use crate::output::{self, timestamp};
-use crate::progress;
+use crate::{disclosure, progress};
 
 /// Arguments of `cairn code check-in`.
 #[derive(Debug, Args)]

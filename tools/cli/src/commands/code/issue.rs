@@ -5,14 +5,13 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use cairn_client::session::{self, Session};
-use cairn_client::system;
+use cairn_client::{key_file, system};
 use cairn_ledger::apps::health_codes::code::effective_status;
+use cairn_lists::table::Table;
 use cairn_office::code::codes_file;
 use cairn_office::code::handout::{Handout, page_address};
 use cairn_office::code::issue::{self, People};
 use cairn_office::code::people::Held;
-use cairn_office::key_file;
-use cairn_office::table::Table;
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
 use serde::Serialize;

@@ -1,10 +1,10 @@
 //! `cairn code mandate`: shows what an authority may order in a region.
 
+use cairn_audit::code::mandate;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::json::duration;
 use cairn_client::session;
 use cairn_client::text::many;
-use cairn_office::code::mandate;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;

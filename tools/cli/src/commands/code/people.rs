@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::session;
 use cairn_client::text::many;
+use cairn_lists::problems::Problems;
+use cairn_lists::table::ListSource;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::people;
-use cairn_office::problems::Problems;
-use cairn_office::table::ListSource;
 use clap::Args;
 
 use crate::exit::Failure;

@@ -3,18 +3,18 @@
 
 use std::path::PathBuf;
 
+use cairn_admin::entries;
+use cairn_audit::code::days::Days;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::json::words;
 use cairn_client::session::{self, Session};
-use cairn_client::system;
+use cairn_client::{key_file, system};
 use cairn_ledger::edition::RECOGNITION_ACTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_office::code::days::Days;
 use cairn_office::code::edition;
 use cairn_office::code::recognise::Statement;
-use cairn_office::{entries, key_file};
 use cairn_proto::v1::{self, CodeStatus};
 use clap::Args;
 

@@ -3,12 +3,11 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
-use cairn_client::{session, system};
+use cairn_audit::code::days::Days;
+use cairn_client::{key_file, session, system};
+use cairn_lists::problems::Problems;
 use cairn_office::code::check_complete;
-use cairn_office::code::days::Days;
 use cairn_office::code::renew::{self, HeldBack};
-use cairn_office::key_file;
-use cairn_office::problems::Problems;
 use cairn_proto::v1::EntryKind;
 use clap::Args;
 use serde::Serialize;

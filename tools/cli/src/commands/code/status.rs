@@ -4,13 +4,13 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::code::states;
 use cairn_client::{json, session, system};
 use cairn_ledger::apps::health_codes::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
 use cairn_ledger::verify::facts::{CodeFacts, NotShown, SetBy};
-use cairn_office::code::states;
-use cairn_office::scanner::health_code;
+use cairn_lists::scanner::health_code;
 use clap::Args;
 
 use crate::certificate::Certificate;

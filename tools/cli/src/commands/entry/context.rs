@@ -7,6 +7,9 @@
 use std::path::Path;
 use std::time::Duration;
 
+use cairn_admin::entries;
+use cairn_admin::members::{granter_review, old_keys, review};
+use cairn_audit::lottery::state::Proven;
 use cairn_client::authors::AuthorNames;
 use cairn_client::language::Bilingual;
 use cairn_client::session::{self, Session, read_genesis};
@@ -14,11 +17,8 @@ use cairn_client::submit::entry_id;
 use cairn_client::{drafts, system};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
-use cairn_office::lottery::state::Proven;
+use cairn_office::erasure;
 use cairn_office::lottery::{open, told};
-use cairn_office::members::granter_review;
-use cairn_office::members::{old_keys, review};
-use cairn_office::{entries, erasure};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;

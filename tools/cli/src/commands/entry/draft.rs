@@ -7,16 +7,17 @@
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
+use cairn_admin::approvals;
+use cairn_admin::entries::{self, Approvals};
+use cairn_admin::members::{losses, restart_review};
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::{entry_id, state_label};
-use cairn_client::{clock, drafts, form};
+use cairn_client::{clock, drafts, form, key_file};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::{self, Kind};
 use cairn_ledger::entry::Signer as _;
-use cairn_office::entries::{self, Approvals};
+use cairn_office::gate::gate_needs;
 use cairn_office::lottery::general_form;
-use cairn_office::members::{losses, restart_review};
-use cairn_office::{approvals, gate_needs, key_file};
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;

@@ -1,11 +1,12 @@
 //! `cairn entry erase`: drafts the erasure of the bodies of one kind up to a date.
 
+use cairn_admin::entries;
 use cairn_client::form::{kind_word, parse_kind};
 use cairn_client::json::duration::{Moment, parse_moment};
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds;
-use cairn_office::{entries, erasure, key_file};
+use cairn_office::erasure;
 use cairn_proto::v1::EntryKind;
 use clap::Args;
 

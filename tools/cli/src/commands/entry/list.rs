@@ -1,16 +1,14 @@
 //! `cairn entry list`: searches the ledger, and says whether the list is complete.
 
+use cairn_audit::search::{Filter, Found, Outcomes, Search};
+use cairn_audit::values::Values;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::json::words;
-use cairn_client::session;
 use cairn_client::submit::reject_reason;
-use cairn_client::text;
+use cairn_client::{session, text};
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::export::{self, Csv};
-use cairn_office::audit::search::{Filter, Found, Outcomes, Search};
-use cairn_office::audit::values::Values;
 use cairn_proto::v1::EntryKind;
 use clap::{Args, ValueEnum};
 use serde::Serialize;
@@ -18,6 +16,7 @@ use serde_json::Value;
 
 use super::show::{kind_label, note_unproven};
 use crate::certificate::Certificate;
+use crate::commands::entry::export::{self, Csv};
 use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::output::{self, Lines, count, entries, timestamp};

@@ -6,19 +6,20 @@
 mod context;
 mod draft;
 mod erase;
+mod export;
 mod in_use;
 mod list;
 mod show;
 
 use std::path::PathBuf;
 
+use cairn_admin::entries;
+use cairn_admin::members::old_keys;
 use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::session::{self, Session};
 use cairn_client::submit::{reject_reason, state_label};
 use cairn_ledger::governance::epochs;
 use cairn_ledger::hash::Hash;
-use cairn_office::entries;
-use cairn_office::members::old_keys;
 use cairn_proto::v1;
 use clap::{Subcommand, ValueEnum};
 use serde::Serialize;

@@ -3,6 +3,8 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_audit::missing::Missing;
+use cairn_audit::values::{ValueNow, Values};
 use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::FailureKind;
 use cairn_client::ids::EntryKey;
@@ -11,8 +13,6 @@ use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
 use cairn_ledger::verify::facts::NotShown;
 use cairn_ledger::verify::{self, VerifiedEntry};
-use cairn_office::audit::values::{ValueNow, Values};
-use cairn_office::missing::Missing;
 use cairn_proto::v1;
 use serde_json::Value;
 

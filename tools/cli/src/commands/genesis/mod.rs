@@ -1,18 +1,18 @@
 //! `cairn genesis`: creates, shows and checks the genesis of a ledger.
 //!
 //! A genesis is written only if it passes all checks that nodes make when they start. Plans are read
-//! in `cairn_office::genesis`, the checks are in `cairn_ledger::engine::genesis`.
+//! in `cairn_admin::genesis`, the checks are in `cairn_ledger::engine::genesis`.
 
 mod show;
 mod uses;
 
 use std::path::{Path, PathBuf};
 
+use cairn_admin::genesis::{self, Sources, own_cards};
+use cairn_admin::members::losses;
+use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::session;
 use cairn_ledger::chain::Chain;
-use cairn_office::beacon::Beacon;
-use cairn_office::genesis::{self, Sources, own_cards};
-use cairn_office::members::losses;
 use clap::Subcommand;
 use serde::Serialize;
 

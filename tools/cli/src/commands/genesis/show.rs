@@ -1,14 +1,14 @@
 //! Shows the content of a genesis, and marks what no institution's card vouches for.
 
+use cairn_admin::genesis::Limits;
+use cairn_admin::genesis::own_cards::Match;
+use cairn_admin::members::losses;
+use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::json::peer_id;
 use cairn_client::text::many;
 use cairn_ledger::apps::health_codes::code::{DAY_MS, granters};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::edition::MEMBERS_GRANT;
-use cairn_office::beacon::Beacon;
-use cairn_office::genesis::Limits;
-use cairn_office::genesis::own_cards::Match;
-use cairn_office::members::losses;
 use cairn_proto::v1;
 use serde::Serialize;
 

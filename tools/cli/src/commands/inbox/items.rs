@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use cairn_admin::draft_state::{DraftState, Reader};
 use cairn_client::inbox::{self, Content, Credential, Received};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, rejection_label};
 use cairn_client::{authors, drafts, form};
 use cairn_ledger::hash::Hash;
-use cairn_office::draft_state::{DraftState, Reader};
 use cairn_office::inbox::{SharedDraft, drafts_in};
 use cairn_proto::v1;
 use serde::Serialize;

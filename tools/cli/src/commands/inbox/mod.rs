@@ -6,14 +6,13 @@ mod items;
 
 use std::path::PathBuf;
 
-use cairn_client::drafts;
+use cairn_admin::draft_state::{AuthorKey, Reader};
 use cairn_client::inbox::{self, Content, Credential};
 use cairn_client::session::{self, Session};
 use cairn_client::submit::{entry_id, state_label};
+use cairn_client::{drafts, key_file};
 use cairn_ledger::entry::Signer;
-use cairn_office::draft_state::{AuthorKey, Reader};
 use cairn_office::inbox::{self as office, Signed};
-use cairn_office::key_file;
 use cairn_proto::v1::{self, DraftAction};
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -269,7 +268,7 @@ async fn get(global: &Global, item: &Chosen, out: PathBuf) -> Result<(), Failure
             }
         }
         Item::Tags(_, tags) => {
-            if out.exists() && cairn_office::lottery::tag_files::announced(&out).is_none() {
+            if out.exists() && cairn_office::lottery::files::tag_files::announced(&out).is_none() {
                 let message = format!(
                     "{} exists, and has no tags; choose another file",
                     out.display()

@@ -6,11 +6,11 @@ mod sync;
 use std::io;
 use std::path::PathBuf;
 
+use cairn_client::key_file;
 use cairn_client::text::many;
+use cairn_lists::scanner::{Scans, health_code};
 use cairn_office::code::check_complete;
 use cairn_office::intake::{self, JournalFile, Kept};
-use cairn_office::key_file;
-use cairn_office::scanner::{Scans, health_code};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 

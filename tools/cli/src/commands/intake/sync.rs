@@ -2,12 +2,11 @@
 
 use std::path::PathBuf;
 
-use cairn_client::session;
 use cairn_client::submit::reject_reason;
+use cairn_client::{key_file, session};
 use cairn_office::code::check_complete;
 use cairn_office::intake::JournalFile;
 use cairn_office::intake::sync::{self, Signers, Why};
-use cairn_office::key_file;
 use clap::Args;
 use serde::Serialize;
 

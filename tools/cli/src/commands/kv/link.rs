@@ -8,7 +8,7 @@ use cairn_client::kv::{self, ReadOptions};
 use cairn_client::session;
 use cairn_ledger::verify::facts::AUTHOR_REVOKED;
 use cairn_office::lottery::announce::sms::page_address;
-use cairn_office::qr::Qr;
+use cairn_office::print::qr::Qr;
 use serde_json::json;
 
 use super::whose::{id_of, never_absent};

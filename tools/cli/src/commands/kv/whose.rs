@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::namesakes;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::FailureKind;
+use cairn_client::key_file;
 use cairn_client::session::Session;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::namesakes;
-use cairn_office::key_file;
 use clap::Args;
 
 use crate::exit::Failure;

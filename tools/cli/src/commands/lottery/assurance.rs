@@ -5,13 +5,14 @@
 
 use std::fmt::Display;
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
 use cairn_ledger::apps::lottery::others::OtherDraws;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::{list, told};
+use cairn_office::lottery::queries::list;
+use cairn_office::lottery::told;
 use cairn_proto::v1::LotteryStage;
 
 use crate::exit::Failure;

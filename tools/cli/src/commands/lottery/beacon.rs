@@ -2,15 +2,14 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::beacon::Beacon;
+use cairn_audit::lottery::state::stage_label;
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
-use cairn_office::beacon::Beacon;
-use cairn_office::key_file;
 use cairn_office::lottery::close;
 use cairn_office::lottery::draw::{Drawn, draw};
 use cairn_office::lottery::round::Source;
-use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
 use super::facts::{Facts, recorded};

@@ -8,16 +8,16 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::ids::parse_hash;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::system;
 use cairn_ledger::apps::lottery::others::may_omit_exposed;
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::chain::Chain;
-use cairn_office::lottery::check::{self, Asked};
-use cairn_office::lottery::receipt_file::ReceiptFile;
+use cairn_office::lottery::files::receipt_file::ReceiptFile;
+use cairn_office::lottery::queries::check::{self, Asked};
 use cairn_office::lottery::row_name::serial_in;
-use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 

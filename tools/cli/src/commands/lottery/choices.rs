@@ -1,12 +1,13 @@
 //! `cairn lottery choices`: the order in which winners choose, and what they chose.
 
+use cairn_audit::lottery::state::{Proven, ranking_label};
 use cairn_client::ids::parse_hash;
 use cairn_client::{json, session};
 use cairn_ledger::apps::lottery::choices::ChoiceHistory;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::choices::{Chooser, Turn, order_of_choice};
-use cairn_office::lottery::state::{Proven, ranking_label};
-use cairn_office::lottery::{list, told};
+use cairn_office::lottery::queries::choices::{Chooser, Turn, order_of_choice};
+use cairn_office::lottery::queries::list;
+use cairn_office::lottery::told;
 use clap::Args;
 use serde::Serialize;
 use serde_json::Value;

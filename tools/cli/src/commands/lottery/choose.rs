@@ -4,12 +4,11 @@
 use std::path::PathBuf;
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
-use cairn_office::lottery::choices_file::{self, Choice, Offer};
 use cairn_office::lottery::choose::{Choosing, propose};
+use cairn_office::lottery::files::choices_file::{self, Choice, Offer};
 use cairn_proto::v1::ChoiceResult;
 use clap::{ArgGroup, Args};
 

@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::state::stage_label;
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
 use cairn_ledger::apps::lottery::journey::is_test_draw;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::export::export;
-use cairn_office::lottery::state::stage_label;
+use cairn_office::lottery::queries::export::export;
 use clap::Args;
 
 use super::assurance;

@@ -4,11 +4,11 @@
 
 use std::borrow::Cow;
 
+use cairn_audit::lottery::state::stage_label;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::Session;
 use cairn_ledger::apps::lottery::journey::is_test_draw;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::state::stage_label;
 use cairn_office::lottery::step::Recorded;
 use cairn_proto::v1;
 use serde::Serialize;

@@ -9,15 +9,15 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_admin::entries;
 use cairn_client::cause::Intent;
 use cairn_client::session::{self, Session};
 use cairn_client::sign::{new_draft, sign_draft};
-use cairn_client::{drafts, system};
+use cairn_client::{drafts, key_file, system};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
-use cairn_office::lottery::choices_file::Offer;
+use cairn_office::lottery::files::choices_file::Offer;
 use cairn_office::lottery::{hazards, open};
-use cairn_office::{entries, key_file};
 use cairn_proto::v1::{self, EntryKind};
 use clap::Args;
 

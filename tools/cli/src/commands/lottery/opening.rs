@@ -1,14 +1,13 @@
 //! The rules of a lottery, as the organiser and the notary read them before they sign.
 
+use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::submit::entry_id;
-use cairn_client::system;
+use cairn_client::{system, terms};
 use cairn_ledger::apps::lottery::{beacon, rounds};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::encoding::duration;
-use cairn_office::beacon::Beacon;
 use cairn_office::lottery::open::Review;
 use cairn_office::lottery::told;
-use cairn_office::terms;
 use cairn_proto::v1;
 use serde::Serialize;
 

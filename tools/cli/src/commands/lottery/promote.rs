@@ -3,10 +3,9 @@
 use std::path::PathBuf;
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
 use cairn_office::lottery::promote::{Promotion, Vacate, promote};
 use clap::{ArgGroup, Args};
 

@@ -3,12 +3,11 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_audit::lottery::state::stage_label;
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
 use cairn_office::lottery::publish::publish;
-use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
 use super::facts::Facts;

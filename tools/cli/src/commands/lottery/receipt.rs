@@ -3,16 +3,16 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
 use cairn_ledger::apps::lottery::rows::{RowName, takes_part};
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::applicant;
+use cairn_office::lottery::files::receipts::{self, Lines};
 use cairn_office::lottery::issue::{Issued, Issuer, issue, issue_all};
+use cairn_office::lottery::queries::applicant;
 use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};
-use cairn_office::lottery::receipts::{self, Lines};
 use cairn_office::lottery::row_name::serial_in;
-use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 

@@ -7,6 +7,10 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_audit::lottery::beacon::Beacon;
+use cairn_audit::lottery::history::{Attempt, History};
+use cairn_audit::lottery::record::{self, Record};
+use cairn_audit::lottery::state::{stage_label, winners};
 use cairn_client::ids::parse_hash;
 use cairn_client::{json, session};
 use cairn_ledger::apps::lottery::choices::{self, ChoiceHistory};
@@ -16,11 +20,7 @@ use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::not_shown;
-use cairn_office::beacon::Beacon;
-use cairn_office::lottery::fetch::fetch;
-use cairn_office::lottery::history::{Attempt, History};
-use cairn_office::lottery::record::{self, Record};
-use cairn_office::lottery::state::{stage_label, winners};
+use cairn_office::lottery::queries::fetch::fetch;
 use cairn_office::lottery::told;
 use cairn_proto::v1;
 use clap::Args;

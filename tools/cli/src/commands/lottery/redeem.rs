@@ -4,14 +4,13 @@
 use std::path::{Path, PathBuf};
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
+use cairn_lists::scanner::{self, Scans, redemption_code};
 use cairn_office::lottery::redeem::{Redeemed, Tally, Till, open_till, redeem};
-use cairn_office::scanner::{self, Scans, redemption_code};
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
 use serde::Serialize;
@@ -145,7 +144,7 @@ impl From<Redeemed> for RedemptionView {
 
 #[cfg(test)]
 mod tests {
-    use cairn_office::lottery::counter::Rejection;
+    use cairn_office::lottery::queries::counter::Rejection;
 
     use super::*;
 

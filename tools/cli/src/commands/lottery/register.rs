@@ -4,11 +4,10 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
 use cairn_office::lottery::applicants;
-use cairn_office::lottery::cohort::ColumnNames;
+use cairn_office::lottery::files::cohort::ColumnNames;
 use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
 use clap::{ArgGroup, Args};
 

@@ -3,13 +3,13 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::history::History;
+use cairn_audit::lottery::state::stage_label;
 use cairn_client::file;
 use cairn_ledger::apps::lottery::journey::is_test_draw;
 use cairn_ledger::apps::lottery::others::omits_concurrent;
 use cairn_ledger::hash;
-use cairn_office::lottery::history::History;
 use cairn_office::lottery::report::{self, Form, html_in};
-use cairn_office::lottery::state::stage_label;
 use clap::{Args, ValueEnum};
 
 use super::assurance;

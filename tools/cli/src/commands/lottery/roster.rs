@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::announce::lists::{Lists, write_workbook};
-use cairn_office::lottery::cohort::ColumnNames;
-use cairn_office::lottery::public_list::{self, Columns, PublicList};
-use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::files::cohort::ColumnNames;
+use cairn_office::lottery::queries::public_list::{self, Columns, PublicList};
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use crate::output::count;
 
-pub use cairn_office::lottery::listed::Listed;
+pub use cairn_office::lottery::queries::listed::Listed;
 
 /// A row.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]

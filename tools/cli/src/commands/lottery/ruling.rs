@@ -2,13 +2,12 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
 use cairn_office::lottery::objections::Objection;
 use cairn_office::lottery::ruling::{self, Ruling};
-use cairn_office::lottery::state::Proven;
 use cairn_proto::v1::RulingDecision;
 use clap::{Args, ValueEnum};
 

@@ -1,5 +1,7 @@
 //! `cairn lottery show` and `list`: show the state of lotteries, proven by the certified map.
 
+use cairn_audit::lottery::beacon::Beacon;
+use cairn_audit::lottery::state::{Proven, ranking_label, stage_label};
 use cairn_client::ids::parse_hash;
 use cairn_client::{json, session, system};
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
@@ -12,9 +14,8 @@ use cairn_ledger::encoding::{canonical, duration};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::VerifiedValue;
 use cairn_ledger::verify::facts::not_shown;
-use cairn_office::beacon::Beacon;
-use cairn_office::lottery::state::{Proven, ranking_label, stage_label};
-use cairn_office::lottery::{list, pending, told};
+use cairn_office::lottery::queries::{list, pending};
+use cairn_office::lottery::told;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;

@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::announce::sms::{self, Mailing, Recipients};
-use cairn_office::lottery::state::Proven;
 use clap::{Args, ValueEnum};
 
 use super::assurance;

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
+use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::json::proof;
 use cairn_ledger::apps::lottery::check::{Checked, Verdict};
 use cairn_ledger::apps::lottery::facts::ApplicantFacts;
 use cairn_ledger::apps::lottery::schedule::Moment;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::verify::facts::{PrizeFacts, not_shown};
-use cairn_office::beacon::Beacon;
-use cairn_office::lottery::check::Proven;
+use cairn_office::lottery::queries::check::Proven;
 use cairn_proto::v1::{self, LotteryStage};
 use serde::Serialize;
 use serde_json::Value;

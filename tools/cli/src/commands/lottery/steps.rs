@@ -3,13 +3,12 @@
 use std::path::PathBuf;
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::apps::lottery::close;
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::apps::lottery::schedule::notice_until;
 use cairn_ledger::encoding::{canonical, duration};
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
 use cairn_office::lottery::certify::{self, certify_after_objections};
 use cairn_office::lottery::dice::{self, Digits};
 use cairn_office::lottery::row_name::names;

@@ -4,9 +4,8 @@
 use std::path::{Path, PathBuf};
 
 use cairn_client::ids::parse_hash;
-use cairn_client::session;
+use cairn_client::{key_file, session};
 use cairn_ledger::hash::Hash;
-use cairn_office::key_file;
 use cairn_office::lottery::tag;
 use clap::{Args, Subcommand};
 

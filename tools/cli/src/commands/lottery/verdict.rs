@@ -1,10 +1,10 @@
 //! An applicant's verdict in words: the result, what to do with a prize, and how to answer an objection.
 
+use cairn_audit::lottery::state::stage_label;
 use cairn_ledger::apps::lottery::check::{Checked, Verdict};
 use cairn_ledger::apps::lottery::journey::{Journey, is_test_draw};
 use cairn_ledger::apps::lottery::standing::Prize;
 use cairn_ledger::verify::facts::PrizeFacts;
-use cairn_office::lottery::state::stage_label;
 use cairn_proto::v1;
 
 use crate::output::{count, ledger_time};

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use cairn_audit::lottery::state::{Proven, stage_label};
 use cairn_client::ids::parse_hash;
 use cairn_client::{session, system};
 use cairn_ledger::apps::lottery::places::objections_until;
@@ -14,8 +15,7 @@ use cairn_ledger::apps::lottery::schedule::{Wait, is_correctable, notice_until};
 use cairn_ledger::apps::lottery::{close, publication};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::state::{Proven, stage_label};
-use cairn_office::lottery::watch::{Watcher, watch};
+use cairn_office::lottery::queries::watch::{Watcher, watch};
 use cairn_proto::v1::LotteryStage;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::winners::{Winner, winners};
+use cairn_office::lottery::queries::winners::{Winner, winners};
 use clap::Args;
 
 use super::assurance;

@@ -2,12 +2,11 @@
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::state::Proven;
 use cairn_client::ids::parse_hash;
-use cairn_client::language;
-use cairn_client::session;
+use cairn_client::{language, session};
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::announce::lists::{Kind, Lists, write_workbook};
-use cairn_office::lottery::state::Proven;
 use clap::{Args, ValueEnum};
 
 use super::assurance;

@@ -11,12 +11,13 @@ mod view;
 
 use std::path::PathBuf;
 
-use cairn_client::drafts;
+use cairn_admin::card;
+use cairn_admin::members::{self, Change, Edits, old_keys, prepared};
 use cairn_client::json::words::role_word;
 use cairn_client::session::{self, Session};
+use cairn_client::{drafts, key_file};
 use cairn_ledger::runtime::signers;
-use cairn_office::members::{self, Change, Edits, old_keys, prepared};
-use cairn_office::{card, gate_needs, key_file};
+use cairn_office::gate::gate_needs;
 use cairn_proto::v1::{self, EntryKind};
 use clap::{ArgGroup, Args, Subcommand};
 

@@ -6,9 +6,9 @@
 
 use std::path::PathBuf;
 
+use cairn_admin::members;
+use cairn_admin::members::recovery::{self, Recovery};
 use cairn_ledger::data::policy;
-use cairn_office::members;
-use cairn_office::members::recovery::{self, Recovery};
 use cairn_proto::v1;
 use clap::Args;
 

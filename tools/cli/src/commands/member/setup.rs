@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use cairn_admin::card::{self, Card};
+use cairn_admin::members::setup::{self, AuthorKeys, CARD, Joining, NODE, NewMember};
+use cairn_client::key_file::Purpose;
 use cairn_client::session;
-use cairn_office::card::{self, Card};
-use cairn_office::key_file::Purpose;
-use cairn_office::members::setup::{self, AuthorKeys, CARD, Joining, NODE, NewMember};
 use cairn_proto::v1::Role;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};

@@ -1,10 +1,10 @@
 //! `cairn member status`: whether the ledger, its members and some nodes are up to date.
 //!
-//! What is compared, and what remains unknown, is decided in `cairn_office::members::status`.
+//! What is compared, and what remains unknown, is decided in `cairn_admin::members::status`.
 
+use cairn_admin::members::status::{self, Health, LedgerStatus, MemberStatus, NodeStatus, Status};
 use cairn_client::cause::Cause;
 use cairn_ledger::encoding::duration;
-use cairn_office::members::status::{self, Health, LedgerStatus, MemberStatus, NodeStatus, Status};
 use serde::Serialize;
 
 use crate::certificate::role_label;
@@ -278,7 +278,7 @@ impl NodeView {
 mod tests {
     use std::time::Duration;
 
-    use cairn_office::members::status::{LastCosigned, NodeAnswer};
+    use cairn_admin::members::status::{LastCosigned, NodeAnswer};
     use cairn_proto::v1;
 
     use super::*;

@@ -3,15 +3,14 @@
 //! Everything is computed from the certified members and the draft itself, so an institution signs
 //! what it was shown.
 
+use cairn_admin::members::prepared::Ended;
+use cairn_admin::members::{self, granter_review, losses, old_keys, review};
 use cairn_client::json::peer_id;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
-use cairn_office::gate_needs;
-use cairn_office::members::granter_review;
-use cairn_office::members::prepared::Ended;
-use cairn_office::members::{self, losses, old_keys, review};
+use cairn_office::gate::gate_needs;
 use cairn_proto::v1;
 use serde::Serialize;
 

@@ -3,7 +3,7 @@
 use cairn_client::json::pass::Judged;
 use cairn_ledger::encoding::duration;
 use cairn_ledger::verify::health_codes::pass::gate::{Scan, Verdict};
-use cairn_office::running_gate::{RunningGate, Warning};
+use cairn_office::gate::running_gate::{RunningGate, Warning};
 use serde::Serialize;
 
 use crate::output::{count, line, timestamp};

@@ -4,8 +4,8 @@
 //! code.
 
 use cairn_client::language::Bilingual;
-use cairn_office::paper::{Sheet, time};
-use cairn_office::qr::Qr;
+use cairn_office::print::paper::{Sheet, time};
+use cairn_office::print::qr::Qr;
 
 const STEPS: [Bilingual<&str>; 3] = [
     Bilingual::borrowed("请带上身份证。", "Bring your ID card."),

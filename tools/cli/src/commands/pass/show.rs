@@ -3,16 +3,15 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use cairn_client::clock;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::pass::Shown;
 use cairn_client::session::{self, Session};
+use cairn_client::{clock, private_file};
 use cairn_ledger::apps::health_codes::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::health_codes::pass::{PackError, Pass};
-use cairn_office::private_file;
-use cairn_office::qr::Qr;
-use cairn_office::scanner::health_code;
+use cairn_lists::scanner::health_code;
+use cairn_office::print::qr::Qr;
 use cairn_proto::v1;
 use clap::Args;
 

@@ -10,8 +10,8 @@ use std::time::Duration;
 use cairn_client::failure::FailureKind;
 use cairn_client::{file, system};
 use cairn_ledger::apps::health_codes::code::DAY_MS;
-use cairn_office::running_gate::{RunningGate, Warning};
-use cairn_office::trust;
+use cairn_office::gate::running_gate::{RunningGate, Warning};
+use cairn_office::gate::trust;
 
 use crate::exit::Failure;
 use crate::global::{Global, connect_to};

@@ -12,8 +12,8 @@ use cairn_client::system;
 use cairn_ledger::verify::health_codes::pass::gate::Verdict;
 use cairn_ledger::verify::health_codes::pass::rejection::{IdCardError, Rejection};
 use cairn_ledger::verify::health_codes::pass::{PREFIX, change};
-use cairn_office::running_gate::RunningGate;
-use cairn_office::scanner::{self, Scans, pass_in};
+use cairn_lists::scanner::{self, Scans, pass_in};
+use cairn_office::gate::running_gate::RunningGate;
 use clap::Args;
 
 use super::answer::{Answer, Outcome};

@@ -6,6 +6,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use cairn_audit::grpc_json::{self, Answers};
 use cairn_client::history;
 use cairn_client::json::proof;
 use cairn_client::session::{self, read_genesis, uncertified};
@@ -14,7 +15,6 @@ use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::log::{self, TreeId};
 use cairn_ledger::verify::facts::not_shown;
 use cairn_ledger::verify::pinned::Pinned;
-use cairn_office::audit::grpc_json::{self, Answers};
 use cairn_proto::v1;
 use serde_json::json;
 

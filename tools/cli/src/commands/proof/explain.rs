@@ -7,7 +7,9 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::authors::AuthorNames;
+use cairn_client::evidence::document_hash;
 use cairn_client::json::proof;
 use cairn_client::session::rejected;
 use cairn_ledger::apps::evidence;
@@ -23,9 +25,7 @@ use cairn_ledger::verify::facts::{
     self, CodeFacts, NotShown, PrizeFacts, ReadingTime, SetBy, not_shown,
 };
 use cairn_ledger::verify::{self, Step, VerifiedValue};
-use cairn_office::beacon::Beacon;
-use cairn_office::evidence::document_hash;
-use cairn_office::lottery::applicant::find;
+use cairn_office::lottery::queries::applicant::find;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde_json::{Value, json};

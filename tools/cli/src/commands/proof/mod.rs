@@ -11,6 +11,7 @@ mod explain;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
+use cairn_audit::missing::Missing;
 use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::session::{self, Session, rejected};
 use cairn_client::{entries, file, json, system};
@@ -21,8 +22,7 @@ use cairn_ledger::governance::epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::ReadingTime;
 use cairn_ledger::verify::{self, ProofFileError, VerifiedEntry};
-use cairn_office::missing::Missing;
-use cairn_office::scanner::health_code;
+use cairn_lists::scanner::health_code;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -267,7 +267,7 @@ pub async fn applicant(
     lottery: &Hash,
     serial: u64,
 ) -> Result<v1::ApplicantProof, Failure> {
-    let proof = cairn_office::lottery::applicant::fetch(session, lottery, serial).await?;
+    let proof = cairn_office::lottery::queries::applicant::fetch(session, lottery, serial).await?;
     verify::applicant(&session.chain, &proof, None).map_err(rejected)?;
     Ok(proof)
 }

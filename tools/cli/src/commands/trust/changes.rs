@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::{file, session};
 use cairn_ledger::verify::health_codes::pass::change::{self, Shown};
-use cairn_office::qr::Qr;
+use cairn_office::print::qr::Qr;
 use clap::Args;
 use serde::Serialize;
 

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use cairn_client::ids::parse_hash;
 use cairn_client::session;
 use cairn_ledger::hash::Hash;
-use cairn_office::trust::{self, RejectedOrder};
+use cairn_office::gate::trust::{self, RejectedOrder};
 use clap::Args;
 
 use super::view::TrustView;

@@ -1,7 +1,7 @@
 //! `cairn trust`: trust files, with which a gate verifies passes offline.
 //!
 //! With --chain-id or --genesis, a file must belong to that ledger. Files are read and written in
-//! `cairn_office::trust`.
+//! `cairn_office::gate::trust`.
 
 mod changes;
 mod export;
@@ -10,7 +10,7 @@ mod view;
 
 use std::path::PathBuf;
 
-use cairn_office::running_gate::RunningGate;
+use cairn_office::gate::running_gate::RunningGate;
 use clap::Subcommand;
 
 use crate::exit::Failure;

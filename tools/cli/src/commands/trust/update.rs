@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use cairn_office::running_gate::RunningGate;
-use cairn_office::trust;
+use cairn_office::gate::running_gate::RunningGate;
+use cairn_office::gate::trust;
 use clap::Args;
 
 use super::view::TrustView;

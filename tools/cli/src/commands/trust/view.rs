@@ -6,7 +6,7 @@ use std::path::Path;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::health_codes::trust::{Notice, ProvenRecognition, Trust, TrustedLedger};
-use cairn_office::running_gate::{RunningGate, Warning};
+use cairn_office::gate::running_gate::{RunningGate, Warning};
 use serde::Serialize;
 
 use crate::global::Global;

@@ -3,7 +3,7 @@
 use std::fs;
 
 use cairn_ledger::verify::health_codes::pass::link::HolderLink;
-use cairn_office::qr::Qr;
+use cairn_office::print::qr::Qr;
 
 use crate::command::fails;
 use crate::fake::genesis::REGION;

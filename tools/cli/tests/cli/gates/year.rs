@@ -12,8 +12,8 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify::facts::CodeFacts;
 use cairn_ledger::verify::health_codes::pass::change;
 use cairn_ledger::verify::health_codes::pass::gate::{GatePolicy, Verdict};
-use cairn_office::running_gate::{Concern, RunningGate};
-use cairn_office::trust;
+use cairn_office::gate::running_gate::{Concern, RunningGate};
+use cairn_office::gate::trust;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
 
 use crate::fake::Ledger;

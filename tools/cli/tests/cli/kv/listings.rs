@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::os::unix::fs::PermissionsExt as _;
 
+use cairn_lists::table::{ListSource, Reading};
 use cairn_office::kv::{Headings, List, ListingFile, why_unlisted};
-use cairn_office::table::{ListSource, Reading};
 use proptest::prelude::*;
 use proptest::sample::select;
 

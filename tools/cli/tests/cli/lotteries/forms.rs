@@ -2,8 +2,8 @@
 
 use std::fs;
 
+use cairn_client::terms::REPLACED;
 use cairn_ledger::hash;
-use cairn_office::terms::REPLACED;
 
 use super::{report_on, with, written};
 use crate::command::{cairn, fails, json};

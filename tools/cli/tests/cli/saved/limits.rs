@@ -2,7 +2,7 @@
 
 use std::fs::File;
 
-use cairn_office::table::MAX_ROWS;
+use cairn_lists::table::MAX_ROWS;
 
 use super::sheet::{Sheet, Value, archive};
 use super::values::Registrar;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use cairn_office::table::{ListSource, Part, Reading, Table, TableError};
+use cairn_lists::table::{ListSource, Part, Reading, Table, TableError};
 use csv::StringRecord;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

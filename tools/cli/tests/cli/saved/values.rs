@@ -210,7 +210,7 @@ fn a_header_may_have_two_rows_and_a_merged_cell_counts_for_each_of_its_rows() {
         [3, 4, 3, 3],
     ];
     for (extension, save) in KINDS {
-        let table = cairn_office::table::Table::from_bytes(&save(&[sheet.clone()]), None).unwrap();
+        let table = cairn_lists::table::Table::from_bytes(&save(&[sheet.clone()]), None).unwrap();
         let table = table.headed(&["id", "group"]);
         assert_eq!(table.header(), ["no", "name", "id", "group"], "{extension}");
         let (mut rows, mut row) = (table.body().unwrap(), csv::StringRecord::new());

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use cairn_audit::code::acts::Acts;
+use cairn_audit::code::days::Days;
+use cairn_audit::code::spikes::spikes;
 use cairn_client::text::{date, many, timestamp};
 use cairn_ledger::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE};
 use cairn_ledger::data::map;
 use cairn_ledger::data::state::StateRead;
 use cairn_ledger::edition::EASING_NEEDS_MANDATE;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::spikes::spikes;
-use cairn_office::code::acts::Acts;
-use cairn_office::code::days::Days;
 use cairn_proto::v1;
 use rusqlite::{OptionalExtension as _, params};
 use serde_json::json;

@@ -2,10 +2,10 @@
 
 use cairn_client::session;
 use cairn_client::submit::rejection_label;
+use cairn_lists::problems::Problems;
 use cairn_office::code::check_complete;
 use cairn_office::code::order::dry_run::dry_run;
 use cairn_office::code::order::{Signers, left_out};
-use cairn_office::problems::Problems;
 use cairn_proto::v1::RejectReason;
 use serde::Serialize;
 

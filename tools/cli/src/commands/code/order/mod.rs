@@ -6,17 +6,17 @@ mod view;
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::evidence::document_hash;
 use cairn_client::ids::parse_hash;
+use cairn_client::key_file;
 use cairn_client::session::{self, Session};
 use cairn_client::text::many;
 use cairn_ledger::apps::health_codes::code::rules::MAX_ORDER_CODES;
 use cairn_ledger::hash::{self, Hash};
+use cairn_lists::problems::Problems;
 use cairn_office::code::check_complete;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::order::{self, Approval, Signers, effect, left_out};
-use cairn_office::evidence::document_hash;
-use cairn_office::key_file;
-use cairn_office::problems::Problems;
 use cairn_proto::v1::{self, CodeStatus, OrderMode};
 use clap::Args;
 

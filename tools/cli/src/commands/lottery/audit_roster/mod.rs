@@ -5,10 +5,10 @@ mod view;
 
 use std::path::PathBuf;
 
-use cairn_office::key_file;
-use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
-use cairn_office::lottery::cohort::ColumnNames;
-use cairn_office::lottery::history::History;
+use cairn_audit::lottery::history::History;
+use cairn_client::key_file;
+use cairn_office::lottery::files::cohort::ColumnNames;
+use cairn_office::lottery::queries::audit_roster::{Inner, Registrations, audit};
 use clap::Args;
 
 use super::recompute::Source;

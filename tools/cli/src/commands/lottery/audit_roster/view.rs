@@ -1,10 +1,10 @@
 //! The result of an audit: its output and its exit code.
 
+use cairn_audit::lottery::state::{Proven, stage_label};
 use cairn_client::system;
 use cairn_ledger::apps::lottery::schedule::is_correctable;
-use cairn_office::lottery::audit_roster::Audited;
-use cairn_office::lottery::compare_roster::{Finding, MAX_LISTED};
-use cairn_office::lottery::state::{Proven, stage_label};
+use cairn_office::lottery::queries::audit_roster::Audited;
+use cairn_office::lottery::queries::compare_roster::{Finding, MAX_LISTED};
 use cairn_proto::v1::{self, LotteryStage};
 use serde::Serialize;
 

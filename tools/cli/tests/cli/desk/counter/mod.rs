@@ -9,9 +9,9 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cairn_client::system::now_ms;
 use cairn_ledger::apps::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::hash::Hash;
+use cairn_office::lottery::files::receipt_file::ReceiptFile;
+use cairn_office::lottery::files::receipts::Receipt;
 use cairn_office::lottery::present::present;
-use cairn_office::lottery::receipt_file::ReceiptFile;
-use cairn_office::lottery::receipts::Receipt;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::faults::{FAULTS, Fault, Faults};

@@ -4,9 +4,9 @@
 use std::fs;
 use std::path::Path;
 
+use cairn_admin::card::{self, KeyFiles};
+use cairn_client::key_file;
 use cairn_keys::Purpose;
-use cairn_office::card::{self, KeyFiles};
-use cairn_office::key_file;
 use cairn_proto::v1::{ChoiceResult, CodeStatus};
 
 use crate::desk::html::forms;
@@ -64,7 +64,7 @@ fn fields_in(folder: &Path, prefix: &str) -> Vec<(String, String)> {
 
 #[test]
 fn no_form_that_takes_a_file_is_missing_here() {
-    let pages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../desk/src/pages");
+    let pages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../apps/desk/src/pages");
     let mut found = fields_in(&pages, "");
     found.sort();
     let found = found.iter().map(|(form, field)| (&form[..], &field[..]));

@@ -1,0 +1,221 @@
+//! The review of new codes, and the task that issues them. Whoever has a code in the region is left out.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_client::text::count;
+use cairn_ledger::encoding::canonical;
+use cairn_lists::table::Table;
+use cairn_office::code::codes_file;
+use cairn_office::code::people::{self as holders, Held};
+use cairn_proto::v1::{self, EntryKind};
+use maud::{Markup, html};
+
+use super::tasks::{self, NewCodes, Task};
+use super::{lists, people};
+use crate::desk::Desk;
+use crate::error::DeskError;
+use crate::pages::review::{Proposal, confirmed};
+use crate::store::folder::{self, Upload, file_error};
+use crate::ui::checks::CHOSEN;
+use crate::ui::form::{Form, ListField};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{fact, notice};
+
+/// The people of a list, and the codes that they have.
+#[derive(Default)]
+struct Holders {
+    lines: Vec<u64>,
+    held: Vec<Held>,
+    /// The lines of those who have one, and whom the clerk has not ticked.
+    left_out: BTreeSet<u64>,
+}
+
+/// Issues the codes that a form describes.
+pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
+    let (msg, list) = (desk.messages(), form.list(ListField::Holders));
+    let mut new = NewCodes {
+        count: form.number("count").unwrap_or(0),
+        days: form.number("days").unwrap_or(0),
+        ..NewCodes::default()
+    };
+    if list.is_none() && new.count == 0 {
+        return Err(DeskError::message(
+            "请选择人员名单，或填写数量。",
+            "Choose a list of people, or enter a number.",
+        ));
+    }
+    if new.days == 0 {
+        return Err(DeskError::message(
+            "请填写有效天数。",
+            "Enter how many days they are valid.",
+        ));
+    }
+    let (session, mut holders) = (desk.session().await?, Holders::default());
+    if let Some(list) = list {
+        new.column = identity_column(list, form.text("column"))?;
+        holders = Holders::of(desk, &session, form, list, &new.column).await?;
+        new.left_out = holders.left_out.len();
+        new.count = (holders.lines.len() - new.left_out) as u64;
+    }
+    let body = v1::CodeIssue {
+        region: form.text("region").to_owned(),
+        valid_until_ms: tasks::after_days(form, new.days),
+        ..Default::default()
+    };
+    let authority = tasks::authority(desk, &session).await?;
+    let mut proposal = Proposal::new(EntryKind::CodeIssue, canonical::encode(&body), &authority);
+    let number = fact(
+        "new_codes",
+        new.count,
+        &html! { strong { (count(new.count)) } },
+    );
+    proposal.facts.push((msg.how_many(), number));
+    if let Some(list) = list {
+        let (source, lines) = (list.as_decided(), holders.lines.iter().copied());
+        let included = lines.filter(|it| !holders.left_out.contains(it));
+        proposal
+            .facts
+            .push(people::named(msg, &list.name, &source, included));
+        let headed = |table: Table| table.headed(&[&new.column]);
+        proposal
+            .facts
+            .extend(people::confirmed(msg, &source, headed));
+        proposal.choice = holders.choice(msg, list);
+        proposal.beside_body = format!("{:?}", holders.left_out);
+    }
+    let passphrases = confirmed(desk, &session, form, proposal).await?;
+    let (is_empty, mut task) = (new.count == 0, Task::new(&desk.folder, form, list)?);
+    task.issue = Some(new);
+    holders.keep(desk, &mut task)?;
+    if is_empty {
+        let [zh, en] = [Messages::CHINESE, Messages::ENGLISH].map(Messages::nobody_gets_a_code);
+        task.done = (zh, en);
+        return Ok(task.write(&desk.folder)?);
+    }
+    tasks::start(desk, task, passphrases).await
+}
+
+impl Holders {
+    async fn of(
+        desk: &Desk,
+        session: &Session,
+        form: &Form,
+        list: &Upload,
+        column: &str,
+    ) -> Result<Holders, DeskError> {
+        let (folder, region) = (&desk.folder, form.text("region"));
+        // The ledger does not have all of its codes yet, so its people would not be found.
+        let is_open =
+            |it: &Task| it.people(folder).is_some() && !it.is_done() && it.region == region;
+        if Task::all(folder).iter().any(is_open) {
+            let [zh, en] =
+                [Messages::CHINESE, Messages::ENGLISH].map(Messages::earlier_issue_is_open);
+            return Err(DeskError::message(zh, en));
+        }
+        let people = codes_file::holders(&list.as_decided(), column)?;
+        let lines = people.iter().map(|(line, _)| *line).collect();
+        let mut held = holders::find(session, &lists::issued(folder), &people).await?;
+        held.retain(|it| it.state.region == region);
+        let mut left_out = BTreeSet::from_iter(held.iter().map(|it| it.listed.line));
+        left_out.retain(|line| !form.all(CHOSEN).contains(&line.to_string()));
+        Ok(Holders {
+            lines,
+            held,
+            left_out,
+        })
+    }
+
+    /// The people who have a code, each with all of them.
+    fn by_person(&self) -> impl Iterator<Item = &[Held]> {
+        self.held
+            .chunk_by(|one, next| one.listed.line == next.listed.line)
+    }
+
+    /// One code of each person who is left out, and has none that is valid.
+    fn expired(&self) -> impl Iterator<Item = &Held> {
+        let left_out = self
+            .by_person()
+            .filter(|it| self.left_out.contains(&it[0].listed.line));
+        let longest = left_out.filter_map(|it| it.iter().max_by_key(|it| it.state.valid_until_ms));
+        longest.filter(|it| it.state.valid_until_ms <= system::now_ms())
+    }
+
+    /// Names those who have a code, with its status and a box. Empty if there is nobody.
+    fn choice(&self, msg: Messages, list: &Upload) -> Markup {
+        let all = self.by_person().count();
+        // Whoever is restricted must be among those that are shown.
+        let mut shown = Vec::from_iter(self.by_person());
+        shown.sort_by_key(|codes| !codes.iter().any(|it| people::is_restricted(&it.state)));
+        shown.truncate(people::MAX_SHOWN);
+        let lines = Vec::from_iter(shown.iter().map(|it| it[0].listed.line));
+        let names = people::in_lines(msg, &list.as_decided(), &lines);
+        let (left_out, expired) = (self.left_out.len(), self.expired().count());
+        html! {
+            @if all > 0 {
+                (notice("care", &html! {
+                    p { strong { (msg.have_a_code(count(all as u64))) } }
+                    p {
+                        (fact("left_out", left_out, &html! { @if left_out > 0 { (msg.get_no_second_code(count(left_out as u64))) } }))
+                        @if expired > 0 { " " (fact("expired", expired, &html! { (msg.renewal_is_offered(count(expired as u64))) })) }
+                    }
+                    @if all > left_out { p { strong.red { (msg.get_a_second_code(count((all - left_out) as u64))) } } }
+                    p { (msg.choose_second_code()) }
+                    div.wide tabindex="0" { table {
+                        thead { tr { th { (msg.person()) } th { (msg.status_now()) } } }
+                        tbody { @for ((codes, line), name) in shown.iter().zip(&lines).zip(&names) { tr {
+                            td { label.box { input type="checkbox" name=(CHOSEN) value=(line) checked[!self.left_out.contains(line)]; (name) } }
+                            td { @for held in *codes { p { (people::status(msg, &held.state)) } } }
+                        } } }
+                    } }
+                    @if all > shown.len() { p { (msg.only_first_are_shown(count(shown.len() as u64))) } }
+                    p { (msg.knows_only_own_codes()) }
+                }))
+            }
+        }
+    }
+
+    /// Gives the task those who are left out, and the expired codes to renew.
+    fn keep(&self, desk: &Desk, task: &mut Task) -> Result<(), DeskError> {
+        if self.left_out.is_empty() {
+            return Ok(());
+        }
+        let (folder, list) = (&desk.folder, task.list(&desk.folder));
+        let codes = self.held.iter().map(|it| it.listed);
+        task.keep_matched(
+            folder,
+            &Vec::from_iter(codes.filter(|it| self.left_out.contains(&it.line))),
+        )?;
+        task.reviewed.left_out_names =
+            people::first_names(&list, &Vec::from_iter(self.left_out.clone()));
+        let expired = Vec::from_iter(self.expired().map(|it| (it.listed, Vec::new())));
+        if !expired.is_empty() {
+            let path = task.held_back_file(folder);
+            let content = people::file(&list, &[], &expired);
+            folder::write(&path, &content.map_err(|error| file_error(&path, &error))?)?;
+        }
+        Ok(())
+    }
+}
+
+/// The column that was typed, if the list has it; otherwise the one that the list suggests.
+fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
+    if typed.is_empty() {
+        return Ok(codes_file::identity_column(&people.as_decided())?);
+    }
+    let table = Table::read(&people.as_decided());
+    let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
+    let table = table.headed(&[typed]);
+    if table.has(typed) {
+        return Ok(typed.to_owned());
+    }
+    let all = table.headings();
+    let all = all.map_err(|error| error.failure(Path::new(&people.name)))?;
+    Err(DeskError::message(
+        format!("名单里没有“{typed}”这一列。请填写其中一列的名称：{all}"),
+        format!("The list has no column \"{typed}\". Enter one of these: {all}"),
+    ))
+}

@@ -1,0 +1,253 @@
+//! What an office does with a draft: it signs, refuses, withdraws, edits, renews or submits it.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::response::Response;
+use cairn_admin::approvals;
+use cairn_client::session::Session;
+use cairn_client::submit::is_checked;
+use cairn_client::{clock, drafts};
+use cairn_keys::Purpose;
+use cairn_ledger::data::inbox::MAX_REASON_BYTES;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1::EntryKind;
+
+use super::description;
+use crate::desk::{Desk, Reply, parse_id};
+use crate::error::DeskError;
+use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
+use crate::pages::codes;
+use crate::pages::review::Review;
+use crate::store::draft_store::{self, StoredDraft, update_meta};
+use crate::store::keys;
+use crate::ui::form::{Form, Sent};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::Tab;
+
+/// Takes an action, and leads to the page that the field `back` names, or else to the draft.
+pub async fn handle(
+    State(desk): State<Arc<Desk>>,
+    Path((name, action)): Path<(String, String)>,
+    sent: Sent,
+) -> Response {
+    let reply = async {
+        let form = desk.form(sent).await?;
+        let id = parse_id(&name)?;
+        let session = desk.session().await?;
+        let item = StoredDraft::read(&desk.folder, &id)?;
+        let is_unsettled = desk.outbox.unsettled().iter().any(|kept| kept.id == id);
+        if is_unsettled && matches!(action.as_str(), "remove" | "edit") {
+            return Err(DeskError::Message(Messages::both(
+                Messages::may_still_be_recorded,
+            )));
+        }
+        let own_page = format!("/draft/{id}");
+        let mut next = own_page.clone();
+        match action.as_str() {
+            "sign" => sign(&desk, &session, &id, &form).await?,
+            "submit" => exchange::submit(&desk, &item).await?,
+            "refuse" => refuse(&desk, &session, item, form.text("reason")).await?,
+            "reconsider" => {
+                exchange::decide(&desk, &id, |meta| {
+                    meta.refused.clear();
+                    meta.is_withdrawn = false;
+                })
+                .await?
+            }
+            "edit" => {
+                let page = edit(&desk, &session, item).await?;
+                exchange::refresh(&desk, &session).await;
+                return Ok(Reply::Redirect(page));
+            }
+            "renew" => next = format!("/draft/{}", renew(&desk, &session, &id, &form).await?),
+            "remove" => {
+                remove(&desk, &session, item).await?;
+                "/".clone_into(&mut next);
+            }
+            _ => return Err(DeskError::unknown_step()),
+        }
+        exchange::refresh(&desk, &session).await;
+        let back = form.text("back");
+        let is_other_page = back.starts_with('/') && back != own_page;
+        // With two slashes, it would be the address of another host.
+        let is_local = !back.starts_with("//") && !back.contains('\\');
+        Ok(Reply::Redirect(match is_other_page && is_local {
+            true => back.to_owned(),
+            false => next,
+        }))
+    };
+    desk.respond(Tab::Inbox, reply).await
+}
+
+/// Lets a key with a passphrase or in a token delegate, so that the desk can fetch its messages.
+pub async fn unlock(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
+    let reply = async {
+        let form = desk.form(sent).await?;
+        let session = desk.session().await?;
+        let public = hex::decode(form.text("key")).unwrap_or_default();
+        let signer = signer(&desk, &public, &form)?;
+        credentials::delegate(&desk, &session.chain.id, &*signer)?;
+        Ok(Reply::Redirect("/".to_owned()))
+    };
+    desk.respond(Tab::Inbox, reply).await
+}
+
+/// The key for a form of the inbox. A draft has its buttons only below its review, and a delegation is no entry.
+fn signer(desk: &Desk, public: &[u8], form: &Form) -> Result<Box<dyn Signer>, DeskError> {
+    let keys = desk.keys();
+    let key = keys.with(Purpose::Author, public);
+    let key =
+        key.ok_or_else(|| DeskError::message("找不到这个密钥。", "This key is not there."))?;
+    key.signer(&form.passphrases().reviewed())
+}
+
+/// Signs what the page has shown: the address has its id, which covers all of its content. Submits it, if
+/// nobody else has to sign.
+async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<(), DeskError> {
+    // The page may have been open for a while, so all that would take its button away is checked again.
+    exchange::refresh(desk, session).await;
+    let mut item = StoredDraft::read(&desk.folder, id)?;
+    if item.meta.is_withdrawn {
+        return Err(DeskError::Message(Messages::both(
+            Messages::draft_was_withdrawn,
+        )));
+    }
+    let own = keys::authors(session, &desk.keys()).await?;
+    // By a second click, or by another office that could sign as well.
+    if let DraftStatus::Recorded(_) = DraftStatus::of(desk, session, &own, &item).await? {
+        return Ok(());
+    }
+    let explanation = Review::of(desk, session, &item.entry).await?.explanation;
+    if let Some(why) = explanation.blocker {
+        return Err(DeskError::message(&why, &why));
+    }
+    if explanation.has_differences && !form.is_set("despite") {
+        return Err(DeskError::Message(Messages::both(
+            Messages::rows_differ_hint,
+        )));
+    }
+    if explanation.lacks_comparison && !form.is_set("uncompared") {
+        return Err(DeskError::Message(Messages::both(
+            Messages::rows_are_not_compared,
+        )));
+    }
+    let signer = signer(
+        desk,
+        &hex::decode(form.text("key")).unwrap_or_default(),
+        form,
+    )?;
+    clock::check_now(session).await?;
+    let entry = approvals::add(
+        Some(session),
+        &session.chain.id,
+        item.entry.clone(),
+        &signer,
+    )
+    .await?;
+    let awaited = match is_checked(&entry) {
+        true => session.check(&entry).await?,
+        false => Vec::new(),
+    };
+    description::keep(desk, session, id, &entry, None).await?;
+    draft_store::merge(&desk.folder, entry.clone())?;
+    // Without a delegation, the inbox asks for the key again.
+    let _ = credentials::delegate(desk, &session.chain.id, &*signer);
+    // What was checked is submitted, whatever else has arrived meanwhile.
+    item.entry = entry;
+    match awaited.is_empty() {
+        true => exchange::submit(desk, &item).await,
+        false => Ok(()),
+    }
+}
+
+async fn refuse(
+    desk: &Desk,
+    session: &Session,
+    item: StoredDraft,
+    reason: &str,
+) -> Result<(), DeskError> {
+    if reason.is_empty() || reason.len() > MAX_REASON_BYTES {
+        return Err(DeskError::message(
+            "请写明原因，最多 600 字。",
+            "Give a reason, in at most 300 words.",
+        ));
+    }
+    let own = keys::authors(session, &desk.keys()).await?;
+    let awaited = match DraftStatus::of(desk, session, &own, &item).await? {
+        DraftStatus::AwaitsUs(author, _) => Some(hex::encode(author.id)),
+        _ => None,
+    };
+    let refused = exchange::decide(desk, &item.id, |meta| {
+        reason.clone_into(&mut meta.refused);
+        if let Some(author) = awaited {
+            meta.refused_by = author;
+        }
+    });
+    refused.await
+}
+
+/// Withdraws the office's own draft if others have it, and else removes it from this desk.
+async fn remove(desk: &Desk, session: &Session, item: StoredDraft) -> Result<(), DeskError> {
+    let own = keys::authors(session, &desk.keys()).await?;
+    let draft = OpenDraft::of(desk, session, &own, item).await?;
+    match (&draft.status, &draft.own_key) {
+        (DraftStatus::Recorded(_), _) => Err(DeskError::message(
+            "这份草稿已经记入账本，不能撤回。",
+            "This draft is recorded already, and cannot be withdrawn.",
+        )),
+        (DraftStatus::Withdrawn, Some(_)) => Ok(()),
+        (status, Some(_)) if draft.meta.is_shared && !status.is_final() => {
+            exchange::decide(desk, &draft.id, |meta| meta.is_withdrawn = true).await
+        }
+        _ => Ok(draft_store::remove(&desk.folder, &draft.id)?),
+    }
+}
+
+/// Withdraws the office's own draft, and returns the address of its form with the earlier answers.
+async fn edit(desk: &Desk, session: &Session, item: StoredDraft) -> Result<String, DeskError> {
+    let own = keys::authors(session, &desk.keys()).await?;
+    let draft = OpenDraft::of(desk, session, &own, item).await?;
+    if !draft.can_be_edited() {
+        return Err(DeskError::message(
+            "这份草稿现在不能修改。请刷新页面。",
+            "This draft cannot be edited now. Reload the page.",
+        ));
+    }
+    let id = draft.id;
+    exchange::decide(desk, &id, |meta| meta.is_withdrawn = true).await?;
+    let Some(answers) = draft
+        .meta
+        .answers
+        .filter(|_| draft.kind != EntryKind::LotteryOpen)
+    else {
+        return Ok(format!("/lotteries/new?edit={id}"));
+    };
+    codes::forget_order(desk, &id)?;
+    let page = match answers.address.rsplit_once('/') {
+        Some((page, _)) if page == "/codes" || page.starts_with("/lottery/") => page,
+        _ => &answers.address,
+    };
+    Ok(format!("{page}?answers={id}"))
+}
+
+/// Writes an expired draft anew. Returns the new one's id.
+async fn renew(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<Hash, DeskError> {
+    let _renewing = desk.renewing.lock().await;
+    let item = StoredDraft::read(&desk.folder, id)?;
+    if !item.meta.renewed_as.is_empty() {
+        return parse_id(&item.meta.renewed_as);
+    }
+    let signer = signer(desk, &drafts::envelope(&item.entry)?.author, form)?;
+    let entry = cairn_office::inbox::renew(session, &item.entry, &*signer).await?;
+    let renewed = draft_store::save(&desk.folder, &session.chain.id, entry, &item.meta.file)?;
+    update_meta(&desk.folder, &renewed, |meta| {
+        (meta.note, meta.answers) = (item.meta.note, item.meta.answers)
+    })?;
+    update_meta(&desk.folder, id, |meta| {
+        meta.renewed_as = renewed.to_string()
+    })?;
+    exchange::send(desk, session, &*signer).await;
+    Ok(renewed)
+}

@@ -1,0 +1,135 @@
+//! Where the desk gets the round of a lottery's beacon.
+//!
+//! A private beacon's rounds are never requested from a public relay: it does not have them, and the request would
+//! tell a stranger about the draw.
+
+use cairn_files::own_file;
+use cairn_ledger::apps::lottery::beacon::chain_hash;
+use cairn_proto::v1;
+
+use super::roles::Roles;
+use crate::error::DeskError;
+use crate::pages::lottery_files::files::{Files, RELAY};
+use crate::store::folder::{self, Settings};
+use crate::store::keys::Key;
+
+/// The relay for public beacons, unless the office names another one.
+const DEFAULT_RELAY: &str = "https://api.drand.sh";
+/// The domains of drand's public relays.
+const PUBLIC_DOMAINS: [&str; 3] = ["drand.sh", "drand.cloudflare.com", "drand.secureweb3.com"];
+
+/// Where a round comes from, unless somebody brings it as a file.
+#[derive(Debug)]
+pub enum Origin<'a> {
+    /// The office has the key of the private beacon.
+    Key(&'a Key),
+    /// The relay at this address.
+    Relay(String),
+    /// The beacon is private, and the office knows no relay of it.
+    Unknown,
+}
+
+impl<'a> Origin<'a> {
+    /// The office's key, or else the relay that was entered for this lottery, or else that of the settings.
+    pub fn of(
+        files: &Files,
+        settings: &Settings,
+        roles: &'a Roles,
+        beacon: &v1::BeaconChain,
+    ) -> Origin<'a> {
+        if let Some(key) = roles.beacon(beacon) {
+            return Origin::Key(key);
+        }
+        let entered = own_file::read_to_string(files.path(RELAY)).unwrap_or_default();
+        relay([&entered, &settings.relay], beacon).map_or(Origin::Unknown, Origin::Relay)
+    }
+}
+
+/// Keeps the relay that somebody entered for a lottery.
+pub fn save_relay(files: &Files, beacon: &v1::BeaconChain, typed: &str) -> Result<(), DeskError> {
+    if !["https://", "http://"]
+        .iter()
+        .any(|it| typed.starts_with(it))
+    {
+        return Err(DeskError::message(
+            "中继地址要以 https:// 或 http:// 开头。",
+            "The address of a relay begins with https:// or http://.",
+        ));
+    }
+    if beacon.private && is_public(typed) {
+        return Err(DeskError::message(
+            "这是公共中继，它没有非公共来源的随机数。请向持有密钥的单位索取中继地址，或这一期的文件。",
+            "This is a public relay, which has no rounds of a private beacon. Ask the office that has the key for \
+             its relay, or for the file with the round.",
+        ));
+    }
+    Ok(folder::write(&files.path(RELAY), typed.as_bytes())?)
+}
+
+/// The failure if the origin is unknown.
+pub fn unknown_origin() -> DeskError {
+    DeskError::message(
+        "这次摇号的随机数来源是非公共的，它的密钥不在本机。请由持有密钥的单位摇号，或向它索取中继地址或这一期的文件。",
+        "This lottery's beacon is private, and its key is not on this machine. Let the office that has the key \
+         draw, or ask it for its relay or for the file with the round.",
+    )
+}
+
+/// The first of these relays that can have the beacon's rounds, or the default one.
+fn relay(named: [&str; 2], beacon: &v1::BeaconChain) -> Option<String> {
+    let mut relays = named.into_iter().chain([DEFAULT_RELAY]);
+    let relay = relays.find(|it| !(it.is_empty() || beacon.private && is_public(it)))?;
+    let relay = relay.trim_end_matches('/');
+    // Without the chain's hash, a public relay answers for another beacon.
+    Some(match is_public(relay) && relay.ends_with(host(relay)) {
+        true => format!("{relay}/{}", hex::encode(chain_hash(beacon))),
+        false => relay.to_owned(),
+    })
+}
+
+/// The host in an address, with its port.
+pub fn host(address: &str) -> &str {
+    let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
+    let authority = rest.split('/').next().unwrap_or(rest);
+    authority.rsplit('@').next().unwrap_or(authority)
+}
+
+fn is_public(address: &str) -> bool {
+    let name = host(address).split(':').next().unwrap_or_default();
+    let name = format!(".{}", name.trim_end_matches('.').to_ascii_lowercase());
+    let mut domains = PUBLIC_DOMAINS.iter();
+    domains.any(|domain| name.ends_with(&format!(".{domain}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_public_relay_is_asked_only_for_a_public_beacon() {
+        let beacon = |private| v1::BeaconChain {
+            private,
+            ..v1::BeaconChain::default()
+        };
+        let (public, private) = (beacon(false), beacon(true));
+        let chain = hex::encode(chain_hash(&public));
+        let own = "http://relay.example/beacon";
+        for (named, of_public, of_private) in [
+            (["", ""], format!("{DEFAULT_RELAY}/{chain}"), None),
+            (["", own], own.to_owned(), Some(own)),
+            (
+                ["https://API2.drand.sh:443/", own],
+                format!("https://API2.drand.sh:443/{chain}"),
+                Some(own),
+            ),
+            (
+                ["", "https://drand.cloudflare.com/52db"],
+                "https://drand.cloudflare.com/52db".to_owned(),
+                None,
+            ),
+        ] {
+            assert_eq!(relay(named, &public), Some(of_public));
+            assert_eq!(relay(named, &private).as_deref(), of_private);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Digits that the notary has entered and not recorded yet. They are read aloud first, because nothing can
+//! correct them on the ledger.
+
+use std::path::PathBuf;
+
+use cairn_audit::lottery::state::Proven;
+use cairn_client::failure::Failure;
+use cairn_files::own_file;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_office::lottery::dice::{self, Digits};
+use cairn_proto::v1;
+use serde::{Deserialize, Serialize};
+
+use super::typed;
+use crate::desk::Desk;
+use crate::error::DeskError;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::Files;
+use crate::store::documents;
+use crate::store::folder::{self, file_error};
+use crate::ui::form::Form;
+
+/// The file that keeps them.
+const ENTERED: &str = "digits.json";
+
+/// What the notary entered.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Entered {
+    /// The digits, in their order.
+    pub digits: Vec<u8>,
+    /// The numbers of those who called them.
+    pub callers: Vec<u64>,
+    /// The office's copy of the recording.
+    pub recording: PathBuf,
+    attempt: u32,
+}
+
+impl Entered {
+    /// What was entered for this attempt and this list.
+    pub fn read(files: &Files, state: &v1::LotteryState) -> Option<Entered> {
+        let entered: Entered =
+            serde_json::from_slice(&own_file::read(files.path(ENTERED)).ok()?).ok()?;
+        let is_current = files.is_current(ENTERED, Basis::Roster, state);
+        (is_current && entered.attempt == state.attempt).then_some(entered)
+    }
+
+    /// What a form says, if the rules would accept it. Without a file, the recording is the one chosen before.
+    pub fn of(desk: &Desk, lottery: &Proven, form: &Form) -> Result<Entered, DeskError> {
+        let given = Digits {
+            digits: typed::digits(form.text("digits"))?,
+            callers: typed::numbers(form.text("callers"))?,
+        };
+        dice::check(lottery, &given)?;
+        let before = Entered::read(&Files::of(desk, &lottery.id)?, &lottery.state);
+        let recording = match (form.files("document").first(), before) {
+            (Some(file), _) => documents::save(&desk.folder, file)?.path,
+            (None, Some(before)) => before.recording,
+            (None, None) => return Err(DeskError::no_file()),
+        };
+        Ok(Entered {
+            digits: given.digits,
+            callers: given.callers.into_iter().map(RowName::value).collect(),
+            recording,
+            attempt: lottery.state.attempt,
+        })
+    }
+
+    /// Keeps it for the review.
+    pub fn write(&self, files: &Files, state: &v1::LotteryState) -> Result<(), Failure> {
+        let path = files.path(ENTERED);
+        let text = serde_json::to_vec(self).map_err(|error| file_error(&path, &error))?;
+        folder::write(&path, &text)?;
+        files.stamp(ENTERED, Basis::Roster, state)
+    }
+
+    /// As the step that records them takes them.
+    pub fn given(&self) -> Digits {
+        Digits {
+            digits: self.digits.clone(),
+            callers: self.callers.iter().copied().map(RowName::Number).collect(),
+        }
+    }
+
+    /// Digits and callers as people type them.
+    pub fn as_typed(&self) -> (String, String) {
+        let digits: Vec<String> = self.digits.iter().map(u8::to_string).collect();
+        let callers: Vec<String> = self.callers.iter().map(u64::to_string).collect();
+        (digits.join(" "), callers.join(", "))
+    }
+
+    /// The name of the recording's file.
+    pub fn recording_name(&self) -> String {
+        let name = self.recording.file_name().unwrap_or_default();
+        name.to_string_lossy().into_owned()
+    }
+}

@@ -1,0 +1,566 @@
+//! The jobs of a lottery. Each reads only files of the lottery's folder, where a file names it until
+//! it has ended, so that the desk can continue it after a restart.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_audit::lottery::history::History;
+use cairn_audit::lottery::record::Record;
+use cairn_audit::lottery::state::Proven;
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+use cairn_client::ids::parse_hash;
+use cairn_client::language::Bilingual;
+use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_client::text::count;
+use cairn_files::own_file;
+use cairn_keys::Purpose;
+use cairn_ledger::apps::lottery::places::objections_until;
+use cairn_ledger::apps::lottery::rows::{RowName, number_of};
+use cairn_ledger::apps::lottery::schedule::Wait;
+use cairn_ledger::edition;
+use cairn_ledger::hash::Hash;
+use cairn_office::lottery::certify::{certify_hash, wait_for_objections};
+use cairn_office::lottery::contribute::contribute;
+use cairn_office::lottery::dice::record_dice;
+use cairn_office::lottery::draw::draw;
+use cairn_office::lottery::files::receipts::{self, ReceiptsError};
+use cairn_office::lottery::promote::{Promotion, Vacate, promote};
+use cairn_office::lottery::publish::publish;
+use cairn_office::lottery::queries::audit_roster::{Inner, Registrations, audit};
+use cairn_office::lottery::queries::fetch::fetch;
+use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
+use cairn_office::lottery::round::Source;
+use cairn_office::lottery::{close, objections, tag};
+use cairn_proto::v1::LotteryStage;
+use serde::{Deserialize, Serialize};
+
+use super::beacon::{Origin, unknown_origin};
+use super::digits::Entered;
+use super::roles::Roles;
+use crate::desk::Desk;
+use crate::error::DeskError;
+use crate::exchange;
+use crate::job_runner::Job;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{
+    Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED, ROUND,
+};
+use crate::pages::lottery_files::list::List;
+use crate::store::documents::Document;
+use crate::store::folder::{self, file_error};
+use crate::store::keys::{Key, Passphrases, no_key};
+use crate::ui::messages::Messages;
+
+/// The files that name the running job, and the one that waits.
+const RUNNING: [&str; 2] = ["running.json", "waiting.json"];
+/// How often a waiting job looks whether it has become pointless.
+const WATCH_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a relay is asked for a round that is already public, while somebody sits in front of the page.
+const RELAY_PATIENCE: Duration = Duration::from_secs(3);
+
+/// What a job does. It is stored in one of the files [`RUNNING`], so the names of its variants must stay.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum JobKind {
+    /// Checks the office's list.
+    Check,
+    /// The registrar makes its part of the tags.
+    Tags,
+    /// The notary makes the complete tags.
+    Blind,
+    /// The registrar registers the list.
+    Register,
+    /// The notary compares every row with the registrar's list.
+    Compare,
+    /// The notary records the digits.
+    Dice(Entered),
+    /// The office contributes to the seed, and then waits for the round.
+    Contribute,
+    /// The notary records an objection against these numbers, with this saved document.
+    Object(Vec<u64>, PathBuf),
+    /// Any office gives the free prizes to the waiting list of this tier.
+    Promote(usize),
+    /// Any office fetches the beacon's round, which draws the lottery.
+    Draw,
+    /// The institute publishes the results.
+    Publish,
+    /// The notary certifies the result with this saved document, once that is possible.
+    Certify(PathBuf),
+}
+
+impl JobKind {
+    /// Whether it may wait for hours, so that other steps have to run beside it.
+    fn waits(&self) -> bool {
+        matches!(self, JobKind::Draw | JobKind::Certify(_))
+    }
+
+    /// What people read while it runs.
+    fn title(&self) -> Bilingual {
+        match self {
+            JobKind::Check => Bilingual::new("正在核对名单", "Checking the list"),
+            JobKind::Tags => {
+                Bilingual::new("正在生成给公证处的文件", "Making the file for the notary")
+            }
+            JobKind::Blind => {
+                Bilingual::new("正在处理登记单位的文件", "Working on the registrar's file")
+            }
+            JobKind::Register => Bilingual::new("正在登记名单", "Registering the list"),
+            JobKind::Compare => Bilingual::new("正在逐行核对", "Comparing every row"),
+            JobKind::Dice(_) => Bilingual::new("正在记录数字", "Recording the digits"),
+            JobKind::Contribute => Bilingual::new("正在确认开摇", "Contributing to the seed"),
+            JobKind::Object(..) => Bilingual::new("正在记录异议", "Recording the objection"),
+            JobKind::Promote(_) => Bilingual::new("正在递补", "Promoting from the waiting list"),
+            JobKind::Draw => Bilingual::new(
+                "正在等待这一期随机数，然后摇号",
+                "Waiting for the random number, then drawing",
+            ),
+            JobKind::Publish => Bilingual::new("正在公布结果", "Publishing the results"),
+            JobKind::Certify(_) => Bilingual::new(
+                "异议期结束后确认结果",
+                "Certifying the result after the period for objections",
+            ),
+        }
+    }
+}
+
+/// Starts a job, which reads its keys with this passphrase.
+pub fn start(
+    desk: &Arc<Desk>,
+    id: Hash,
+    kind: JobKind,
+    passphrases: Passphrases,
+) -> Result<Arc<Job>, DeskError> {
+    let files = Files::of(desk, &id)?;
+    let title = kind.title();
+    let path = files.path(RUNNING[usize::from(kind.waits())]);
+    let key = if kind.waits() {
+        waiting_job_key(&id)
+    } else {
+        job_key(&id)
+    };
+    let text = serde_json::to_vec(&kind).map_err(|error| file_error(&path, &error))?;
+    let ours = desk.clone();
+    desk.jobs.start(&key, title, async move |job| {
+        folder::write(&path, &text)?;
+        // Also if somebody stops the job.
+        let _marker = RemoveOnDrop(&path);
+        let context = Context::new(&ours, id, files, &passphrases, &job).await?;
+        let outcome = context.run(kind).await;
+        if let Ok(after) = Proven::read(&context.session, &id).await {
+            job.stamp(Basis::State.of(&after.state));
+        }
+        outcome
+    })
+}
+
+/// Removes a file when it is dropped.
+struct RemoveOnDrop<'a>(&'a Path);
+
+impl Drop for RemoveOnDrop<'_> {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_file(self.0);
+    }
+}
+
+/// Continues the jobs that were interrupted, if they need no passphrase.
+pub fn resume_all(desk: &Arc<Desk>) {
+    let folders = std::fs::read_dir(desk.folder.lotteries());
+    for folder in folders.into_iter().flatten().flatten() {
+        let name = folder.file_name();
+        if let Some(id) = name.to_str().and_then(|name| parse_hash(name).ok()) {
+            resume(desk, &id);
+        }
+    }
+}
+
+/// Continues the interrupted jobs of one lottery.
+fn resume(desk: &Arc<Desk>, id: &Hash) {
+    let interrupted = |name| -> Option<JobKind> {
+        let files = Files::of(desk, id).ok()?;
+        let text = own_file::read(files.path(name)).ok()?;
+        let kind: JobKind = serde_json::from_slice(&text).ok()?;
+        // Earlier versions named waiting jobs in the other file.
+        if name != RUNNING[usize::from(kind.waits())] {
+            files.remove(&[name]);
+        }
+        Some(kind)
+    };
+    for kind in RUNNING.into_iter().filter_map(interrupted) {
+        // If a key has a passphrase, the job ends by asking for it, and the page offers it again.
+        let _ = start(desk, *id, kind, Passphrases::default());
+    }
+}
+
+/// The key under which a lottery's jobs run.
+pub fn job_key(id: &Hash) -> String {
+    format!("lottery/{id}")
+}
+
+/// The key for the job that waits for the round, or for the end of a period.
+pub fn waiting_job_key(id: &Hash) -> String {
+    format!("lottery/{id}/waiting")
+}
+
+/// The key for jobs that only write files.
+pub fn export_job_key(id: &Hash) -> String {
+    format!("lottery/{id}/files")
+}
+
+/// What a job works with.
+struct Context<'a> {
+    desk: &'a Arc<Desk>,
+    id: Hash,
+    files: Files,
+    session: Session,
+    roles: Roles,
+    passphrases: &'a Passphrases,
+    job: &'a Job,
+}
+
+impl<'a> Context<'a> {
+    async fn new(
+        desk: &'a Arc<Desk>,
+        id: Hash,
+        files: Files,
+        passphrases: &'a Passphrases,
+        job: &'a Job,
+    ) -> Result<Context<'a>, DeskError> {
+        let session = desk.connect().await?;
+        let roles = Roles::read(desk, &session).await?;
+        Ok(Context {
+            desk,
+            id,
+            files,
+            session,
+            roles,
+            passphrases,
+            job,
+        })
+    }
+
+    async fn run(&self, kind: JobKind) -> Result<Bilingual, DeskError> {
+        let lottery = Proven::read(&self.session, &self.id).await?;
+        match kind {
+            JobKind::Check => {
+                self.list()?
+                    .check(&self.session, &self.files, &lottery)
+                    .await
+            }
+            JobKind::Tags => self.tags(&lottery).await,
+            JobKind::Blind => self.blind(&lottery).await,
+            JobKind::Register => self.register(&lottery).await,
+            JobKind::Compare => self.compare(&lottery).await,
+            JobKind::Dice(entered) => self.dice(&lottery, &entered).await,
+            JobKind::Contribute => self.contribute(&lottery).await,
+            JobKind::Object(numbers, document) => self.object(&lottery, &numbers, &document).await,
+            JobKind::Promote(tier) => self.promote(&lottery, tier).await,
+            JobKind::Draw => self.while_needed(&lottery, self.draw(&lottery)).await,
+            JobKind::Publish => self.publish(&lottery).await,
+            JobKind::Certify(deed) => {
+                self.while_needed(&lottery, self.certify(&lottery, &deed))
+                    .await
+            }
+        }
+    }
+
+    fn list(&self) -> Result<List, DeskError> {
+        List::read(&self.files)
+            .ok_or_else(|| DeskError::message("还没有名单。", "There is no list yet."))
+    }
+
+    async fn tags(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let key = self.tag_key(&lottery.rules()?.registrar_tag_key_commitment)?;
+        let (applicants, out) = (self.list()?.applicants(&self.files), self.files.path(INNER));
+        self.files.remove(&[RETURNED]);
+        let secret = key.secret(self.passphrases)?;
+        let people = tag::inner(
+            &self.session,
+            &self.id,
+            &applicants,
+            &secret,
+            &out,
+            self.job,
+        );
+        people.await?;
+        exchange::send_tags(self.desk, &self.session, &out).await;
+        // The page says where it is.
+        Ok(Bilingual::new("", ""))
+    }
+
+    async fn blind(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
+        let secret = key.secret(self.passphrases)?;
+        let (inner, out) = (self.files.path(RECEIVED), self.files.path(OUTER));
+        let people = tag::outer(&self.session, &self.id, &inner, &secret, &out).await?;
+        self.files.stamp(OUTER, Basis::Roster, &lottery.state)?;
+        exchange::send_tags(self.desk, &self.session, &out).await;
+        let Bilingual { zh, en } = counted(lottery, people as u64)?;
+        Ok(Bilingual::new(
+            format!("已处理 {zh}。"),
+            format!("Done for {en}."),
+        ))
+    }
+
+    async fn register(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let rules = lottery.rules()?;
+        let registrar = Registrar {
+            author: self.author(&rules.registrar)?.signer(self.passphrases)?,
+            tag: self
+                .tag_key(&rules.registrar_tag_key_commitment)?
+                .secret(self.passphrases)?,
+        };
+        let mut list = self.list()?;
+        let tags = Tags::File(self.files.path(RETURNED));
+        let applicants = list.applicants(&self.files);
+        let receipts = self.files.path(RECEIPTS);
+        let mut what = Registration::new(self.id, applicants, tags, receipts);
+        // Without a period to redeem, nobody needs a key.
+        what.with_holder_keys = rules.redemption_window_ms > 0;
+        let done = register(&self.session, &registrar, &what, self.job).await?;
+        self.files.remove(&[OPEN_RECEIPTS]);
+        let open = self.files.path(OPEN_RECEIPTS);
+        receipts::without_secrets(&self.id, &self.files.path(RECEIPTS), &open)
+            .map_err(ReceiptsError::failure)?;
+        list.registered = Some(done.lottery.state.corrections.len());
+        list.is_new = false;
+        list.write(&self.files)?;
+        // The page says how many they are.
+        Ok(Bilingual::new("", ""))
+    }
+
+    async fn compare(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
+        let files = self.files.compared();
+        let mut list = List::read(&files).unwrap_or_default();
+        let with = Registrations {
+            applicants: list.applicants(&files),
+            receipts: files.path(OPEN_RECEIPTS),
+            notary_tag_key: key.secret(self.passphrases)?,
+            inner: Inner::File(self.files.path(RECEIVED)),
+        };
+        let chain = &self.session.chain;
+        let record = Record::of(chain, fetch(&self.session, &self.id, self.job).await?)?;
+        History::of(chain, &record)?;
+        let audited = audit(chain, &record, &with, self.job);
+        // The notary decides again, and so sees what the registrar has confirmed.
+        if let Some(Cause::Doubtful(lines)) = audited.as_ref().err().and_then(Failure::cause) {
+            list.doubtful.clone_from(lines);
+            list.write(&files)?;
+        }
+        let audited = audited?;
+        let Bilingual { zh, en } = counted(lottery, audited.people as u64)?;
+        let differences = audited.findings.count as u64;
+        self.files
+            .mark_compared(&record.lottery.state, differences)?;
+        match audited.findings.count {
+            0 => Ok(Bilingual::new(
+                format!("逐行核对一致：名单上的 {zh}都已登记，没有多出的。"),
+                format!("Every row agrees: all {en} are registered, and nobody else."),
+            )),
+            _ => Err(Failure::failed(audited.findings.told())
+                .during("the registered rows differ from the list")
+                .in_chinese(format!(
+                    "核对不一致：{} 处。请不要签名锁定，并与登记单位核实。\n{}",
+                    count(audited.findings.count as u64),
+                    audited.findings.in_chinese()
+                ))
+                .into()),
+        }
+    }
+
+    async fn dice(&self, lottery: &Proven, entered: &Entered) -> Result<Bilingual, DeskError> {
+        let notary = self
+            .author(&lottery.rules()?.notary)?
+            .signer(self.passphrases)?;
+        let (given, recording) = (entered.given(), &entered.recording);
+        record_dice(&self.session, &self.id, &notary, &given, recording).await?;
+        Ok(Bilingual::new(
+            "数字已记入账本。",
+            "The digits are recorded.",
+        ))
+    }
+
+    async fn contribute(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let named = self.roles.contributes(&lottery.rules()?.contributors);
+        let (key, _) = named.ok_or_else(|| no_key(Purpose::Seed))?;
+        let seed = key.seed(self.passphrases)?;
+        let author = self.any()?.signer(self.passphrases)?;
+        contribute(&self.session, &self.id, &seed, &author).await?;
+        // A token has one session at a time.
+        drop(author);
+        let can_draw = lottery.beacon().is_ok_and(|beacon| {
+            !matches!(self.origin(beacon), Origin::Unknown) || proves_close(lottery)
+        });
+        if can_draw {
+            self.files.remove(&[ROUND]);
+            // It fails only if the desk waits already.
+            let _ = start(self.desk, self.id, JobKind::Draw, self.passphrases.clone());
+        }
+        Ok(Bilingual::new(
+            "本单位已确认开摇。",
+            "Your office has contributed.",
+        ))
+    }
+
+    async fn object(
+        &self,
+        lottery: &Proven,
+        numbers: &[u64],
+        document: &Path,
+    ) -> Result<Bilingual, DeskError> {
+        let notary = self
+            .author(&lottery.rules()?.notary)?
+            .signer(self.passphrases)?;
+        let rows: Vec<RowName> = numbers.iter().copied().map(RowName::Number).collect();
+        objections::object(&self.session, &self.id, &notary, &rows, document).await?;
+        Ok(Bilingual::new(
+            "异议已记入账本。请通知当事人申辩。",
+            "The objection is recorded. Tell those concerned that they can answer.",
+        ))
+    }
+
+    async fn promote(&self, lottery: &Proven, tier: usize) -> Result<Bilingual, DeskError> {
+        let rules = lottery.rules()?;
+        let author = self.author(&rules.notary).or_else(|_| self.any())?;
+        let what = Promotion {
+            lottery_id: self.id,
+            tier: rules.tiers.get(tier).map(|tier| tier.name.clone()),
+            vacate: Vacate::All,
+        };
+        let author = author.signer(self.passphrases)?;
+        let done = promote(&self.session, &author, &what, self.job).await?;
+        let number = |serial: &u64| number_of(&lottery.state, *serial).to_string();
+        let numbers: Vec<String> = done.promoted.iter().map(number).collect();
+        Ok(Bilingual::new(
+            format!("{} 号已递补。请通知他们。", numbers.join("、")),
+            format!("Promoted: {}. Tell them.", numbers.join(", ")),
+        ))
+    }
+
+    /// Does `work`, which waits, unless a void or a correction makes it pointless first.
+    async fn while_needed(
+        &self,
+        before: &Proven,
+        work: impl Future<Output = Result<Bilingual, DeskError>>,
+    ) -> Result<Bilingual, DeskError> {
+        let version = |it: &Proven| (it.state.voids.len(), it.state.corrections.len());
+        let superseded = async {
+            loop {
+                tokio::time::sleep(WATCH_INTERVAL).await;
+                let now = Proven::read(&self.session, &self.id).await;
+                if now.is_ok_and(|now| version(&now) > version(before)) {
+                    // The page shows the new step.
+                    return Ok(Bilingual::new("", ""));
+                }
+            }
+        };
+        tokio::select! {
+            outcome = work => outcome,
+            outcome = superseded => outcome,
+        }
+    }
+
+    async fn draw(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let author = self.any()?.signer(self.passphrases)?;
+        self.job.allow_stop();
+        let source = match self.origin(lottery.beacon()?) {
+            Origin::Key(key) => Source::Own(key.seed(self.passphrases)?),
+            _ if self.files.has(ROUND) => Source::file(&self.files.path(ROUND))?,
+            Origin::Relay(relay) => Source::Relay(relay),
+            Origin::Unknown => {
+                if proves_close(lottery) {
+                    close::close(&self.session, &self.id, &author, self.job).await?;
+                }
+                return Err(unknown_origin());
+            }
+        };
+        if lottery.waits_for(&self.session.chain, system::now_ms())? == Wait::Draw {
+            source.signature(lottery, RELAY_PATIENCE).await?;
+        }
+        let drawn = draw(&self.session, &self.id, &author, &source, false, self.job).await;
+        if let Err(failure) = drawn {
+            // Every contributor waits, and the first one draws.
+            let now = Proven::read_from(&self.session, &self.id, LotteryStage::Drawing).await;
+            now.map_err(|_| failure)?;
+        }
+        Ok(Bilingual::new("摇号完成。", "The lottery is drawn."))
+    }
+
+    fn origin(&self, beacon: &cairn_proto::v1::BeaconChain) -> Origin<'_> {
+        Origin::of(&self.files, &self.desk.settings(), &self.roles, beacon)
+    }
+
+    async fn publish(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {
+        let institute = self.author(&lottery.rules()?.institute)?;
+        let institute = institute.signer(self.passphrases)?;
+        let done = publish(&self.session, &institute, &self.id, None, self.job).await?;
+        let winners = count(done.winners.done);
+        Ok(Bilingual::new(
+            format!("已公布 {winners} 个中签编号。"),
+            format!("{winners} winning numbers are published."),
+        ))
+    }
+
+    async fn certify(&self, lottery: &Proven, deed: &Path) -> Result<Bilingual, DeskError> {
+        if lottery.state.objections_open > 0 {
+            return Err(DeskError::message(
+                "还有异议没有处理，不能确认结果。请先作出处理决定。",
+                "An objection has no ruling yet. Rule on it before you certify.",
+            ));
+        }
+        let deed = Document::at(deed)?;
+        let notary = self
+            .author(&lottery.rules()?.notary)?
+            .signer(self.passphrases)?;
+        self.job.allow_stop();
+        // Once a block shows that the period is over, this machine's clock does not matter.
+        let ledger_ms = lottery.checkpoint.header().timestamp_ms;
+        if objections_until(&lottery.state).is_none_or(|until_ms| ledger_ms <= until_ms) {
+            wait_for_objections(&self.session, &self.id, self.job).await?;
+        }
+        certify_hash(&self.session, &self.id, &notary, deed.hash).await?;
+        Ok(match deed.is_intact() {
+            true => Bilingual::new("结果已确认。", "The result is certified."),
+            false => Bilingual::new(
+                "结果已用您当时选择的文件确认。办事台里的副本后来被改动或丢失了：请保管好原件，并把它再拖到收件箱。",
+                "The result is certified with the document that you chose. The desk's copy has been changed \
+                 or lost since: keep your original, and drop it into the inbox again.",
+            ),
+        })
+    }
+
+    fn tag_key(&self, commitment: &[u8]) -> Result<&Key, DeskError> {
+        self.roles.tag(commitment).ok_or_else(|| {
+            DeskError::message(
+                "规则中写的查重密钥不在本机。",
+                "The tag key that the rules name is not on this machine.",
+            )
+        })
+    }
+
+    fn author(&self, id: &[u8]) -> Result<&Key, DeskError> {
+        Ok(&self.roles.office(id)?.key)
+    }
+
+    fn any(&self) -> Result<&Key, DeskError> {
+        let author = self.roles.any().map(|author| &author.key);
+        author.ok_or_else(|| no_key(Purpose::Author))
+    }
+}
+
+/// Whether an office has to wait at the close of contributions, to prove it. From edition 5 on, the nodes do that.
+fn proves_close(lottery: &Proven) -> bool {
+    !edition::BLOCKS_ON_DEMAND.is_in(lottery.checkpoint.header().rules_version)
+        && !lottery.state.close_certified
+}
+
+/// So many applicants of a lottery, in both languages.
+fn counted(lottery: &Proven, applicants: u64) -> Result<Bilingual, Failure> {
+    let rules = lottery.rules()?;
+    let [zh, en] =
+        [Messages::CHINESE, Messages::ENGLISH].map(|msg| msg.counted(count(applicants), rules));
+    Ok(Bilingual::new(zh, en))
+}

@@ -1,0 +1,350 @@
+//! Takes a step of a lottery, as a form of its page asks for it.
+
+use std::str::FromStr;
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::response::Response;
+use cairn_audit::lottery::state::Proven;
+use cairn_ledger::apps::lottery::rows::RowName;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash::Hash;
+use cairn_office::lottery::files::tag_files;
+use cairn_office::lottery::round::Source;
+use cairn_office::lottery::row_name::serials_in;
+use cairn_proto::v1::{self, EntryKind};
+
+use super::beacon::save_relay;
+use super::digits::Entered;
+use super::drafts::{DraftStep, draft};
+use super::holder_keys;
+use super::jobs::{self, JobKind, export_job_key, job_key, waiting_job_key};
+use super::roles::Roles;
+use super::typed::numbers;
+use crate::desk::{Desk, Reply, parse_id};
+use crate::error::DeskError;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{Files, OPEN_RECEIPTS, ROUND};
+use crate::pages::lottery_files::list::List;
+use crate::pages::review::{self, Proposal};
+use crate::store::documents::{self, Document};
+use crate::store::keys::Passphrases;
+use crate::ui::form::{Form, ListField, Sent};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::Tab;
+
+/// A step, as the last part of its address names it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Draft(DraftStep),
+    List(ListStep),
+    Job(JobStep),
+    /// Keeps digits for their review.
+    Digits,
+    /// The registrar deletes the holder keys that it has made.
+    DeleteKeys,
+    /// Stops a job that only waits.
+    Stop,
+}
+
+/// Steps that change a list of applicants, or how it is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ListStep {
+    /// The registrar uploads its list.
+    Upload,
+    /// The registrar chooses the columns.
+    Columns,
+    /// The registrar confirms that doubtful lines are people.
+    Confirm,
+    /// The registrar checks its list again, after a further correction.
+    Recheck,
+    /// The notary uploads the registrar's list and receipts.
+    UploadCompared,
+    /// The notary chooses the columns, and compares the rows.
+    Compare,
+}
+
+/// Steps that start the [`JobKind`] of the same name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum JobStep {
+    Tags,
+    Blind,
+    Register,
+    Dice,
+    Contribute,
+    Object,
+    Promote,
+    Draw,
+    Publish,
+    Certify,
+}
+
+impl FromStr for Step {
+    type Err = DeskError;
+
+    fn from_str(name: &str) -> Result<Step, DeskError> {
+        Ok(match name {
+            "freeze" => Step::Draft(DraftStep::Freeze),
+            "correct" => Step::Draft(DraftStep::Correct),
+            "choose" => Step::Draft(DraftStep::Choose),
+            "choice" => Step::Draft(DraftStep::Choice),
+            "rule" => Step::Draft(DraftStep::Rule),
+            "void" => Step::Draft(DraftStep::Void),
+            "digits" => Step::Digits,
+            "list" => Step::List(ListStep::Upload),
+            "columns" => Step::List(ListStep::Columns),
+            "confirm" => Step::List(ListStep::Confirm),
+            "compared" => Step::List(ListStep::UploadCompared),
+            "compare" => Step::List(ListStep::Compare),
+            "tags" => Step::Job(JobStep::Tags),
+            "blind" => Step::Job(JobStep::Blind),
+            "register" => Step::Job(JobStep::Register),
+            "dice" => Step::Job(JobStep::Dice),
+            "contribute" => Step::Job(JobStep::Contribute),
+            "object" => Step::Job(JobStep::Object),
+            "promote" => Step::Job(JobStep::Promote),
+            "draw" => Step::Job(JobStep::Draw),
+            "publish" => Step::Job(JobStep::Publish),
+            "certify" => Step::Job(JobStep::Certify),
+            "delete-keys" => Step::DeleteKeys,
+            "recheck" => Step::List(ListStep::Recheck),
+            "stop" => Step::Stop,
+            _ => return Err(DeskError::unknown_step()),
+        })
+    }
+}
+
+/// Takes a step, and leads to the page that shows what came of it.
+pub async fn handle_step(
+    State(desk): State<Arc<Desk>>,
+    Path((name, step)): Path<(String, String)>,
+    sent: Sent,
+) -> Response {
+    let reply = async {
+        let id = parse_id(&name)?;
+        let form = desk.form(sent).await?;
+        match step.parse()? {
+            Step::Draft(step) => {
+                draft(&desk, &id, step, &form).await?;
+                desk.jobs.clear_outcome(&job_key(&id));
+            }
+            Step::Digits => {
+                let lottery = read(&desk, &id).await?;
+                Entered::of(&desk, &lottery, &form)?
+                    .write(&Files::of(&desk, &id)?, &lottery.state)?;
+                desk.jobs.clear_outcome(&job_key(&id));
+            }
+            Step::List(step) => {
+                if let Some(kind) = update_list(&desk, &id, step, &form).await? {
+                    start_job(&desk, id, kind, form.passphrases()).await?;
+                }
+            }
+            Step::Job(step) => {
+                let kind = job_kind(&desk, &id, step, &form).await?;
+                let passphrases = reviewed(&desk, &id, &kind, &form).await?;
+                start_job(&desk, id, kind, passphrases).await?;
+                desk.checks.close(&form);
+            }
+            Step::DeleteKeys => holder_keys::delete(&desk, &read(&desk, &id).await?, &form)?,
+            Step::Stop => desk.jobs.stop(&waiting_job_key(&id)),
+        }
+        Ok(Reply::Redirect(format!("/lottery/{id}")))
+    };
+    desk.respond(Tab::Lotteries, reply).await
+}
+
+async fn start_job(
+    desk: &Arc<Desk>,
+    id: Hash,
+    kind: JobKind,
+    passphrases: Passphrases,
+) -> Result<(), DeskError> {
+    let job = jobs::start(desk, id, kind, passphrases)?;
+    job.wait_briefly().await;
+    Ok(())
+}
+
+/// The passphrases for a job. One that signs what the notary has entered is confirmed first; the others are one click.
+async fn reviewed(
+    desk: &Desk,
+    id: &Hash,
+    job: &JobKind,
+    form: &Form,
+) -> Result<Passphrases, DeskError> {
+    let (JobKind::Object(_, document) | JobKind::Certify(document)) = job else {
+        return Ok(review::passphrases_on_page(form));
+    };
+    let (session, lottery) = (desk.session().await?, read(desk, id).await?);
+    let (lottery_id, attempt) = (id.to_bytes(), lottery.state.attempt);
+    let document_hash = Document::at(document)?.hash.to_bytes();
+    let (kind, body) = if let JobKind::Object(numbers, _) = job {
+        let rows = Vec::from_iter(numbers.iter().copied().map(RowName::Number));
+        let serials = serials_in(&lottery, &rows)?;
+        let body = v1::Objection {
+            lottery_id,
+            attempt,
+            serials,
+            document_hash,
+        };
+        (EntryKind::Objection, canonical::encode(&body))
+    } else {
+        let body = v1::LotteryCertify {
+            lottery_id,
+            attempt,
+            document_hash,
+        };
+        (EntryKind::LotteryCertify, canonical::encode(&body))
+    };
+    let roles = Roles::read(desk, &session).await?;
+    let notary = roles.office(&lottery.rules()?.notary)?;
+    review::confirmed(desk, &session, form, Proposal::new(kind, body, notary)).await
+}
+
+/// The job of a step, with what it needs from the form.
+async fn job_kind(
+    desk: &Desk,
+    id: &Hash,
+    step: JobStep,
+    form: &Form,
+) -> Result<JobKind, DeskError> {
+    Ok(match step {
+        JobStep::Tags => {
+            let list = List::read(&Files::of(desk, id)?);
+            if list.is_some_and(|list| !list.shared.is_empty()) && !form.is_set("shared") {
+                return Err(DeskError::Message(Messages::both(
+                    Messages::household_may_be_twice,
+                )));
+            }
+            JobKind::Tags
+        }
+        JobStep::Blind => JobKind::Blind,
+        JobStep::Register => JobKind::Register,
+        JobStep::Dice => JobKind::Dice(Entered::of(desk, &read(desk, id).await?, form)?),
+        JobStep::Contribute => JobKind::Contribute,
+        JobStep::Object => {
+            let rows = numbers(form.text("numbers"))?;
+            // An empty field alone must not contest the whole draw.
+            if rows.is_empty() != form.is_set("whole") {
+                return Err(DeskError::message(
+                    "请填写异议针对的编号；针对整次摇号的，请不填编号并勾选。",
+                    "Enter the numbers that the objection is against, or leave them out and tick the whole draw.",
+                ));
+            }
+            let document = documents::save(&desk.folder, form.file("document")?)?.path;
+            JobKind::Object(rows.into_iter().map(RowName::value).collect(), document)
+        }
+        JobStep::Promote => {
+            JobKind::Promote(form.number("tier").ok_or_else(DeskError::unknown_step)?)
+        }
+        JobStep::Draw => {
+            desk.jobs.ensure_idle(&waiting_job_key(id))?;
+            let files = Files::of(desk, id)?;
+            if form.is_set("relay") {
+                save_relay(&files, read(desk, id).await?.beacon()?, form.text("relay"))?;
+            }
+            files.remove(&[ROUND]);
+            if let Some(round) = form.files("round").first() {
+                // Here, so that a message names the file as the person knows it.
+                Source::file(&round.path)?;
+                files.move_in(round, ROUND)?;
+            }
+            JobKind::Draw
+        }
+        JobStep::Publish => JobKind::Publish,
+        JobStep::Certify => {
+            JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?.path)
+        }
+    })
+}
+
+/// Replaces a list, or changes how it is read. Returns the job that reads it, if enough is known about it.
+async fn update_list(
+    desk: &Desk,
+    id: &Hash,
+    step: ListStep,
+    form: &Form,
+) -> Result<Option<JobKind>, DeskError> {
+    let files = Files::of(desk, id)?;
+    let upload = form.list(ListField::Applicants);
+    if upload.is_some_and(|list| tag_files::announced(&list.path).is_some()) {
+        return Err(DeskError::message(
+            "这是公证处和登记单位交换的文件，不是名单。请把它放到收件箱。",
+            "This is a file that notary and registrar exchange, not a list. Add it to the inbox.",
+        ));
+    }
+    // Running jobs read the list, too.
+    desk.jobs.ensure_idle(&job_key(id))?;
+    desk.jobs.ensure_idle(&export_job_key(id))?;
+    let lottery = read(desk, id).await?;
+    let tiers = &lottery.rules()?.tiers;
+    desk.jobs.clear_outcome(&job_key(id));
+    let (files, next) = match step {
+        ListStep::Upload | ListStep::Columns | ListStep::Confirm | ListStep::Recheck => {
+            (files, JobKind::Check)
+        }
+        ListStep::UploadCompared | ListStep::Compare => (files.compared(), JobKind::Compare),
+    };
+    let mut list = List::read(&files).unwrap_or_default();
+    match step {
+        ListStep::Upload => {
+            List::replace(&files, upload.ok_or_else(DeskError::no_file)?, tiers.len())?;
+            // Whoever has chosen these columns before is not asked again.
+            let columns = |it: &List| [&it.identity, &it.tier, &it.tickets].map(String::clone);
+            let is_known = List::read(&files).is_some_and(|new| {
+                !list.by_tier.is_empty()
+                    && columns(&new) == columns(&list)
+                    && new.unclear(tiers).is_empty()
+            });
+            Ok(Some(next).filter(|_| is_known))
+        }
+        ListStep::UploadCompared => {
+            let receipts = form.file("receipts")?;
+            files.create()?;
+            List::replace(&files, upload.ok_or_else(DeskError::no_file)?, tiers.len())?;
+            files.move_in(receipts, OPEN_RECEIPTS)?;
+            let state = &lottery.state;
+            files.stamp(OPEN_RECEIPTS, Basis::Roster, state)?;
+            // A wrong guess cannot pass unnoticed: the comparison would fail.
+            let is_clear = List::read(&files).is_some_and(|new| {
+                let has_tiers =
+                    tiers.len() == 1 || !new.tier.is_empty() && new.unclear(tiers).is_empty();
+                let has_tickets = !new.tickets.is_empty() || state.tickets <= state.rows;
+                !new.identity.is_empty() && has_tiers && has_tickets
+            });
+            Ok(Some(next).filter(|_| is_clear))
+        }
+        ListStep::Recheck => Ok(Some(next)),
+        ListStep::Confirm => {
+            list.confirmed.append(&mut list.doubtful);
+            list.write(&files)?;
+            Ok(Some(next))
+        }
+        ListStep::Columns | ListStep::Compare => {
+            let is_unclear = list.choose(&files, form, tiers);
+            list.write(&files)?;
+            Ok(Some(next).filter(|_| !is_unclear))
+        }
+    }
+}
+
+async fn read(desk: &Desk, id: &Hash) -> Result<Proven, DeskError> {
+    Ok(Proven::read(&*desk.session().await?, id).await?)
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unknown_step_is_an_error() {
+        assert_eq!(
+            "choose".parse::<Step>().unwrap(),
+            Step::Draft(DraftStep::Choose)
+        );
+        for name in ["", "Choose", "chose"] {
+            let error = name.parse::<Step>().unwrap_err();
+            assert_eq!(error.headline().en, "There is no such step.");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! What the office has to do in its lotteries, for the inbox; and the files that other offices sent for them.
+
+use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::close;
+use cairn_ledger::apps::lottery::schedule::Wait;
+use cairn_ledger::hash::Hash;
+use cairn_office::lottery::files::tag_files::Announced;
+use cairn_office::lottery::queries::list::list;
+
+use super::jobs::job_key;
+use super::next;
+use super::roles::Roles;
+use super::view::View;
+use crate::desk::Desk;
+use crate::error::DeskError;
+use crate::exchange;
+use crate::pages::content::about;
+use crate::pages::lottery_files::files::{Files, OUTER, RECEIVED, RETURNED};
+use crate::store::folder::Upload;
+use crate::ui::task::Task;
+
+/// The steps that lotteries wait for this office to take: those that their pages mark as tasks, and contributions
+/// whose time is to come.
+pub async fn tasks(desk: &Desk, session: &Session) -> Result<Vec<Task>, DeskError> {
+    let (msg, roles) = (desk.messages(), Roles::read(desk, session).await?);
+    let mut tasks = Vec::new();
+    for lottery in list(session).await?.iter().rev() {
+        let may_void =
+            lottery.state.certified_at_ms == 0 && roles.member(session, lottery).is_some();
+        if !(roles.takes_part(lottery) || may_void) {
+            continue;
+        }
+        adopt_tags(desk, &lottery.id)?;
+        let view = View::of(desk, session, lottery).await?;
+        let panels = next::panels(&view).await?.into_iter();
+        tasks.extend(panels.filter(|panel| panel.is_task).map(|panel| Task {
+            title: panel.title,
+            about: msg.lottery_title(view.rules),
+            address: view.page(),
+            when: None,
+        }));
+        let is_coming = matches!(view.pending.wait, Wait::Notice { .. } | Wait::Dice);
+        if is_coming
+            && roles
+                .contributes(close::expected(view.rules, &lottery.state))
+                .is_some()
+        {
+            tasks.extend(
+                about::window(msg, &lottery.state, view.now_ms).map(|when| Task {
+                    title: msg.step_contributions(),
+                    about: msg.lottery_title(view.rules),
+                    address: view.page(),
+                    when: Some(when),
+                }),
+            );
+        }
+    }
+    Ok(tasks)
+}
+
+/// Files the tags that have come through the nodes. While a job reads the old ones, they wait.
+pub fn adopt_tags(desk: &Desk, id: &Hash) -> Result<(), DeskError> {
+    match exchange::arrived_tags(desk, id) {
+        Some((tags, file)) if desk.jobs.ensure_idle(&job_key(id)).is_ok() => {
+            receive_tags(desk, &tags, &file)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Files the tags that another office made.
+pub fn receive_tags(desk: &Desk, tags: &Announced, file: &Upload) -> Result<(), DeskError> {
+    let key = job_key(&tags.lottery_id);
+    desk.jobs.ensure_idle(&key)?;
+    desk.jobs.clear_outcome(&key);
+    let files = Files::of(desk, &tags.lottery_id)?;
+    let name = if tags.is_inner { RECEIVED } else { RETURNED };
+    files.remove(if tags.is_inner { &[OUTER] } else { &[] });
+    Ok(files.move_in(file, name)?)
+}

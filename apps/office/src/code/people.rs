@@ -1,0 +1,306 @@
+//! Finds people's codes among those that an office has issued, by the numbers of their documents.
+//!
+//! A file of codes has no whole numbers. Its masked numbers and check letters select a few candidates, and the proven
+//! commitment of each one decides. Nodes are asked only for codes, so no identity leaves this computer.
+//!
+//! Files from before 0.1.4 have no check letters, and those of the first two releases of 0.1.0 no masked numbers either.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::path::PathBuf;
+
+use cairn_audit::code::states;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_client::text::many;
+use cairn_ledger::apps::health_codes::code::is_holder;
+use cairn_lists::entered;
+use cairn_lists::mask::{Personal, mask};
+use cairn_lists::problems::Problems;
+use cairn_lists::table::{ListSource, Table, TableError};
+use cairn_proto::v1;
+use csv::StringRecord;
+
+use super::codes_file::{self, CODE, List, Listed, Person};
+use super::issued_file::{Index, MAX_OTHER_ROWS, Row, Rows};
+
+/// The most pairs of a row and a person that are compared although the row seems to rule the person out. They take
+/// less than a second.
+const MAX_RECHECKED_PAIRS: usize = 250_000;
+
+/// A code that somebody has.
+#[derive(Debug, Clone)]
+pub struct Held {
+    /// The code, with the line that the person was asked for with.
+    pub listed: Listed,
+    /// Its proven state.
+    pub state: v1::CodeState,
+}
+
+/// The codes of a list for an order or a renewal.
+#[derive(Debug)]
+pub struct Matched {
+    /// In the order of their lines. A line can have several.
+    pub list: List,
+    /// How many of them the list itself does not have.
+    pub found: usize,
+    /// The lines of the people for whom there is no code.
+    pub unknown: Vec<u64>,
+}
+
+impl Matched {
+    /// Says how many people have no code. None if everybody has one.
+    pub fn remainder(&self) -> Option<String> {
+        (!self.unknown.is_empty()).then(|| {
+            format!(
+                "{}: no code was found for {}; check the identity numbers, add the files of other issues with \
+                 --issued, or ask the offices that may have issued the codes",
+                self.list.file.display(),
+                many(self.unknown.len() as u64, "line")
+            )
+        })
+    }
+}
+
+/// The result of a search for people's codes.
+#[derive(Default)]
+pub(super) struct Search {
+    /// The codes that were found, in any region, in the order of their people's lines.
+    pub held: Vec<Held>,
+    /// The first row that seems to belong to a person without a code, although the ledger does not confirm that.
+    pub doubt: Option<Failure>,
+    /// The number of rows in each file, by the file's first code.
+    pub lengths: HashMap<[u8; 32], u64>,
+}
+
+/// The codes in the `files` that belong to these people, in any region, in the order of their lines.
+pub async fn find(
+    session: &Session,
+    files: &[PathBuf],
+    people: &[Person],
+) -> Result<Vec<Held>, Failure> {
+    Ok(search(session, files, people).await?.held)
+}
+
+/// Searches the `files` for the codes of these people.
+pub(super) async fn search(
+    session: &Session,
+    files: &[PathBuf],
+    people: &[Person],
+) -> Result<Search, Failure> {
+    if people.is_empty() {
+        return Ok(Search::default());
+    }
+    let index = Index::of(people);
+    let mut rows = Rows::default();
+    for file in files {
+        index.read(file, &mut rows)?;
+    }
+    check_unbound(session, rows.unsalted).await?;
+
+    let mut held = Vec::new();
+    let mut unclaimed = Vec::new();
+    for (row, state) in with_states(session, rows.candidates).await? {
+        let possible = row.people.iter().map(|at| &people[*at]);
+        match holder(&row, state.as_ref(), possible) {
+            Some(found) => held.push(found),
+            None => unclaimed.push((row, state)),
+        }
+    }
+
+    // A cell can be wrong although its form is right. Where that is cheap, the ledger alone decides.
+    let found_lines = HashSet::<u64>::from_iter(held.iter().map(|code| code.listed.line));
+    let missing = Vec::from_iter(
+        people
+            .iter()
+            .filter(|(line, _)| !found_lines.contains(line)),
+    );
+    let pairs = (unclaimed.len() + rows.others.len()).saturating_mul(missing.len());
+    let is_rechecked =
+        rows.others.len() <= MAX_OTHER_ROWS && (1..=MAX_RECHECKED_PAIRS).contains(&pairs);
+    if is_rechecked {
+        unclaimed.extend(with_states(session, rows.others).await?);
+        unclaimed.retain(|(row, state)| {
+            let found = holder(row, state.as_ref(), missing.iter().copied());
+            let is_unclaimed = found.is_none();
+            held.extend(found);
+            is_unclaimed
+        });
+    }
+
+    let found_lines = HashSet::<u64>::from_iter(held.iter().map(|code| code.listed.line));
+    let doubt = unclaimed.iter().find_map(|(row, state)| {
+        let lines = row.people.iter().map(|at| people[*at].0);
+        let mut lines = lines.filter(|line| !found_lines.contains(line));
+        if state.is_none() {
+            let what = "this code was never issued; correct the line, or finish the run that wrote this file";
+            return lines.next().map(|_| bad_row(row, what));
+        }
+        // In a city's list, two people can share a line, a masked number and the check letters by chance.
+        let is_same = is_rechecked && lines.any(|line| row.list_line == Some(line));
+        let what = "this line seems to belong to a person of the list, but its salt does not fit; restore the \
+                    line from the original file";
+        is_same.then(|| bad_row(row, what))
+    });
+    let mut seen = HashSet::new();
+    held.retain(|code| seen.insert(code.listed.code));
+    held.sort_by_key(|code| code.listed.line);
+    Ok(Search {
+        held,
+        doubt,
+        lengths: rows.lengths,
+    })
+}
+
+/// Each row with the proven state of its code. None for a code that was never issued.
+async fn with_states<'a>(
+    session: &Session,
+    rows: Vec<Row<'a>>,
+) -> Result<Vec<(Row<'a>, Option<v1::CodeState>)>, Failure> {
+    let codes = Vec::from_iter(rows.iter().map(|row| row.code));
+    let states = states::proven(session, &codes, 0).await?;
+    Ok(rows.into_iter().zip(states).collect())
+}
+
+/// The code of a row, if the ledger binds it to one of these people.
+fn holder<'a>(
+    row: &Row<'_>,
+    state: Option<&v1::CodeState>,
+    mut people: impl Iterator<Item = &'a Person>,
+) -> Option<Held> {
+    let (state, salt) = state.zip(row.salt)?;
+    let (line, _) = people.find(|(_, number)| is_holder(&state.holder, &salt, number))?;
+    let listed = Listed {
+        code: row.code,
+        line: *line,
+    };
+    let state = state.clone();
+    Some(Held { listed, state })
+}
+
+/// Fails if a file without salts has codes of holders, who could not be found in it.
+async fn check_unbound(session: &Session, rows: Vec<Row<'_>>) -> Result<(), Failure> {
+    for (row, state) in with_states(session, rows).await? {
+        if state.is_some_and(|state| !state.holder.is_empty()) {
+            let what = "this code is bound to a holder, but the file has no column \"salt\"; use the file that \
+                        was written when the code was issued";
+            return Err(bad_row(&row, what));
+        }
+    }
+    Ok(())
+}
+
+fn bad_row(row: &Row<'_>, what: &str) -> Failure {
+    let mut problems = Problems::default();
+    problems.add(row.line, what);
+    problems.into_failure(row.file)
+}
+
+/// The table below the row that names its codes, or else its identities. `column` names those, unless it is empty.
+pub fn headed(table: Table, column: &str) -> Table {
+    let table = List::headed(table);
+    match identities(&table, column).filter(|_| !table.has(CODE)) {
+        Some(column) => table.headed(&[&column]),
+        None => table,
+    }
+}
+
+fn identities(table: &Table, column: &str) -> Option<String> {
+    match column {
+        "" => codes_file::heading_of_identities(table),
+        column => Some(column.to_owned()),
+    }
+}
+
+/// The codes in a list, and all that its people have in the `region` according to the `files`. Invalid lines are added
+/// to the problems. A person may be listed twice, as for two samples.
+pub async fn matched(
+    session: &Session,
+    (list, column): (&ListSource, &str),
+    files: &[PathBuf],
+    region: &str,
+    problems: &mut Problems,
+) -> Result<Matched, Failure> {
+    let path = &list.path;
+    let table = headed(codes_file::table(list, CODE)?, column);
+    let (mut codes, people) = match (table.has(CODE), identities(&table, column)) {
+        (true, column) => {
+            // The codes say who is meant, so an identity that cannot be read stops nothing.
+            let read = |it: String| numbers(&table, &it, &mut Problems::default()).ok();
+            let people = column.and_then(read).unwrap_or_default();
+            (codes_file::listed(path, &table, problems)?, people)
+        }
+        (false, Some(column)) => {
+            let people = numbers(&table, &column, problems).map_err(|error| error.failure(path))?;
+            if people.is_empty() && problems.is_empty() {
+                return Err(codes_file::nothing_in(path, &column));
+            }
+            (Vec::new(), people)
+        }
+        (false, None) => return Err(codes_file::unclear_identities(path, &table)),
+    };
+    let known = HashSet::<[u8; 32]>::from_iter(codes.iter().map(|listed| listed.code));
+    let mut held = find(session, files, &people).await?;
+    held.retain(|code| code.state.region == region && !known.contains(&code.listed.code));
+    codes.extend(held.iter().map(|it| it.listed));
+    codes.sort_by_key(|it| it.line);
+    let lines = BTreeSet::from_iter(codes.iter().map(|it| it.line));
+    let unknown = people.iter().map(|(line, _)| *line);
+    Ok(Matched {
+        unknown: unknown.filter(|line| !lines.contains(line)).collect(),
+        found: held.len(),
+        list: List {
+            file: path.clone(),
+            codes,
+        },
+    })
+}
+
+/// Each person of a list once, with the first line.
+fn numbers(
+    table: &Table,
+    column: &str,
+    problems: &mut Problems,
+) -> Result<Vec<Person>, TableError> {
+    let (mut people, mut seen) = (Vec::new(), HashSet::new());
+    codes_file::each(
+        table,
+        column,
+        problems,
+        entered::holder,
+        |line, number, _| {
+            if seen.insert(number.clone()) {
+                people.push((line, number));
+            }
+        },
+    )?;
+    Ok(people)
+}
+
+/// The names in these lines of a list, which ascend. Empty if it has no column of names, or cannot be read again.
+pub fn names(list: &ListSource, lines: &[u64]) -> BTreeMap<u64, String> {
+    cells(list, lines, false).unwrap_or_default()
+}
+
+/// Like [`names`], each with its masked identity, for pages on which no list is at hand.
+pub fn described(list: &ListSource, lines: &[u64]) -> BTreeMap<u64, String> {
+    cells(list, lines, true).unwrap_or_default()
+}
+
+fn cells(list: &ListSource, lines: &[u64], with_identity: bool) -> Option<BTreeMap<u64, String>> {
+    let last = *lines.last()?;
+    let table = headed(Table::read(&list.clone().unchecked()).ok()?, "");
+    let is_names = |column: &String| Personal::of_column(column) == Some(Personal::Names);
+    let name = table.header().iter().position(is_names);
+    let identity = identities(&table, "").filter(|_| with_identity);
+    let identity = identity.and_then(|it| table.column(&it).ok());
+    name.or(identity)?;
+    let (mut rows, mut row, mut found) = (table.body().ok()?, StringRecord::new(), BTreeMap::new());
+    while let Some(line) = rows.next_row(&mut row).ok()?.filter(|line| *line <= last) {
+        if lines.binary_search(&line).is_ok() {
+            let field = |at: Option<usize>| at.and_then(|at| row.get(at)).unwrap_or_default();
+            let text = format!("{} {}", field(name).trim(), mask(field(identity)));
+            found.insert(line, text.trim().to_owned());
+        }
+    }
+    Some(found)
+}

@@ -1,0 +1,353 @@
+//! Prepares the erasure of the bodies of one kind, and says what it covers.
+
+use std::ops::Range;
+
+use cairn_audit::scan::last_block_before;
+use cairn_audit::search::{Filter, Outcomes, Search};
+use cairn_client::cause::Intent;
+use cairn_client::entries::{self, KindSearch};
+use cairn_client::failure::Failure;
+use cairn_client::form::kind_word;
+use cairn_client::kv::{self, Content};
+use cairn_client::language::Bilingual;
+use cairn_client::session::Session;
+use cairn_client::text::{count, many, timestamp};
+use cairn_client::{drafts, system};
+use cairn_ledger::apps::health_codes::code::ORDER_NAMESPACE;
+use cairn_ledger::apps::health_codes::code::erasures::{self, ERASED_KINDS_NAMESPACE};
+use cairn_ledger::edition::ERASURE_OF_KINDS;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1::{self, CodeStatus, EntryKind};
+
+use crate::code::appeal;
+
+/// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
+const MAX_COUNTED: u64 = 20_000;
+/// So many values, appeals or orders are named.
+const MAX_NAMED: usize = 10;
+/// The latest versions of so many names are read at once.
+const NAMES_AT_ONCE: usize = 1_000;
+
+/// Erasing latest values, open appeals, or the lists of orders in force.
+const IN_USE: Intent = Intent {
+    key: "BODIES_IN_USE",
+    option: "erase-in-use",
+};
+
+/// The erasure of all restricted bodies of `kind` that were recorded before `before_ms`.
+pub async fn before(
+    session: &Session,
+    kind: EntryKind,
+    before_ms: u64,
+    legal_basis: String,
+) -> Result<v1::BodyErasure, Failure> {
+    let newest = session.checkpoint().await?;
+    let (edition, needed) = (newest.header().rules_version, ERASURE_OF_KINDS);
+    if !needed.is_in(edition) {
+        return Err(Failure::failed(format!(
+            "the ledger uses edition {edition} of the rules, and erasing a kind needs edition {}: see cairn rules \
+             propose. Until then, name entries by their ids in the form of: cairn entry new body-erasure",
+            needed.first_edition()
+        )));
+    }
+    let time = timestamp(before_ms);
+    // A mistyped year would erase everything.
+    let now_ms = system::now_ms().max(newest.header().timestamp_ms + 1);
+    if before_ms > now_ms {
+        return Err(Failure::usage(format!(
+            "{time} has not come yet; to erase all bodies up to now, name {}",
+            timestamp(now_ms)
+        )));
+    }
+    let last = last_block_before(session, newest, before_ms).await?;
+    let Some(last) = last.filter(|last| last.height > 0) else {
+        let message = format!("nothing was recorded before {time}, so there is nothing to erase");
+        return Err(Failure::failed(message));
+    };
+    Ok(v1::BodyErasure {
+        legal_basis,
+        kind: kind.into(),
+        through_height: last.height,
+        before_ms,
+        ..Default::default()
+    })
+}
+
+/// Fails if a body of this kind erases all bodies of a kind, and some of them are still in use. The rules permit
+/// that, so whoever drafts such an erasure has to ask for it.
+///
+/// A stale response does no harm here: a body that is no longer in use never comes into use again.
+pub async fn refuse_in_use(session: &Session, kind: EntryKind, body: &[u8]) -> Result<(), Failure> {
+    let erasure = canonical::decode::<v1::BodyErasure>(body).ok();
+    let Some(erasure) =
+        erasure.filter(|erasure| kind == EntryKind::BodyErasure && erasure.kind != 0)
+    else {
+        return Ok(());
+    };
+    let earlier = erased_earlier(session, &erasure).await?;
+    let newest = session.checkpoint().await?;
+    let Some(last) = last_block_before(session, newest, erasure.before_ms).await? else {
+        return Ok(());
+    };
+    match in_use(session, &erasure, earlier.tree_size..last.tree_size).await? {
+        Some(Bilingual { zh, en }) => Err(IN_USE
+            .refusal(format!("no draft was written: {en}"))
+            .in_chinese(format!("没有起草。{zh}"))),
+        None => Ok(()),
+    }
+}
+
+/// The body of a draft that erases a kind.
+pub fn of_draft(entry: &v1::SignedEntry) -> Option<v1::BodyErasure> {
+    let body: v1::BodyErasure = drafts::body_of(entry, EntryKind::BodyErasure).ok()?;
+    (body.kind != 0).then_some(body)
+}
+
+/// What the erasure covers by its own words, which the rules enforce.
+pub fn stated(erasure: &v1::BodyErasure) -> Vec<Bilingual> {
+    let (kind, last) = (kind_word(erasure.kind()), count(erasure.through_height));
+    let all = Bilingual::new(
+        format!(
+            "这种记录的受限内容，截至区块 {last} 的全部从所有节点上永久删去，被拒绝的记录也不例外。\
+             在所填时间或此后记入的不受影响。证明仍然有效。"
+        ),
+        format!(
+            "Every node deletes the restricted bodies of the kind {kind} up to block {last} for good, also those of \
+             rejected entries. Nothing is erased that was recorded at {} or later. Proofs stay valid.",
+            timestamp(erasure.before_ms)
+        ),
+    );
+    let awaited = erasures::can_be_awaited(erasure.kind()).then(|| {
+        Bilingual::new(
+            "尚未生效的赋码决定的名单不会清除，要等到它生效后的下一次清除。",
+            "The lists of an order that has not taken effect stay, until it has and another erasure follows.",
+        )
+    });
+    let in_force = (erasure.kind() == EntryKind::NamedValue).then(|| {
+        Bilingual::new(
+            "这包括所有单位不公开的登记内容及其名称，其中仍是最新版本的也不例外。",
+            "This covers the restricted values of all authors, with their names, even if a value is the latest version.",
+        )
+    });
+    [all].into_iter().chain(awaited).chain(in_force).collect()
+}
+
+/// Like [`stated`], with what nodes prove: what is erased already, and how many bodies this adds.
+pub async fn covered(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+) -> Result<Vec<Bilingual>, Failure> {
+    let mut told = stated(erasure);
+    let earlier = erased_earlier(session, erasure).await?;
+    if earlier.through_height > 0 {
+        let reached = count(earlier.through_height);
+        told.push(Bilingual::new(
+            format!("截至区块 {reached} 的已经清除。"),
+            format!("Those up to block {reached} are erased already."),
+        ));
+    }
+    if earlier.through_height >= erasure.through_height {
+        return Ok(told);
+    }
+    let newest = session.checkpoint().await?;
+    let last = last_block_before(session, newest, erasure.before_ms).await?;
+    let mut at_stake = None;
+    told.push(match last.filter(|it| it.height >= erasure.through_height) {
+        Some(last) => {
+            at_stake = in_use(session, erasure, earlier.tree_size..last.tree_size).await?;
+            added(session, erasure, &earlier, &last).await?
+        }
+        None => Bilingual::new(
+            "这个区块还不存在，或者不早于所填的时间。账本现在会拒绝这次清除。",
+            "That block does not exist yet, or is not older than that time, so the rules would reject this now.",
+        ),
+    });
+    told.extend(at_stake.map(|Bilingual { zh, en }| {
+        Bilingual::new(format!("注意：{zh}"), format!("Warning: {en}"))
+    }));
+    Ok(told)
+}
+
+/// How far earlier erasures of the same kind have reached.
+async fn erased_earlier(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+) -> Result<v1::ErasedKind, Failure> {
+    let all = session.map_message::<v1::ErasedKinds>(ERASED_KINDS_NAMESPACE, &[]);
+    let mut kinds = all.await?.unwrap_or_default().kinds.into_iter();
+    Ok(kinds
+        .find(|earlier| earlier.kind == erasure.kind)
+        .unwrap_or_default())
+}
+
+/// Describes the latest values, undecided appeals or orders in force that need one of the erased bodies among these
+/// leaves. None if there are none.
+async fn in_use(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+    leaves: Range<u64>,
+) -> Result<Option<Bilingual>, Failure> {
+    let kind = erasure.kind();
+    // The first leaf whose body a case needs, and the id of the case.
+    let mut cases: Vec<(u64, Hash)> = Vec::new();
+    let (zh, en) = match kind {
+        EntryKind::NamedValue => {
+            cases = latest_values(session, erasure, &leaves).await?;
+            (
+                "仍是最新版本的登记内容会被清除",
+                "values that are the latest version of their names would be lost",
+            )
+        }
+        EntryKind::Appeal => {
+            let filed = appeal::all(session, &mut KindSearch::new(kind)).await?;
+            let open = filed.iter().filter(|it| {
+                it.state.decision.is_none() && erasures::has_restricted_body(&it.envelope)
+            });
+            cases.extend(
+                open.map(|it| (it.state.leaf_index, it.id))
+                    .filter(|(leaf, _)| leaves.contains(leaf)),
+            );
+            (
+                "尚未处理的申诉会失去健康码和申诉书的指纹",
+                "appeals that are not decided would lose their code and the hash of their statement",
+            )
+        }
+        EntryKind::StatusChunk => {
+            for (id, _) in KindSearch::new(EntryKind::StatusOrder)
+                .update_fully(session)
+                .await?
+            {
+                let state: Option<v1::OrderState> =
+                    session.map_message(ORDER_NAMESPACE, &id.0).await?;
+                let state = state.unwrap_or_default();
+                let is_in_force = state.applied
+                    && state
+                        .order
+                        .is_some_and(|it| restricts(&it, system::now_ms()));
+                let first = state.chunk_leaves.iter().find(|leaf| leaves.contains(leaf));
+                cases.extend(first.filter(|_| is_in_force).map(|leaf| (*leaf, *id)));
+            }
+            (
+                "仍然有效的赋码决定会失去名单",
+                "orders that are still in force would lose their lists",
+            )
+        }
+        _ => return Ok(None),
+    };
+    cases.sort_unstable();
+    let Some((first, _)) = cases.first() else {
+        return Ok(None);
+    };
+    let before = timestamp(entries::fetch(session, *first).await?.timestamp_ms);
+    let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
+    let all = count(cases.len() as u64);
+    Ok(Some(Bilingual::new(
+        format!("{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"),
+        format!(
+            "{en}. There are {all}, and the oldest are {ids}. An erasure before {before} does not cover them."
+        ),
+    )))
+}
+
+/// The leaf and the id of each entry among these leaves whose restricted value is the latest version of its name.
+async fn latest_values(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+    leaves: &Range<u64>,
+) -> Result<Vec<(u64, Hash)>, Failure> {
+    let filter = Filter {
+        from_leaf: leaves.start,
+        to_ms: Some(erasure.before_ms),
+        kinds: vec![EntryKind::NamedValue],
+        ..Filter::default()
+    };
+    let mut search = Search::new(session, &filter, &()).await?;
+    let mut latest_values = Vec::new();
+    loop {
+        let mut entries = Vec::new();
+        let mut name_hashes = Vec::new();
+        while entries.len() < NAMES_AT_ONCE
+            && let Some(found) = search.next().await?
+        {
+            if let Ok(leaf) = found.outcome
+                && found.height <= erasure.through_height
+                && erasures::has_restricted_body(&found.envelope)
+            {
+                entries.push((leaf, found.id));
+                name_hashes.push(Hash::from_slice(&found.envelope.subject).unwrap_or_default());
+            }
+        }
+        let is_last = entries.len() < NAMES_AT_ONCE;
+        let (versions, _) = kv::latest(session, &name_hashes).await?;
+        for ((leaf, id), latest) in entries.into_iter().zip(versions) {
+            let latest = latest.filter(|latest| !matches!(latest.content, Content::Erased(_)));
+            if latest.is_some_and(|latest| latest.state.leaf_index == leaf) {
+                latest_values.push((leaf, id));
+            }
+        }
+        if is_last {
+            return Ok(latest_values);
+        }
+    }
+}
+
+/// Whether the order restricts its codes at `now_ms` or later, as long as nothing else has changed them.
+#[doc(hidden)]
+pub fn restricts(order: &v1::StatusOrder, now_ms: u64) -> bool {
+    let has_lapsed = (1..=now_ms).contains(&order.lapses_at_ms);
+    order.on_lapse() > CodeStatus::Green || (order.status() > CodeStatus::Green && !has_lapsed)
+}
+
+/// How many bodies the blocks after the `earlier` erasure have. `last` is the last block before the erasure's time.
+async fn added(
+    session: &Session,
+    erasure: &v1::BodyErasure,
+    earlier: &v1::ErasedKind,
+    last: &v1::Header,
+) -> Result<Bilingual, Failure> {
+    let heights = earlier.through_height + 1..=erasure.through_height;
+    let [from, to] = [*heights.start(), *heights.end()].map(count);
+    let entries = last.tree_size.saturating_sub(earlier.tree_size);
+    if entries + (last.height - earlier.through_height) > MAX_COUNTED {
+        let (entries, kind) = (count(entries), kind_word(erasure.kind()));
+        return Ok(Bilingual::new(
+            format!(
+                "区块 {from} 至 {to} 中各种记录最多共 {entries} 条（不计被拒绝的），数量太多，没有逐条清点。"
+            ),
+            format!(
+                "Blocks {from} to {to} have up to {entries} accepted entries of all kinds, too many to count \
+                 the bodies here. To list them: cairn entry list --kind {kind} --rejected --to {}",
+                timestamp(erasure.before_ms)
+            ),
+        ));
+    }
+    let filter = Filter {
+        from_leaf: earlier.tree_size,
+        to_ms: Some(erasure.before_ms),
+        kinds: vec![erasure.kind()],
+        outcomes: Outcomes::All,
+        ..Filter::default()
+    };
+    let mut search = Search::new(session, &filter, &()).await?;
+    let (mut restricted, mut public) = (0, 0);
+    while let Some(found) = search.next().await? {
+        if heights.contains(&found.height) {
+            restricted += u64::from(erasures::has_restricted_body(&found.envelope));
+            public += u64::from(found.envelope.visibility() == v1::Visibility::Public);
+        }
+    }
+    Ok(Bilingual::new(
+        format!(
+            "区块 {from} 至 {to} 中，这种记录有 {} 条的内容受限；另有 {} 条的内容是公开的，不会清除。",
+            count(restricted),
+            count(public)
+        ),
+        format!(
+            "Blocks {from} to {to} have {} of this kind with a restricted body, and {} with a public one, \
+             which is never erased.",
+            many(restricted, "entry"),
+            count(public)
+        ),
+    ))
+}

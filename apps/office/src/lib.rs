@@ -1,0 +1,34 @@
+//! The steps that offices take: opening a lottery and registering its applicants, ordering health codes to change,
+//! publishing a register.
+//!
+//! Each step is a function with typed arguments and a typed result. A step checks the proven state first. Before it
+//! sends an entry, it writes whatever must not get lost to the files that the caller specifies, so it can continue
+//! where an interrupted run stopped. The caller may watch its [`Progress`](cairn_client::progress::Progress).
+//!
+//! This crate has no command line, no tables and no exit codes. `cairn_ledger` decides what is allowed.
+//!
+//! # Modules
+//!
+//! | topic | module | content |
+//! |---|---|---|
+//! | lotteries | `lottery` | lotteries, from the rules to the report |
+//! | health codes | `code` | issuing, orders, check-ins, appeals |
+//! | | `intake` | journals for places without a network |
+//! | | `gate` | trust files and policies, with which gates verify passes; a running gate |
+//! | registers | `kv` | lists of values under names, and listings of a register |
+//! | all three | `inbox` | drafts and tags that travel through the nodes |
+//! | | `erasure` | the erasure of the bodies of a kind |
+//! | | `files` | files that the applications share |
+//! | | `print` | sheets and QR codes |
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
+pub mod code;
+pub mod erasure;
+pub mod files;
+pub mod gate;
+pub mod inbox;
+pub mod intake;
+pub mod kv;
+pub mod lottery;
+pub mod print;

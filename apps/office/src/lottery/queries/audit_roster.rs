@@ -1,0 +1,160 @@
+//! Audits a roster: compares every row of the ledger with the registrations.
+//!
+//! Rows are matched by tag (`compare_roster`), so missing, additional, moved and changed rows are
+//! found as such, with their lines. Rows that corrections removed count as absent. A list with invalid
+//! lines is rejected, because it says nothing about the roster. The audit does not show whether the
+//! people in the list are entitled. Without the registrar's tag key, it cannot detect an inner tag that
+//! was made from another identity than the one in its line.
+
+use std::path::{Path, PathBuf};
+
+use cairn_audit::lottery::record::Record;
+use cairn_audit::lottery::state::Proven;
+use cairn_client::failure::Failure;
+use cairn_client::language::Bilingual;
+use cairn_client::progress::Progress;
+use cairn_client::system;
+use cairn_client::text::count;
+use cairn_keys::Secret;
+use cairn_ledger::apps::lottery::roster::TagKey;
+use cairn_ledger::chain::Chain;
+
+use super::compare_roster::{Findings, OnLedger, compare};
+use crate::lottery::applicants::Applicants;
+use crate::lottery::files::cohort::Cohort;
+use crate::lottery::files::receipts::{Lines, Receipt, ReceiptsError};
+use crate::lottery::files::roster;
+use crate::lottery::files::tag_files::{self, Of};
+use crate::lottery::files::tag_key::{self, Office};
+
+/// What the roster is compared with.
+#[derive(Debug)]
+pub struct Registrations {
+    /// The list of registrations.
+    pub applicants: Applicants,
+    /// The file with the applicants' receipts.
+    pub receipts: PathBuf,
+    /// The notary's tag key.
+    pub notary_tag_key: Secret,
+    /// Where the inner tags are from.
+    pub inner: Inner,
+}
+
+/// Where the registrar's part of the tags is from.
+#[derive(Debug)]
+pub enum Inner {
+    /// Computed from the identities, with the registrar's tag key.
+    Key(Secret),
+    /// The registrar's file.
+    File(PathBuf),
+}
+
+/// The result of an audit.
+#[derive(Debug)]
+pub struct Audited<'a> {
+    /// Number of people in the list.
+    pub people: usize,
+    /// The differences.
+    pub findings: Findings<'a>,
+}
+
+/// Compares the roster of a record, which was recomputed before, with the registrations.
+pub fn audit<'a>(
+    chain: &Chain,
+    record: &'a Record,
+    with: &Registrations,
+    progress: &dyn Progress,
+) -> Result<Audited<'a>, Failure> {
+    let lottery = &record.lottery;
+    let list = &with.applicants;
+    let rows = roster::recorded(record)?;
+    let mut findings = Findings::of(&lottery.state);
+    let notary_key = tag_key::key_for(lottery, Office::Notary, &with.notary_tag_key)?;
+    let of = Of {
+        chain_id: chain.id,
+        lottery_id: lottery.id,
+    };
+    let registrar_key = match &with.inner {
+        Inner::Key(key) => tag_key::key_for(lottery, Office::Registrar, key)?,
+        // Any key is sufficient to find duplicates in the list.
+        Inner::File(_) => TagKey::new(&system::random(), &lottery.id),
+    };
+    let table = list.table_of_rows(&lottery.rules()?.tiers, progress)?;
+    let cohort = list.read_table(&table, lottery, &registrar_key, progress)?;
+    drop(table);
+    let (people, tickets) = (lottery.state.rows, lottery.state.tickets);
+    if list.columns.weight.is_none() && tickets != people {
+        progress.note(&format!(
+            "note: on the ledger, {} people have {} tickets; if the list has a column with their \
+             tickets, name it",
+            count(people),
+            count(tickets)
+        ));
+    }
+    let tags = match &with.inner {
+        Inner::Key(_) => tag_files::blind(&notary_key, cohort.inner_tags()),
+        Inner::File(path) => {
+            let inner = read_inner(path, &of, &cohort, &list.list.path)?;
+            tag_files::blind(&notary_key, &inner)
+        }
+    };
+    let receipts = read_receipts(&with.receipts, lottery, &mut findings)?;
+    let on_ledger = OnLedger {
+        lottery: &lottery.state,
+        rows: &rows,
+    };
+    compare(&cohort, &tags, &receipts, &on_ledger, &mut findings);
+    Ok(Audited {
+        people: cohort.len(),
+        findings,
+    })
+}
+
+/// Reads the registrar's inner tags, which must be as many as the people in the list.
+fn read_inner(path: &Path, of: &Of, cohort: &Cohort, csv: &Path) -> Result<Vec<[u8; 32]>, Failure> {
+    let inner = tag_files::read_inner(path, of);
+    let inner = inner.map_err(|error| error.failure())?;
+    if inner.len() == cohort.len() {
+        return Ok(inner);
+    }
+    let (tags, people) = (inner.len(), cohort.len());
+    Err(Failure::failed(format!(
+        "{} has {tags} applicants, but {} has {people}; use files that belong together; a workbook \
+         must be read with the same --sheet, --include and --leave-out as before",
+        path.display(),
+        csv.display()
+    )).in_chinese(format!("登记单位发来的文件有 {tags} 人，这份名单却有 {people} 人。请向登记单位索取登记时所用的名单。如果名单是工作簿，所选的工作表和行须与登记时相同。")))
+}
+
+/// Reads the applicants' receipts, by serial.
+fn read_receipts(
+    path: &Path,
+    lottery: &Proven,
+    findings: &mut Findings<'_>,
+) -> Result<Vec<Option<Receipt>>, Failure> {
+    let failed = ReceiptsError::failure;
+    let mut receipts = Vec::new();
+    receipts.resize_with(usize::try_from(lottery.state.rows).unwrap_or(0), || None);
+    let mut lines = Lines::open(path, &lottery.id).map_err(failed)?;
+    while let Some(receipt) = lines.next_receipt().map_err(failed)? {
+        let serial = receipt.serial;
+        let place = usize::try_from(serial).ok();
+        match place.and_then(|place| receipts.get_mut(place)) {
+            Some(place @ None) => *place = Some(receipt),
+            Some(Some(_)) => findings.tell(
+                None,
+                Some(serial),
+                Bilingual::new("这一编号有两份凭证", "the row has two receipts"),
+            ),
+            None => findings.tell(
+                None,
+                Some(serial),
+                Bilingual::new(
+                    "有凭证，但账本上没有这一编号",
+                    "there is a receipt, but no such row",
+                ),
+            ),
+        }
+    }
+    Ok(receipts)
+}

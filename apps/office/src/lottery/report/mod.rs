@@ -1,0 +1,90 @@
+//! A report on a lottery as HTML, which can be attached to a notarial certificate: one page in Chinese and
+//! English, or [parts](Part) in Chinese.
+//!
+//! All figures are from certified states and from entries that are proven to be in the log, never
+//! from what the rules allow. The lottery is recomputed first ([`History`]). The report cannot contain
+//! what the ledger does not know, such as the applicants' names.
+
+mod attempt;
+mod caveats;
+mod choices;
+mod cover;
+mod first_form;
+mod form;
+mod html;
+mod notes;
+mod page;
+mod roster;
+mod sealed_forms;
+mod statement;
+mod subject;
+mod summary;
+#[doc(alias = "labels")]
+pub mod words;
+
+use cairn_client::failure::Failure;
+use cairn_ledger::chain::Chain;
+
+pub use self::form::{Form, Part};
+use cairn_audit::lottery::history::History;
+use cairn_audit::lottery::record::Record;
+
+/// Writes the report. `node` is the URL of a node that serves the page for browsers; the first page
+/// then gets a QR code that links there.
+pub fn html(
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    html_in(Form::default(), chain, record, history, node)
+}
+
+/// Like [`html`], in any form; of one with parts, this is the main part. Fails for a lottery that is newer than the form.
+pub fn html_in(
+    form: Form,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    let edition = record.lottery.state.rules_version;
+    if form == Form::First && edition > first_form::LAST_EDITION {
+        let id = record.lottery.id;
+        return Err(Failure::usage(format!(
+            "lottery {id} was opened in edition {edition} of the rules, so no report on it was sealed \
+             in form 1, which would leave out facts; use the present form"
+        )));
+    }
+    match form.has_parts() {
+        true => part_in(form, Part::Main, chain, record, history, node),
+        false => page::of(form, chain, record, history, node),
+    }
+}
+
+/// Writes a part of the report in the third form. The statement needs a result that counts.
+pub fn part(
+    part: Part,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    part_in(Form::Third, part, chain, record, history, node)
+}
+
+/// Like [`part`], in any form that [has parts](Form::has_parts).
+pub fn part_in(
+    form: Form,
+    part: Part,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    if !form.has_parts() {
+        let message = format!("form {} has no parts; use form 5", form.number());
+        return Err(Failure::usage(message));
+    }
+    page::part(form, part, chain, record, history, node)
+}

@@ -1,0 +1,38 @@
+//! Records a document, and verifies its receipt. `docs/clients.md` has the same program.
+#![allow(clippy::print_stdout)]
+
+use std::path::Path;
+
+use cairn_client::evidence::document_hash;
+use cairn_client::ids::{EntryKey, parse_hash};
+use cairn_client::json::proof;
+use cairn_client::ledger::hash::Hash;
+use cairn_client::ledger::verify;
+use cairn_client::settings::Settings;
+use cairn_client::{key_file, proofs, session, single};
+
+#[tokio::main]
+async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    let chain_id = parse_hash(&std::env::var("CAIRN_CHAIN_ID")?)?;
+    let nodes = std::env::var("CAIRN_NODE")?;
+    let ledger = session::connect(&Settings::new(chain_id, nodes.split(','))).await?;
+    let key = key_file::author(Path::new("office.key"))?;
+
+    // If the program is interrupted, run it again: the document is recorded once.
+    let document = document_hash(Path::new("permit.txt"))?.to_string();
+    let fields = serde_json::json!({"hash": document, "title": "Building permit 17"});
+    let fields = fields.as_object().cloned().unwrap_or_default();
+    let entry = single::record_fields(&ledger, "evidence", fields, &key).await?;
+    let id = Hash::from_slice(&entry.entry_id).ok_or("no id")?;
+
+    // The receipt is verified when it is fetched. Keep the file, or give it to whom it concerns.
+    let receipt = proofs::entry(&ledger, EntryKey::Id(id)).await?;
+    std::fs::write("permit.proof", verify::write_file(&receipt.file))?;
+
+    // Anybody can verify the file, without a node.
+    let file = std::fs::read("permit.proof")?;
+    let proven = proof::verify(&chain_id, &file, None)?;
+    assert_eq!(proven["envelope"]["subject"], document);
+    println!("recorded as entry {id}");
+    Ok(())
+}

@@ -1,0 +1,28 @@
+//! The administration of a ledger: its genesis, members and edition, and entries that several parties sign.
+//!
+//! Each step is a function with typed arguments and a typed result. The CLI and the desk present the results, and
+//! `cairn_ledger` decides what is allowed.
+//!
+//! # Modules
+//!
+//! | module | content |
+//! |---|---|
+//! | `genesis` | creating a ledger |
+//! | `members` | the status of the members, changes of members, and a restart after a lost quorum |
+//! | `rules` | the change to the next edition |
+//! | `card` | files with an institution's name, address and public keys |
+//! | `entries` | entries of any kind, as drafts that several parties sign |
+//! | `approvals` | which approvals of a draft the rules accept |
+//! | `draft_state` | what a draft waits for |
+//! | `toml_file` | reads plans and cards |
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
+pub mod approvals;
+pub mod card;
+pub mod draft_state;
+pub mod entries;
+pub mod genesis;
+pub mod members;
+pub mod rules;
+pub mod toml_file;

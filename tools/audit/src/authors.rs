@@ -1,0 +1,176 @@
+//! Lists all authors that were ever registered.
+//!
+//! The map cannot list its keys. Authors come from the genesis, from the governance keys of later members,
+//! and from registrations, which two indexes or a scan of all blocks find.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use cairn_client::failure::Failure;
+use cairn_client::index::{IndexSearch, RequiredAnswers};
+use cairn_client::progress::Progress;
+use cairn_client::session::Session;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::encoding::canonical;
+use cairn_ledger::governance::members;
+use cairn_ledger::runtime::signers::NAMESPACE;
+use cairn_proto::v1::{self, EntryKind};
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+
+use crate::filter::Filter;
+use crate::scan::Scan;
+
+/// Number of authors that are asked for at once.
+const IN_FLIGHT: usize = 16;
+
+/// All authors, and the checkpoint up to which the list is complete.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Authors {
+    /// Those of the genesis first, then those of later members, then those that entries registered.
+    pub authors: Vec<Registered>,
+    /// The checkpoint.
+    pub checkpoint: CertifiedCheckpoint,
+    /// The institutions whose indexes were united. Empty: all blocks were read.
+    #[doc(hidden)]
+    pub indexes: Vec<String>,
+}
+
+/// An author.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Registered {
+    /// Its id, which is its first key.
+    pub id: Bytes,
+    /// Its present record in the map. The key is empty if it was revoked.
+    pub author: v1::Author,
+    /// What registered it.
+    pub origin: Origin,
+}
+
+/// What registered an author.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Origin {
+    /// The genesis.
+    Genesis,
+    /// The change of members that began this epoch.
+    Epoch(u64),
+    /// The entry at this leaf.
+    Leaf(u64),
+}
+
+/// Lists the authors. The progress counts blocks.
+pub async fn list(session: &Session, progress: &dyn Progress) -> Result<Authors, Failure> {
+    list_with(session, false, progress).await
+}
+
+/// Like [`list`]. With `uses_indexes`, blocks are read only if fewer than two institutions answer.
+#[doc(hidden)]
+pub async fn list_with(
+    session: &Session,
+    uses_indexes: bool,
+    progress: &dyn Progress,
+) -> Result<Authors, Failure> {
+    let filter = Filter {
+        kinds: vec![EntryKind::AuthorRegister],
+        ..Filter::default()
+    };
+    let mut scan = Scan::new(session, filter, progress).await?;
+    if uses_indexes
+        && let Some(all) =
+            in_indexes(session, scan.newest(), RequiredAnswers::Two, progress).await?
+    {
+        return Ok(all);
+    }
+    let mut registered = Vec::new();
+    while let Some(found) = scan.next().await? {
+        let id = Bytes::copy_from_slice(&found.envelope.subject);
+        registered.extend(found.outcome.map(|leaf| (id, Origin::Leaf(leaf))));
+    }
+    with_registered(session, scan.newest(), registered).await
+}
+
+/// The authors up to a checkpoint, if the indexes of enough institutions answer.
+pub(super) async fn in_indexes(
+    session: &Session,
+    checkpoint: &CertifiedCheckpoint,
+    needs: RequiredAnswers,
+    progress: &dyn Progress,
+) -> Result<Option<Authors>, Failure> {
+    let request = v1::ListLeavesRequest {
+        kinds: vec![EntryKind::AuthorRegister.into()],
+        ..Default::default()
+    };
+    let mut search = IndexSearch::new(session, checkpoint, request, needs);
+    let Some(entries) = search.entries(false, progress).await else {
+        return Ok(None);
+    };
+    let registered = entries.into_iter().map(|found| {
+        let envelope: v1::Envelope =
+            canonical::decode(&found.entry.unwrap_or_default().envelope).unwrap_or_default();
+        (envelope.subject, Origin::Leaf(found.leaf_index))
+    });
+    let all = with_registered(session, checkpoint, registered.collect()).await?;
+    Ok(Some(Authors {
+        indexes: search.institutions,
+        ..all
+    }))
+}
+
+async fn with_registered(
+    session: &Session,
+    checkpoint: &CertifiedCheckpoint,
+    registered: Vec<(Bytes, Origin)>,
+) -> Result<Authors, Failure> {
+    let genesis = session.chain.genesis.authors.iter();
+    let genesis = genesis.map(|author| (author.public_key.clone(), Origin::Genesis));
+    let of_members = governance_keys(session, checkpoint).await?;
+    // A member may take the key of a registered author as its governance key.
+    let mut known: BTreeSet<Bytes> = registered.iter().map(|(id, _)| id.clone()).collect();
+    let first = genesis.chain(of_members);
+    let first = first.filter(|(id, _)| known.insert(id.clone()));
+    let ids: Vec<_> = first.chain(registered).collect();
+    let fetched = stream::iter(ids).map(|(id, origin)| fetch(session, id, origin));
+    Ok(Authors {
+        authors: fetched.buffered(IN_FLIGHT).try_collect().await?,
+        checkpoint: checkpoint.clone(),
+        indexes: Vec::new(),
+    })
+}
+
+/// The governance keys of all epochs after the genesis.
+async fn governance_keys(
+    session: &Session,
+    newest: &CertifiedCheckpoint,
+) -> Result<Vec<(Bytes, Origin)>, Failure> {
+    let header = newest.header();
+    // A change of members in the newest block has registered its authors already.
+    let last = header.epoch + u64::from(header.next_members_hash != header.members_hash);
+    let mut keys = Vec::new();
+    for epoch in 1..=last {
+        let set = match session.members_of(epoch) {
+            Some(set) => set,
+            None => members_in_map(session, epoch).await?,
+        };
+        let of_set = set.members.into_iter().map(|member| member.office_key);
+        let of_set = of_set.filter(|key| !key.is_empty());
+        keys.extend(of_set.map(|key| (key, Origin::Epoch(epoch))));
+    }
+    Ok(keys)
+}
+
+async fn members_in_map(session: &Session, epoch: u64) -> Result<v1::MemberSet, Failure> {
+    let key = epoch.to_be_bytes();
+    let set = session.map_message(members::NAMESPACE, &key).await?;
+    set.ok_or_else(|| behind(session, &format!("the members of epoch {epoch}")))
+}
+
+async fn fetch(session: &Session, id: Bytes, origin: Origin) -> Result<Registered, Failure> {
+    let author = session.map_message(NAMESPACE, &id).await?;
+    let author = author.ok_or_else(|| behind(session, &format!("author {}", hex::encode(&id))))?;
+    Ok(Registered { id, author, origin })
+}
+
+fn behind(session: &Session, what: &str) -> Failure {
+    Failure::unknown(format!("{} does not have {what} yet", session.node()))
+}

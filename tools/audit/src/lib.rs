@@ -1,0 +1,40 @@
+//! Searches, replays and reports for auditors. Nodes are not trusted: every result is verified here, and a complete
+//! list is proven to be complete. Nothing in this crate signs or submits an entry.
+//!
+//! The CLI, the monitor and the desk present the results.
+//!
+//! # Modules
+//!
+//! | topic | module | content |
+//! |---|---|---|
+//! | entries | `search` | finds entries, with a `filter`, a `scan` of the blocks and the names of their `signers` |
+//! | | `missing` | explains why a node returned an entry without its body |
+//! | authors | `authors`, `namesakes` | lists who may sign; finds an author by name |
+//! | applications | `code`, `lottery` | proven facts about health codes and lotteries |
+//! | | `values` | proves whether the value in an entry still holds |
+//! | rules | `replay` | computes every block again, with erased `bodies` from a directory |
+//! | transparency | `tlog` | a copy of the log for other tools |
+//! | | `equivocations` | proofs that a member cosigned two headers of one height |
+//! | files | `report` | printable reports |
+//! | | `grpc_json` | reads responses that grpcurl printed |
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
+pub mod authors;
+pub mod bodies;
+pub mod code;
+pub mod equivocations;
+pub mod filter;
+pub mod grpc_json;
+pub mod lottery;
+pub mod missing;
+pub mod namesakes;
+pub mod replay;
+pub mod report;
+pub mod scan;
+pub mod search;
+pub mod signers;
+pub mod tlog;
+pub mod values;
+
+pub use bodies::Bodies;

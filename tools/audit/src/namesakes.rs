@@ -1,0 +1,146 @@
+//! Finds an author by its name, which several authors may have.
+
+use cairn_client::author_search::AuthorKey;
+use cairn_client::failure::Failure;
+use cairn_client::index::RequiredAnswers;
+use cairn_client::json::words::role_word;
+use cairn_client::progress::Progress;
+use cairn_client::session::Session;
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1::{EntryKind, Role};
+
+use crate::authors::{self, Authors, Registered};
+use crate::filter::{Filter, is_same_name};
+use crate::search::Search;
+
+/// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
+///
+/// A node that hid a namesake would choose the register, so two institutions are asked, or all blocks are read. A
+/// user who has given only one node relies on its index, as for a list of values, if that leads to a register.
+pub async fn with_register(
+    session: &Session,
+    name: &str,
+    has_several_nodes: bool,
+    progress: &dyn Progress,
+) -> Result<Hash, Failure> {
+    let newest = session.checkpoint().await?;
+    let in_indexes = |needs| authors::in_indexes(session, &newest, needs, progress);
+    let named = |mut all: Authors| {
+        (all.authors).retain(|one| is_same_name(&one.author.name, name));
+        all.authors
+    };
+    let all = match in_indexes(RequiredAnswers::Two).await? {
+        Some(all) => all,
+        None => {
+            if !has_several_nodes {
+                let found = in_indexes(RequiredAnswers::One)
+                    .await?
+                    .map(named)
+                    .unwrap_or_default();
+                if let Some(id) = writer(session, &found, RequiredAnswers::One, progress).await? {
+                    return Ok(id);
+                }
+            }
+            authors::list(session, progress).await?
+        }
+    };
+    match &named(all)[..] {
+        // Its error suggests similar names.
+        [] => {
+            let name = AuthorKey::Name(name.to_owned());
+            first_match(session, &name, Role::Unspecified).await
+        }
+        [only] => Ok(id(only)),
+        several @ [first, ..] => {
+            let writer = writer(session, several, RequiredAnswers::Two, progress).await?;
+            Ok(writer.unwrap_or(id(first)))
+        }
+    }
+}
+
+fn id(one: &Registered) -> Hash {
+    Hash::from_slice(&one.id).unwrap_or_default()
+}
+
+/// The one of these namesakes that is proven to have put values. Fails if several have.
+async fn writer(
+    session: &Session,
+    namesakes: &[Registered],
+    needs: RequiredAnswers,
+    progress: &dyn Progress,
+) -> Result<Option<Hash>, Failure> {
+    let mut writers = Vec::new();
+    for one in namesakes {
+        let filter = Filter {
+            authors: vec![AuthorKey::Id(id(one))],
+            kinds: vec![EntryKind::NamedValue],
+            uses_indexes: true,
+            takes_one_index: needs == RequiredAnswers::One,
+            ..Filter::default()
+        };
+        let mut search = Search::new(session, &filter, progress).await?;
+        writers.extend(search.next().await?.map(|_| one));
+    }
+    match &writers[..] {
+        [] => Ok(None),
+        [only] => Ok(Some(id(only))),
+        several @ [first, ..] => {
+            let listed = Vec::from_iter(several.iter().copied().map(describe)).join("\n  ");
+            let name = &first.author.name;
+            Err(Failure::failed(format!(
+                "several authors that are called \"{name}\" have put values; name one of them by its id:\n  {listed}"
+            )))
+        }
+    }
+}
+
+/// The id of an author with this role. Fails with a list of ids if the name belongs to several such authors.
+pub async fn choose(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
+    if let AuthorKey::Name(name) = author
+        && let several @ [_, _, ..] = &candidates(session, name, role).await?[..]
+    {
+        let listed = Vec::from_iter(several.iter().map(describe)).join("\n  ");
+        return Err(Failure::failed(format!(
+            "several authors are called \"{name}\"; specify one of them by its id:\n  {listed}"
+        )));
+    }
+    first_match(session, author, role).await
+}
+
+#[expect(clippy::disallowed_methods, reason = "the callers look for namesakes")]
+async fn first_match(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
+    author.id(session, role).await
+}
+
+/// The authors that this name may mean, by one index or else by the log.
+///
+/// Authors of another role cannot be meant: an institution's authors all have its name. A revoked author can be,
+/// because its acts are still audited. A revoked shop cannot, because it redeems no prize.
+async fn candidates(session: &Session, name: &str, role: Role) -> Result<Vec<Registered>, Failure> {
+    let newest = session.checkpoint().await?;
+    let all = match authors::in_indexes(session, &newest, RequiredAnswers::One, &()).await? {
+        Some(all) => all,
+        None => authors::list(session, &()).await?,
+    };
+    let is_candidate = |one: &Registered| {
+        let has_role = [Role::Unspecified, one.author.role()].contains(&role);
+        let is_revoked_shop = role == Role::PointOfSale && one.author.public_key.is_empty();
+        has_role && !is_revoked_shop && is_same_name(&one.author.name, name)
+    };
+    Ok(all.authors.into_iter().filter(is_candidate).collect())
+}
+
+fn describe(one: &Registered) -> String {
+    let origin = match one.origin {
+        authors::Origin::Genesis => "in the genesis".to_owned(),
+        authors::Origin::Epoch(epoch) => format!("with the members of epoch {epoch}"),
+        authors::Origin::Leaf(leaf) => format!("at leaf {leaf}"),
+    };
+    let revoked = if one.author.public_key.is_empty() {
+        ", and revoked"
+    } else {
+        ""
+    };
+    let (id, role) = (hex::encode(&one.id), role_word(one.author.role()));
+    format!("{id}, registered {origin} as {role}{revoked}")
+}
